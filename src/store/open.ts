@@ -3,6 +3,8 @@ import { DrillError, reasonOf, usage } from '../support/errors.ts';
 import { sweepPrivateFolders } from '../support/private-folder.ts';
 import { runProgram } from '../support/program/command.ts';
 import { currentSignal, step } from '../support/trace.ts';
+import { typedCommand } from '../support/program/typed-command.ts';
+import { orAborted } from '../support/abort.ts';
 import { openArchives } from './archives/archives.ts';
 import { readKeys, withKeys } from './archives/keys.ts';
 import type { Keys } from './archives/unseal.ts';
@@ -33,14 +35,15 @@ async function openKind(source: StoreSource, base: string, keys: Keys): Promise<
 /** Errors have the command's own reason and never the command itself, which may contain a password. */
 async function fetchBackup(command: string, file: string | undefined, base: string): Promise<void> {
   const { env } = await readToolEnvironment(file, base);
-  const options = { cwd: base, env, cancelSignal: currentSignal() };
-  await step('run the `fetch` command', () => runProgram('sh', ['-c', command], options)).catch(
-    (error: unknown) => {
-      currentSignal().throwIfAborted();
-      if (!(error instanceof DrillError)) throw error;
-      const reason = reasonOf(error).replace(/^sh: /, '');
-      const hint = 'Run the command in the directory of the drill until it succeeds.';
-      throw usage(`${reason} (the \`fetch\` command)`, hint);
-    },
-  );
+  const { argv, env: line } = typedCommand(command);
+  const options = { cwd: base, env: { ...env, ...line }, cancelSignal: currentSignal() };
+  // What the shell has started may keep its output open for longer: it ends with the drill.
+  const fetch = () => orAborted(currentSignal(), () => runProgram('sh', argv.slice(1), options));
+  await step('run the `fetch` command', fetch).catch((error: unknown) => {
+    currentSignal().throwIfAborted();
+    if (!(error instanceof DrillError)) throw error;
+    const reason = reasonOf(error).replace(/^sh: /, '');
+    const hint = 'Run the command in the directory of the drill until it succeeds.';
+    throw usage(`${reason} (the \`fetch\` command)`, hint);
+  });
 }

@@ -1,7 +1,11 @@
 // Passwords in addresses, and names of variables that have one.
 
-/** Removes passwords from URLs in the text. */
-export const redactPasswords = (text: string): string => text.replaceAll(/(:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@');
+/** Removes what opens an address in the text: a password, a token in place of an account, and a query. */
+export const redactPasswords = (text: string): string =>
+  text
+    .replaceAll(/(https?:\/\/)[^/\s:@]*(?::x-oauth-basic)?@/g, '$1')
+    .replaceAll(/(:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@')
+    .replaceAll(/(https?:\/\/[^\s?]*)\?[^\s'"]*/g, '$1');
 
 /** Whether the value of a variable or field of that name is a secret, and not the path of one. */
 export const isSecret = (name: PropertyKey): boolean =>

@@ -16,7 +16,9 @@ test('counts files with something in them, also below directories, hidden and li
     // The engine leaves such a file where it mounts a config into the volume.
     await writeFile(join(volume, 'cli.ini'), '');
     const count = async (pattern: string): Promise<string | undefined> => {
-      const { stdout } = await execa('python3', ['-c', COUNT.replace('/volume/', `${volume}/`), pattern]);
+      const { stdout } = await execa('python3', ['-c', COUNT.replace('/volume/', `${volume}/`)], {
+        input: pattern,
+      });
       return stdout.split(' ')[0];
     };
     expect(await count('**')).toBe('3');

@@ -23,8 +23,8 @@ export async function queryPostgres(
     DateStyle: 'ISO',
   };
   const format = ['-XAtqz0', '-P', `null=${NULL}`, '-v', 'VERBOSITY=verbose', '-v', 'SHOW_CONTEXT=never'];
-  const argv = ['psql', ...format, '-d', connectionTo(service.database), '-c', sql];
-  const ran = runClient(server, argv, { settings, ownFailure: ERROR });
+  const argv = ['psql', ...format, '-v', 'ON_ERROR_STOP=1', '-d', connectionTo(service.database)];
+  const ran = runClient(server, argv, { settings, input: asOneRequest(sql), ownFailure: ERROR });
   const { output } = await ran.catch((cause: unknown) => {
     const [, state = '', text] = ERROR.exec((cause instanceof DrillError && cause.output) || '') ?? [];
     if (text === undefined) throw cause;
@@ -38,3 +38,7 @@ export async function queryPostgres(
   const values = output.split('\0').slice(0, -1);
   return values.map((value) => (value === NULL ? null : value));
 }
+
+/** As `psql -c` sends it, but not in an argument, which every user of the machine reads. Written out, psql would split it, and run its `\!`. */
+const asOneRequest = (sql: string): string =>
+  `SELECT pg_catalog.convert_from(pg_catalog.decode('${Buffer.from(sql).toString('hex')}', 'hex'), 'UTF8') \\gexec\n`;

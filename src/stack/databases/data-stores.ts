@@ -6,13 +6,18 @@ const isGzip = (path = ''): boolean => /\.t?gz$/i.test(path);
 /** Compressed backups are read through their program. */
 const unzipped = (path: string | undefined, tool: string): string => (isGzip(path) ? `zcat | ${tool}` : tool);
 
+// No line has a password in an argument, where every user of the machine could read it.
+
+/** MongoDB's tools take a password from a file, and from no variable. */
 const MONGO_LOGIN =
-  '${MONGO_INITDB_ROOT_USERNAME:+--username "$MONGO_INITDB_ROOT_USERNAME" --password "$MONGO_INITDB_ROOT_PASSWORD" --authenticationDatabase admin}';
+  '${MONGO_INITDB_ROOT_USERNAME:+--username "$MONGO_INITDB_ROOT_USERNAME" --authenticationDatabase admin --config "$(f=$(mktemp); printf \'password: |-\\n  %s\\n\' "$MONGO_INITDB_ROOT_PASSWORD" >"$f"; echo "$f")"}';
+const SIGN_IN_MONGO =
+  'const {MONGO_INITDB_ROOT_USERNAME: user, MONGO_INITDB_ROOT_PASSWORD: password} = process.env; if (user) db.getSiblingDB("admin").auth(user, password);';
 const COUNT_MONGO =
   'db.adminCommand({listDatabases: 1, nameOnly: true}).databases.filter(({name}) => !/^(admin|config|local)$/.test(name)).forEach(({name}) => db.getSiblingDB(name).getCollectionNames().forEach((one) => print(db.getSiblingDB(name)[one].estimatedDocumentCount(), name + "." + one)))';
 
 const SQLCMD =
-  '$(ls /opt/mssql-tools*/bin/sqlcmd | tail -n 1) -C -b -S localhost -U sa -P "${MSSQL_SA_PASSWORD:-$SA_PASSWORD}"';
+  'SQLCMDPASSWORD="${MSSQL_SA_PASSWORD:-$SA_PASSWORD}" $(ls /opt/mssql-tools*/bin/sqlcmd | tail -n 1) -C -b -S localhost -U sa';
 
 export type DataStore = Database & Required<Pick<Database, 'backup' | 'writtenBy' | 'line'>>;
 
@@ -30,7 +35,7 @@ export const DATA_STORES: readonly DataStore[] = [
     line: (_, backup) => ({
       with: `mongorestore --archive${isGzip(backup) ? ' --gzip' : ''} --drop ${MONGO_LOGIN}`,
     }),
-    count: { command: `mongosh --quiet ${MONGO_LOGIN} --eval '${COUNT_MONGO}'`, kind: 'tables' },
+    count: { command: `mongosh --quiet --eval '${SIGN_IN_MONGO} ${COUNT_MONGO}'`, kind: 'tables' },
   },
   {
     name: 'etcd',
@@ -104,7 +109,7 @@ export const DATA_STORES: readonly DataStore[] = [
     line: ({ image }) =>
       /:(?:1\b|.*alpine$)/.test(image)
         ? { with: 'influxd restore -portable "$BACKUP"' }
-        : { with: 'influx restore --full "$BACKUP" --token "$DOCKER_INFLUXDB_INIT_ADMIN_TOKEN"' },
+        : { with: 'INFLUX_TOKEN="$DOCKER_INFLUXDB_INIT_ADMIN_TOKEN" influx restore --full "$BACKUP"' },
   },
   {
     name: 'MinIO',
@@ -134,7 +139,7 @@ export const DATA_STORES: readonly DataStore[] = [
       stopped: true,
     }),
     count: {
-      command: `cypher-shell --username "\${NEO4J_AUTH%%/*}" --password "\${NEO4J_AUTH#*/}" --format plain 'MATCH (n) RETURN count(n)'`,
+      command: `NEO4J_USERNAME="\${NEO4J_AUTH%%/*}" NEO4J_PASSWORD="\${NEO4J_AUTH#*/}" cypher-shell --format plain 'MATCH (n) RETURN count(n)'`,
       kind: 'objects',
       read: /^(\d+)$/m,
       what: 'nodes',

@@ -8,6 +8,7 @@ import { systemReason } from '../../support/system-error.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ObjectFacts, StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
+import { typedCommand } from '../../support/program/typed-command.ts';
 
 type ValueSource = NonNullable<BackupDrill['secrets']>[string];
 
@@ -67,7 +68,8 @@ export async function readValue(where: string, source: ValueSource, base: string
     return readFile(resolvePath(base, source.file)).catch((error: unknown) => {
       throw usage(`${where}: ${source.file}: ${systemReason(error)}`, 'Correct the path.');
     });
-  const program = streamProgram('sh', ['-c', source.command], { cwd: base });
+  const { argv, env } = typedCommand(source.command);
+  const program = streamProgram('sh', argv.slice(1), { cwd: base, env });
   const printed = await buffer(program).catch((error: unknown) => {
     const { exitCode } = (error as { cause?: { exitCode?: number } }).cause ?? {};
     throw usage(

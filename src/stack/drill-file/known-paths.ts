@@ -6,7 +6,7 @@ const HAS_VALUES = /^(?:with|command|fetch|env|secrets|configs|contains|equals|s
 
 export function pathsIn(drill: Partial<BackupDrill>): string[] {
   const find = (value: unknown): string[] => {
-    if (typeof value === 'string') return /[/*.]/.test(value) && !/\s|@|:\/\//.test(value) ? [value] : [];
+    if (typeof value === 'string') return /[/*.]/.test(value) && !/[\s@=]|:\/\//.test(value) ? [value] : [];
     if (typeof value !== 'object' || value === null) return [];
     return Object.entries(value).flatMap(([name, one]) =>
       HAS_VALUES.test(name) ? [] : [...(Array.isArray(value) ? [] : [name]), ...find(one)],

@@ -18,10 +18,11 @@ export interface Page {
   readonly body: string;
 }
 
-/** Prints the status, then the page. Accepts any certificate: it is for production's name. */
+/** Reads the path, which may have a token, from its input. Prints the status, then the page. Accepts any certificate: it is for production's name. */
 const GET = `
 import http.client, ssl, sys
-scheme, port, path, host = sys.argv[1:]
+scheme, port, host = sys.argv[1:]
+path = sys.stdin.read()
 if scheme == "https":
     client = http.client.HTTPSConnection("127.0.0.1", int(port), timeout=10, context=ssl._create_unverified_context())
 else:
@@ -42,10 +43,15 @@ with socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=10) as se
         pass`;
 
 /** Runs the program where 127.0.0.1 is the node of the service, or its container. @throws DrillError `no-answer` */
-async function runNextTo(swarm: Swarm, endpoint: Endpoint, argv: readonly string[]): Promise<string> {
+async function runNextTo(
+  swarm: Swarm,
+  endpoint: Endpoint,
+  argv: readonly string[],
+  input = '',
+): Promise<string> {
   const { node, id } = await swarm.taskContainer(endpoint.service.fullName);
   const network = endpoint.isPublished ? 'host' : (`container:${id}` as const);
-  const ended = await outputOf(await node.startTool({ argv: ['python3', '-c', ...argv], network }));
+  const ended = await outputOf(await node.startTool({ argv: ['python3', '-c', ...argv], network, input }));
   if (ended.exitCode === 0) return ended.stdout;
   const reason =
     lastLine(ended.stderr)?.replace(/^\w*(Error|Exception|timeout): (\[Errno -?\d+\] )?/, '') ?? 'no answer';
@@ -58,7 +64,7 @@ export async function get(
   { scheme, path }: { readonly scheme: string; readonly path: string },
 ): Promise<Page> {
   const { port, service } = endpoint;
-  const output = await runNextTo(swarm, endpoint, [GET, scheme, String(port), path, service.name]);
+  const output = await runNextTo(swarm, endpoint, [GET, scheme, String(port), service.name], path);
   const end = output.indexOf('\n');
   return { status: Number(output.slice(0, end)), body: output.slice(end + 1) };
 }

@@ -11,6 +11,7 @@ import { runsSql } from '../databases/recognise.ts';
 import { servicesOf, type Session, volumeOf } from '../deploy/session.ts';
 import type { Expectation } from '../drill-file/definition.ts';
 import { findService, sourceOf } from '../places/lookup.ts';
+import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
 import { connectTo, get, type Page } from './http.ts';
 import {
   allowsZero,
@@ -178,12 +179,12 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
 }
 
 /**
- * Counts the files that match, and finds the newest. Empty ones don't count: the engine leaves one in the volume where a config or secret
+ * Counts the files that match the pattern on its input, and finds the newest. Empty ones don't count: the engine leaves one in the volume where a config or secret
  * is mounted into it.
  */
 export const COUNT = `
 import glob, os, sys
-found = [p for p in glob.iglob("/volume/" + sys.argv[1], recursive=True, include_hidden=True) if os.path.isfile(p) and os.path.getsize(p)]
+found = [p for p in glob.iglob("/volume/" + os.fsdecode(sys.stdin.buffer.read()), recursive=True, include_hidden=True) if os.path.isfile(p) and os.path.getsize(p)]
 print(len(found), max((os.stat(p).st_mtime for p in found), default=""))`;
 
 function countFiles(expectation: Of<'files'>, session: Session, measured: Measured): Question {
@@ -201,9 +202,8 @@ function countFiles(expectation: Of<'files'>, session: Session, measured: Measur
       (copied) => isWithin(source, copied) || isWithin(copied, source),
     ),
     async ask() {
-      const argv = ['python3', '-c', COUNT, pattern];
       const volume = volumeOf(session, name);
-      const ended = await runAsRoot(volume, '/volume:ro', argv);
+      const ended = await runAsRoot(volume, '/volume:ro', ['python3', '-c', COUNT], { input: pattern });
       const [count = '', newest = ''] = outputOrThrow('find', volume.node, 'volume-unreadable', ended)
         .trim()
         .split(' ');
@@ -245,7 +245,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
   const text = [command].flat().join(' ');
   const asked = shown('command', text);
   const service = findService(name, session.stacks, `expect: ${asked}`);
-  const argv = typeof command === 'string' ? ['sh', '-c', command] : command;
+  const { argv, env } = typedCommand(command);
   const said = [describeBounds(bounds), describeText(contains, '')].filter(Boolean);
   return {
     name: named(`${name}: ${asked}`, said.join(', ') || 'succeeds'),
@@ -253,7 +253,9 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
     about: [service.fullName],
     async ask() {
       const { node, id } = await session.swarm.taskContainer(service.fullName);
-      const ended = await outputOf(await node.engine.containers.startProcess(id, argv));
+      const ended = await outputOf(
+        await node.engine.containers.startProcess(id, argv, { env: asSettings(env) }),
+      );
       if (ended.exitCode !== 0) {
         // Not from its output, which may be a row.
         const reason = commandReason(commandName(argv), ended.exitCode, ended.stderr);

@@ -7,6 +7,7 @@ import { runsSql } from '../databases/recognise.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
 import { findData } from '../places/data.ts';
 import { findService } from '../places/lookup.ts';
+import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
 import { type OwnStorage, ownRecords } from './own-records.ts';
 
 interface ServiceCommand {
@@ -24,16 +25,15 @@ export interface RecordCommands {
 }
 
 /** Runs it in a task of its service. @throws DrillError `command-failed`, `no-task` */
-export const runIn = (
+export function runIn(
   { swarm, stacks }: Session,
   { in: name, command }: ServiceCommand,
   options?: ExecOptions,
-): Promise<string> =>
-  swarm.execInTask(
-    findService(name, stacks, 'run').fullName,
-    typeof command === 'string' ? ['sh', '-c', command] : command,
-    options,
-  );
+): Promise<string> {
+  const { argv, env } = typedCommand(command);
+  const { fullName } = findService(name, stacks, 'run');
+  return swarm.execInTask(fullName, argv, { ...options, env: [...(options?.env ?? []), ...asSettings(env)] });
+}
 
 /** Returns the ids that are in the text. One may be the beginning of another. */
 export const idsIn = (text: string, ids: readonly string[]): string[] =>

@@ -21,10 +21,10 @@ export async function findLocation(
   const all = { ...process.env, ...env };
   // `rclone:remote:path` is a remote of the user's own configuration.
   const remote = address.startsWith('rclone:')
-    ? { path: address.slice('rclone:'.length), env: {} }
+    ? ownRemote(address.slice('rclone:'.length))
     : (s3Of(address, all) ?? (await sshOf(address, all)));
   if (!remote) return localDirectory(resolvePath(base, address));
-  const name = `archives in ${redactPasswords(address)}`;
+  const name = `archives in ${redactPasswords(address.replace(SETTINGS, ',…'))}`;
   const tool: Tool = {
     program: 'rclone',
     install:
@@ -55,6 +55,15 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The path is in rclone's syntax. */
 type Remote = Readonly<{ path: string; env: Environment }>;
+
+/** Of a remote that is written out: `:s3,access_key_id=…,secret_access_key=…:bucket`. */
+const SETTINGS = /(?<=^(?:rclone:)?:?[\w .-]+),(?:"[^"]*"|'[^']*'|[^:])*/;
+
+/** Settings may be keys, so they are in no argument: rclone gets another name for the remote that has them. */
+const ownRemote = (path: string): Remote =>
+  SETTINGS.test(path)
+    ? { path: 'drill:', env: { RCLONE_CONFIG_DRILL_TYPE: 'alias', RCLONE_CONFIG_DRILL_REMOTE: path } }
+    : { path, env: {} };
 
 /** `s3://bucket/path`, as aws writes it, or `s3:https://server/bucket/path`, as restic does. */
 function s3Of(address: string, env: Environment): Remote | undefined {

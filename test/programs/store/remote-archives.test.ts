@@ -6,6 +6,7 @@ import { pickItem } from '../../../src/store/pick.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { describeError } from '../../../src/support/errors.ts';
 import { SshServer } from '../../support/ssh-server.ts';
+import { SecretListener } from '../../support/secret-listener.ts';
 import { serveBuckets } from './s3-server.ts';
 import { createStage, hasPrograms, hashOf, listRestored, readText, type Stage } from './tools.ts';
 
@@ -41,6 +42,18 @@ describe.skipIf(!(await hasPrograms({ rclone: 'rclone', ssh: 'openssh-client' })
         'dump',
       );
       expect(server.requests.filter((request) => !/^(GET|HEAD) /.test(request))).toEqual([]);
+    });
+
+    test('keeps the keys of a remote that is written out from arguments and from its name', async () => {
+      await using server = await serveBuckets(join(stage.path, 's3'));
+      const keys = 'access_key_id=drill,secret_access_key=Geheimnis';
+      const archives = `rclone::s3,provider=Other,${keys},endpoint="${server.url}":backup/shop 1`;
+      await using listener = SecretListener.open();
+      const store = await openStore({ archives }, { base: stage.path });
+      expect(await readText(await pickItem(store, '/backup/shop.dump', { now }))).toBe('dump');
+      expect(store.name).toBe('archives in rclone::s3,…:backup/shop 1');
+      expect(listener.arguments).toContain('rclone lsjson');
+      expect(listener.arguments).not.toContain('Geheimnis');
     });
 
     test('gives the reason of the object store first', async () => {

@@ -6,6 +6,7 @@ import { reasonOf } from '../../../support/errors.ts';
 import type { Node } from '../../../swarm/node/node.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
+import { asSettings } from '../../../support/program/typed-command.ts';
 import type { Command } from './command.ts';
 import { notLoaded } from './explain.ts';
 import type { RunOptions } from './in-service.ts';
@@ -68,7 +69,7 @@ function createContainer(
     User,
     WorkingDir: Dir,
     Hostname,
-    Env: [...Env, ...Object.entries(env).map(([name, value]) => `${name}=${value}`)],
+    Env: [...Env, ...asSettings(env)],
     OpenStdin: true,
     StdinOnce: true,
     HostConfig: {

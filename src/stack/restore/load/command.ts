@@ -1,10 +1,9 @@
 // The command that restores a backup, as a container can run it.
 import { commandName } from '../../../support/program/command-reason.ts';
+import { RUN_LINE, type TypedCommand, typedCommand } from '../../../support/program/typed-command.ts';
 
-export interface Command {
-  readonly argv: readonly string[];
-  /** With the path of the backup. */
-  readonly env: Readonly<Record<string, string>>;
+/** Its variables have the path of the backup. */
+export interface Command extends TypedCommand {
   /** What runs, for messages: `mongorestore`. */
   readonly program: string;
 }
@@ -15,15 +14,17 @@ export interface Command {
  */
 const RUN = `
 if [ -f "$BACKUP" ]; then exec <"$BACKUP"; fi
-if (set -o pipefail) 2>/dev/null; then set -o pipefail; eval "$1"
-elif command -v bash >/dev/null 2>&1; then exec bash -o pipefail -c "$1"
-else eval "$1"; fi`;
+if (set -o pipefail) 2>/dev/null; then set -o pipefail; ${RUN_LINE}
+elif command -v bash >/dev/null 2>&1; then exec bash -o pipefail -c '${RUN_LINE}'
+else ${RUN_LINE}; fi`;
 
 /** @param written a line for a shell, or a program with its arguments @param path of the backup in the container, if it is there */
 export function commandFor(written: string | readonly string[], path: string | undefined): Command {
   const env: Command['env'] = path === undefined ? {} : { BACKUP: path };
-  if (typeof written === 'string')
-    return { argv: ['sh', '-c', RUN, 'sh', written], env, program: programIn(written) };
+  if (typeof written === 'string') {
+    const line = typedCommand(written, RUN);
+    return { argv: line.argv, env: { ...line.env, ...env }, program: programIn(written) };
+  }
   // Without a shell, nobody else fills it in.
   const argv = written.map((word) => word.replaceAll(/\$(?:BACKUP\b|\{BACKUP\})/g, () => path ?? ''));
   return { argv, env, program: commandName(argv) };

@@ -5,6 +5,7 @@ import type { Seconds } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import type { Session } from '../../deploy/session.ts';
+import { asSettings } from '../../../support/program/typed-command.ts';
 import type { Command } from './command.ts';
 import { notLoaded } from './explain.ts';
 import { endWhenSilent } from './silence.ts';
@@ -27,7 +28,7 @@ export async function runInService(
   try {
     await execInTask(task, argv, {
       input,
-      env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
+      env: asSettings(env),
       code: 'not-loaded',
       read: (stdout) => endWhenSilent(stdout, { program, input, silence, printed, ...task }),
     });

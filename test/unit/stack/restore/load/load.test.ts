@@ -12,9 +12,10 @@ import { finding } from '../../../../../src/support/errors.ts';
 
 describe('a line for a shell', () => {
   const run = async (line: string, input = ''): Promise<number | undefined> => {
-    const { argv } = commandFor(line, undefined);
+    const { argv, env } = commandFor(line, undefined);
+    expect(argv.join(' ')).not.toContain(line);
     const [program = '', ...args] = argv;
-    return (await execa(program, args, { input, reject: false })).exitCode;
+    return (await execa(program, args, { input, env, reject: false })).exitCode;
   };
 
   test.for([
