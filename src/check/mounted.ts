@@ -6,6 +6,7 @@ import { secretDigest } from '../support/sha256.ts';
 import type { Objects } from '../swarm/inventory.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 import type { AspectSeen, Check } from '../model/check.ts';
+import { lastLine } from '../support/program/command-reason.ts';
 import { differencesBetween } from './inventory.ts';
 import { withoutTaskFacts } from './rendered-template.ts';
 import { listServiceContainers, type ServiceContainer } from './volumes/service-containers.ts';
@@ -53,7 +54,7 @@ async function readDigest(
   const { bytes, exitCode, stderr } = await bytesOf(
     await node.engine.containers.startProcess(inspection.Id, ['cat', path], { user: '0' }),
   );
-  if (exitCode !== 0) return `unreadable: exit code ${exitCode}, ${stderr.trim()}`;
+  if (exitCode !== 0) return `unreadable: exit code ${exitCode}, ${lastLine(stderr) ?? 'no reason'}`;
   // Neither a secret nor a config can be empty: the engine refuses to create one.
   if (bytes.length === 0) return 'empty';
   return secretDigest(object?.Spec.Templating ? withoutTaskFacts(bytes, facts) : bytes);

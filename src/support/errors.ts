@@ -23,6 +23,8 @@ export interface ErrorDetail {
   readonly node?: string | undefined;
   /** What the tool printed; cut to its last 4,000 characters. Never print it as it is. */
   readonly output?: string | undefined;
+  /** Set if swarm-drill has written the output itself, without anything of a user's data: it is shown as it is. */
+  readonly isOwnOutput?: boolean | undefined;
   /** What to do: an imperative sentence. `swarm-drill …` and docs/… become what works in the working directory. */
   readonly hint?: string | undefined;
   readonly cause?: unknown;
@@ -36,6 +38,7 @@ export class DrillError extends Error {
   readonly command: string | undefined;
   readonly node: string | undefined;
   readonly output: string | undefined;
+  readonly isOwnOutput: boolean;
   readonly hint: string | undefined;
 
   /** @param reason lower case, e.g. `expected 3 reachable managers, got 1 (m1)` */
@@ -48,6 +51,7 @@ export class DrillError extends Error {
     this.command = detail.command;
     this.node = detail.node;
     this.output = detail.output?.trim().slice(-4000);
+    this.isOwnOutput = detail.isOwnOutput ?? false;
     this.hint = detail.hint === undefined ? undefined : asReachedHere(detail.hint);
   }
 }
@@ -79,9 +83,14 @@ export const hintOf = (error: unknown): string | undefined =>
     .filter((cause) => cause instanceof DrillError)
     .find(({ hint }) => hint !== undefined)?.hint;
 
-/** Errors of servers, engines and the system have a code. What they repeat may be data. */
+/** Errors of servers, engines and the system have a code, and `JSON.parse` quotes what it has read. */
+const mayRepeatData = (error: Error): boolean =>
+  !(error instanceof DrillError) &&
+  (/\bJSON\b/.test(error instanceof SyntaxError ? error.message : '') ||
+    ['code', 'errno', 'statusCode'].some((field) => field in error));
+
 const messageOf = (error: Error): string =>
-  error instanceof DrillError || !['code', 'errno', 'statusCode'].some((field) => field in error)
+  !mayRepeatData(error)
     ? error.message.trim()
     : harmless(error.message.replaceAll(/\s+/g, ' ')) ||
       [error.name, (error as { readonly code?: string }).code].join(' ').trim();
@@ -103,6 +112,10 @@ export function reasonOf(error: unknown): string {
   return (cause && !text.includes(cause) ? `${text}: ${cause}` : text).replaceAll(/\s+/g, ' ');
 }
 
+/** Returns what may be shown of the error's output. */
+export const shownOutput = ({ output = '', isOwnOutput = false }: Partial<DrillError>): string =>
+  isOwnOutput ? output : harmlessLines(output);
+
 /**
  * Returns the error for a terminal or a report's detail: reason, node, command, output and hint, each on separate lines. Of command and output, it has
  * only what is known to be harmless.
@@ -112,7 +125,7 @@ export function describeError(error: unknown): string {
     return error instanceof Error
       ? (error.stack ?? '').replace(error.message, () => messageOf(error)) || messageOf(error)
       : String(error);
-  const output = harmlessLines(error.output ?? '');
+  const output = shownOutput(error);
   return [
     reasonOf(error),
     error.node && `node: ${error.node}`,

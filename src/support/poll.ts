@@ -82,7 +82,7 @@ export async function retryWhile<T>(
     () =>
       attempt().then(
         (value) => ({ done: { value } }),
-        (error: Error) => (endsByItself(error) ? { notYet: error.message } : { done: { error } }),
+        (error: Error) => (endsByItself(error) ? { notYet: reasonOf(error) } : { done: { error } }),
       ),
     options,
   );

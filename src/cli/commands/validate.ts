@@ -5,7 +5,7 @@ import { isNamed } from '../../lab/image/images.ts';
 import { checkImage } from '../../lab/named/check.ts';
 import type { ImageSource } from '../../lab/named/find.ts';
 import { findSource } from '../../lab/named/sources.ts';
-import { type DrillError, hintOf, reasonOf } from '../../support/errors.ts';
+import { type DrillError, hintOf, reasonOf, shownOutput } from '../../support/errors.ts';
 import { checkStores } from '../../stack/typescript/declared-stores.ts';
 import { EXIT } from '../exit-codes.ts';
 import { requireStartable, selectDrills } from '../select/drill-files.ts';
@@ -61,7 +61,7 @@ async function checkDrill({ name, plan, file, mistake }: Drill, source: ImageSou
 const describeMistake = (mistake: Error): CheckedNeed => ({
   subject: 'drill',
   state: 'missing',
-  detail: [reasonOf(mistake), (mistake as Partial<DrillError>).output?.replaceAll(/^/gm, '            ')]
+  detail: [reasonOf(mistake), shownOutput(mistake).replaceAll(/^(?=.)/gm, '            ')]
     .filter(Boolean)
     .join('\n'),
   fix: hintOf(mistake),

@@ -67,6 +67,7 @@ export function requireStartable(drills: readonly Startable[]): void {
     code: 'usage',
     blame: 'usage',
     output: reasons.join('\n'),
+    isOwnOutput: true,
     hint: hintOf(first),
   });
 }
@@ -111,6 +112,7 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
       code: 'usage',
       blame: 'usage',
       output: withoutLoader(describeError(cause)),
+      isOwnOutput: true,
       hint: 'Correct the file. Nothing was started.',
       cause,
     });

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Numbers } from '../../model/contents.ts';
 import { finding } from '../../support/errors.ts';
+import { harmlessOfDatabase } from '../../support/said/database.ts';
 import { openDump } from './dump-format.ts';
 import { prepareVolume, runAsRoot, type ServiceVolume } from './volume.ts';
 
@@ -42,7 +43,7 @@ export async function loadSqlite(
   const input = Readable.from(both(), { objectMode: false });
   const { exitCode, output, stderr } = await runAsRoot(target, '/volume', argv, { input });
   if (exitCode !== 0)
-    throw finding(`${target.path}: ${stderr.trim().split('\n').at(-1)}`, {
+    throw finding(`${target.path}: ${harmlessOfDatabase(stderr.trim().split('\n').at(-1) ?? '')}`, {
       code: 'dump-failed',
       node: target.node.name,
       output: stderr,

@@ -23,6 +23,7 @@ export function findMissingRows(
     code: 'rows-missing',
     node,
     output: missing.join('\n'),
+    isOwnOutput: true,
     hint: 'Restore into an empty database that no application uses, or restore another dump.',
   });
 }

@@ -1,5 +1,6 @@
 // What the client programs report, without the rows that they quote: mariadb prints the whole statement that failed.
 import { DrillError } from '../../support/errors.ts';
+import { harmlessOfDatabase } from '../../support/said/database.ts';
 
 /** The server's own have a number; the client has some of its own: `ERROR at line 3: Unknown command`. */
 const ERROR = /^ERROR (?:\d+ \(\w+\)|at line \d+)/;
@@ -24,16 +25,15 @@ const HARMLESS = /^ERROR 1396 .* CREATE (?:USER|ROLE) failed|Unknown command '\\
 /** Returns the error's line of what a client printed; without one, the last line that is the program's own. */
 export function reasonIn(printed: string): string | undefined {
   const at = [...printed.matchAll(ERRORS)].at(-1)?.index;
-  if (at === undefined)
-    return printed
-      .split('\n')
-      .findLast((line) => /^(?:mariadb|mysql)[\w-]*: /.test(line))
-      ?.trim();
+  if (at === undefined) {
+    const own = printed.split('\n').findLast((line) => /^(?:mariadb|mysql)[\w-]*: /.test(line));
+    return own === undefined ? undefined : harmlessOfDatabase(own);
+  }
   const reason = QUOTES_OF_ROWS.reduce(
     (text, [pattern, instead]) => text.replace(pattern, instead),
     printed.slice(at),
   );
-  return reason.replaceAll(/\s+/g, ' ').trim();
+  return harmlessOfDatabase(reason.replaceAll(/\s+/g, ' '));
 }
 
 /** Collects what a client that goes on after an error reports, line by line. */
@@ -57,11 +57,12 @@ export class Refusals {
   }
 
   #end(): void {
-    const reason = reasonIn(this.#report);
+    const report = this.#report;
+    const reason = reasonIn(report);
     this.#report = '';
     const key = reason?.replace(/ at line \d+/, '');
     if (reason === undefined || key === undefined || this.#reasons.has(key)) return;
-    if (HARMLESS.test(reason)) this.harmless ??= reason;
+    if (HARMLESS.test(report.split('\n')[0] ?? '')) this.harmless ??= reason;
     else if (this.#reasons.size < MOST) this.#reasons.set(key, reason);
   }
 }

@@ -4,6 +4,7 @@ import { DrillError, finding } from '../../support/errors.ts';
 import { fillDirectory, writeTo } from '../container/data-directory.ts';
 import { openDump } from '../container/dump-format.ts';
 import { prepareVolume, runInVolume, type ServiceVolume } from '../container/volume.ts';
+import { harmlessOfDatabase } from '../../support/said/database.ts';
 import { withLoadedServer, writeAof } from './load.ts';
 import { settingIn } from './server.ts';
 
@@ -76,7 +77,8 @@ const REASON =
 /** Returns the reason in the server's log. The rest of it names the key that the server was reading. */
 function explain({ name, node }: ServiceVolume, cause: unknown): unknown {
   if (!(cause instanceof DrillError) || cause.code !== 'not-loaded') return cause;
-  const reason = REASON.exec(cause.output ?? '')?.[0].replace(/^.* # /, '') ?? cause.message;
+  const logged = REASON.exec(cause.output ?? '')?.[0].replace(/^.* # /, '');
+  const reason = logged === undefined ? cause.message : harmlessOfDatabase(logged);
   return finding(`volume ${name}: the server does not load the snapshot: ${reason}`, {
     code: cause.code,
     node: node.name,

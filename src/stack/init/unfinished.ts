@@ -36,7 +36,7 @@ export async function requireFinished(file: string): Promise<void> {
   throw new DrillError(`${name}, ${reason}`, {
     code: 'unfinished',
     blame: 'usage',
-    ...(others.length > 0 && { output: list }),
+    ...(others.length > 0 && { output: list, isOwnOutput: true }),
     hint: 'Fill them in. The comments of these lines say with what.',
   });
 }

@@ -25,7 +25,7 @@ export function requireEntries(missing: readonly MissingEntry[]): never {
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',
-    ...(lines.length > 0 && { output: lines.join('\n') }),
+    ...(lines.length > 0 && { output: lines.join('\n'), isOwnOutput: true }),
     hint: [...new Set([...(lines.length > 0 ? [paste] : []), ...mends])].join(' '),
   });
 }

@@ -36,6 +36,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
         ? labFailure(`${error.message}: the lab has ${replaced}`, {
             code: error.code,
             output: error.output ?? '',
+            isOwnOutput: error.isOwnOutput,
             hint: 'Give the drill the image of your version: `images:` takes what `docker save` writes.',
           })
         : error,

@@ -29,6 +29,8 @@ const PARTS = new RegExp(
 const NAMED =
   /^(?:relation|table|column|view|index|sequence|schema|database|extension|function|procedure|routine|trigger|type|constraint|role|tablespace|language|collation|operator|parameter|publication|command|program|network|service|volume|plugin|module|package|library|option|keyspace|collection|key|exec|executable)$/i;
 const NAME = /^["'`«“‘](?<name>[\p{L}_][\p{L}\p{N}_$.-]{0,62})["'`»”’]$/u;
+/** A long option, or one character. */
+const OPTION_OR_SIGN = /^(?:--[a-z][a-z-]{1,40}|\\?.)$/u;
 const SECRET = /(?:pass(?:word|phrase|wd|code)?|secret|token|key|pin|credentials?)$/i;
 
 /** Numbers beside these words are about the machine. */
@@ -101,7 +103,8 @@ function isHarmlessWord(word: string, { before, after, startsSentence, isSecret 
 function shownQuote(quote: string, before: string): string {
   const inner = quote.slice(1, -1);
   const isName = NAME.test(quote) && NAMED.test(before);
-  if (isName || isKnownName(inner) || isProgram(inner) || isVariableName(inner)) return quote;
+  if (isName || OPTION_OR_SIGN.test(inner) || isKnownName(inner) || isProgram(inner) || isVariableName(inner))
+    return quote;
   return inner.includes('/') && !/\s/.test(inner) ? `${quote[0]}${shownPath(inner)}${quote.at(-1)}` : HIDDEN;
 }
 

@@ -62,7 +62,7 @@ function wrongTypes(errors: readonly string[]): DrillError {
   return new DrillError(others.length > 0 ? `${first} (and ${others.length} more)` : first, {
     code: 'usage',
     blame: 'usage',
-    ...(others.length > 0 && { output: errors.join('\n') }),
+    ...(others.length > 0 && { output: errors.join('\n'), isOwnOutput: true }),
     hint: 'Correct the file, or skip the check of types with --no-check. No drill was started.',
   });
 }

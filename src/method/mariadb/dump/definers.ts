@@ -32,6 +32,7 @@ export async function findMissingDefiners(
     code: 'no-definer',
     node: server.task.node.name,
     output: [first, ...others].map((line) => line.toReversed().join(' is defined by ')).join('\n'),
+    isOwnOutput: true,
     hint: 'Dump the accounts, too (--all-databases; --system=users --insert-ignore of mariadb-dump), or create the user when the stack starts.',
   });
 }

@@ -4,6 +4,7 @@ import { type DrillError, finding, usage } from '../../../support/errors.ts';
 import { openDump } from '../../container/dump-format.ts';
 import { listRefused } from '../../container/refused.ts';
 import type { MariadbServer } from '../server.ts';
+import { harmlessOfDatabase } from '../../../support/said/database.ts';
 import { readOwnAccounts } from './accounts.ts';
 import { DumpNotes } from './notes.ts';
 import { runToEnd } from './run-to-end.ts';
@@ -51,11 +52,14 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
   const { name: node } = task.node;
   const where = `(service ${task.service})`;
   if (notes.message !== undefined)
-    return finding(`the dump has a message of the program that wrote it: ${notes.message} ${where}`, {
-      node,
-      code: 'dump-has-message',
-      hint: 'Write its standard error to another file: no client can load such a dump.',
-    });
+    return finding(
+      `the dump has a message of the program that wrote it: ${harmlessOfDatabase(notes.message)} ${where}`,
+      {
+        node,
+        code: 'dump-has-message',
+        hint: 'Write its standard error to another file: no client can load such a dump.',
+      },
+    );
   if (!notes.isCutOff) return undefined;
   return finding(`the dump is cut off: it has no "-- Dump completed" at its end ${where}`, {
     node,
@@ -71,5 +75,5 @@ export function requireNone(problems: Problems, loaded: string): void {
   if (first === undefined) return;
   const { code, node = '', hint = '', message } = first;
   const reasons = new Set(found.flatMap((one) => (one.output || one.message).split('\n')));
-  throw finding(message, { code, node, hint, output: listRefused(loaded, [...reasons]) });
+  throw finding(message, { code, node, hint, output: listRefused(loaded, [...reasons]), isOwnOutput: true });
 }

@@ -47,6 +47,7 @@ export async function runToEnd(
     code: FAILED,
     node: task.node.name,
     output: reasons.join('\n'),
+    isOwnOutput: true,
     hint: LOST.test(reason)
       ? 'Give the server room for the largest row, e.g. with --max-allowed-packet=1G, and load the dump again.'
       : 'The output has everything that the server did not take.',

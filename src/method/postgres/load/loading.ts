@@ -60,6 +60,7 @@ export class Loading {
       code: code ?? codeFor(reason, hint),
       node: task.node.name,
       output: listRefused(loaded, reasons),
+      isOwnOutput: true,
       hint,
     });
   }

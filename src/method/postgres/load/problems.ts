@@ -1,4 +1,5 @@
 // What psql reports of a script: which errors mean nothing, and what of the others can be shown. They quote rows, and passwords of roles.
+import { harmlessOfDatabase } from '../../../support/said/database.ts';
 
 const LINE = /^psql:(?:<stdin>:\d+:)? (ERROR|FATAL|PANIC|error|STATEMENT): +(?:([0-9A-Z]{5}): )?(.*)$/;
 
@@ -22,7 +23,7 @@ export class Problems {
     this.#add('');
     this.count++;
     this.#pending = { state, text };
-    if (kind !== 'ERROR') this.last = text;
+    if (kind !== 'ERROR') this.last = withoutRows(state, text);
   }
 
   /** Returns the reasons of those that are harmless, or of those that are not. */
@@ -77,12 +78,13 @@ const isExpected = (state: string, text: string, statement: string): boolean =>
   (state === '42710' && /^(?:role|extension|language) /.test(text));
 
 /**
- * Errors about the text of a value, a syntax error (which may be in one), and those that functions of users raise, quote values. Other
- * errors quote only names.
+ * Returns what may be shown of an error. Those about the text of a value, a syntax error (which may be in one), and those that functions of
+ * users raise, quote values even where these look like names.
  */
 export function withoutRows(state: string, text: string): string {
   if (/^(?:P0|38|39)/.test(state)) return `a function of the database raised an error (${state})`;
-  if (/^(?:22021|22P05)/.test(state)) return text.replace(/(?: with byte sequence|:) 0x[0-9a-f x]+/, '');
+  if (/^(?:22021|22P05)/.test(state))
+    return harmlessOfDatabase(text.replace(/(?: with byte sequence|:) 0x[0-9a-f x]+/, ''));
   // Only the first line of an error is here, and a value may go on in the next one.
-  return /^(?:22|42601)/.test(state) ? text.replace(/".*(?:"|$)/s, '"…"') : text;
+  return harmlessOfDatabase(/^(?:22|42601)/.test(state) ? text.replace(/".*(?:"|$)/s, '"…"') : text);
 }

@@ -101,7 +101,7 @@ export async function replayWal(
     const output = await until('the end of recovery', () =>
       run(psql).then(
         (done) => ({ done: done.trim() }),
-        (error: unknown) => ({ notYet: (error as DrillError).output ?? reasonOf(error) }),
+        (error: unknown) => ({ notYet: reasonOf(error) }),
       ),
     );
     const [lsn = '', time = ''] = output.split('|');

@@ -90,6 +90,7 @@ function endsEarly(
     return finding(`archived WAL: segment ${missing} is missing or truncated ${gap}`, {
       code: 'wal-gap',
       output: `later segments: ${unreachable.join(' ')}`,
+      isOwnOutput: true,
       hint,
     });
   return finding(`archived WAL: ends with segment ${contiguous.at(-1) ?? base.lastSegment} ${gap}`, {

@@ -34,6 +34,7 @@ export function swarmBuilder(
     finding(`rebuild stopped: ${reason}`, {
       code: 'rebuild-stopped',
       output: `created before: ${created.join(', ') || 'nothing'}`,
+      isOwnOutput: true,
       hint: 'Fix the cause, then restore to a fresh swarm, or remove what was created first: existing secrets are refused.',
       cause,
     });
