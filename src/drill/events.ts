@@ -142,6 +142,8 @@ export type JournalEvent = { readonly t: number } & (
       /** The command that runs this drill again with the same parameters. */
       readonly rerunCommand: string;
       readonly tags: readonly string[];
+      /** Set if the journal has only what is known to be harmless of other programs' words. That of an older program may have passwords and rows. */
+      readonly onlyHarmless?: true;
       /** Set if the drill restores a backup that was stored before it: its artifacts are what was read. */
       readonly stored?: true;
       /** Which backup was asked for instead of the newest: a day, a moment, or a name in the store. */

@@ -63,6 +63,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
   journal.write({
     event: 'plan',
     journal: JOURNAL_VERSION,
+    onlyHarmless: true,
     name,
     title,
     failure: plan.failure ?? title,

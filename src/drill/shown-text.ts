@@ -63,9 +63,13 @@ export function withoutTyped(error: unknown, text: string, kind: keyof typeof SH
  * the digest of the file: a change of what is left out shows, too.
  */
 export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'plan'>): Promise<string> {
-  const text = await readFile(file, 'utf8');
+  return recordedText(file, await readFile(file, 'utf8'), 'find' in plan);
+}
+
+/** As `readRecordedText`, of a text that was read before. @param isStored whether the drill restores a stored backup */
+export function recordedText(file: string, text: string, isStored: boolean): string {
   const isYaml = !file.endsWith('.ts');
-  if (!isYaml && !('find' in plan) && !/\bstoredBackup\(/.test(text)) return text;
+  if (!isYaml && !isStored && !/\bstoredBackup\(/.test(text)) return text;
   const fields = isYaml ? salvageYaml(text) : {};
   const lines = Object.entries(typeof fields === 'object' && fields !== null ? fields : {}).map(
     ([name, value]) => yamlLine({ [name]: withoutTexts(value, name === 'env') }),

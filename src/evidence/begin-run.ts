@@ -76,6 +76,7 @@ export async function beginRun(request: BeginRequest) {
       pid: process.pid,
       host: hostname(),
       owner,
+      onlyHarmless: true,
       ...(Object.keys(formerly).length > 0 && { formerly }),
       ...(plan.facts?.retention && { keep: plan.facts.retention.keep }),
       // A machine may have several checkouts.

@@ -11,6 +11,7 @@ import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../report/unreported.ts';
 import { ownerIsAlive } from '../support/owner.ts';
 import { type PastResult, type PastRun, type RunState, runWithoutEnd } from './past-run.ts';
+import { readShownReasons } from './shown-reasons.ts';
 
 export type History = Awaited<ReturnType<typeof readHistory>>;
 
@@ -18,7 +19,7 @@ export type History = Awaited<ReturnType<typeof readHistory>>;
 export async function readHistory(reports: string, ledger?: string) {
   const text = ledger ?? (await readLedgerText(reports));
   const damaged = new Set(await findBreaks(reports, text));
-  const recorded = listRuns(text, damaged, reports);
+  const recorded = listRuns(text, damaged, reports, await readShownReasons(reports));
   const older = readOlderRuns(reports, new Set(recorded.map(({ directory }) => directory)));
   const all = [...recorded, ...older.map(known)].sort((a, b) => b.startedAt.localeCompare(a.startedAt));
   return {
@@ -41,8 +42,9 @@ const END = /"event":"end",.*"run":"([^"]*)"/;
  * @param ledger its text
  * @param damaged gets the numbers, counted from 1, of lines that are not entries, as soon as they are parsed
  * @param reports the directory of the runs
+ * @param shown returns what is shown of a reason
  */
-function listRuns(ledger: string, damaged: Set<number>, reports: string) {
+function listRuns(ledger: string, damaged: Set<number>, reports: string, shown: (reason: string) => string) {
   const lines = wholeLines(ledger);
   const parse = (index: number): LedgerEntry | undefined => {
     const entry = parseEntry(lines[index] ?? '');
@@ -84,7 +86,7 @@ function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     const today = (drill: string): string => laterName(renames, drill, startedAt);
     const renamed = drills.map((one): PastResult => {
       const drill = today(one.drill);
-      return drill === one.drill ? one : { ...one, drill, then: one.drill };
+      return { ...one, reason: shown(one.reason), ...(drill !== one.drill && { drill, then: one.drill }) };
     });
     return {
       ...describeLater(directory),

@@ -1,4 +1,4 @@
-// swarm-drill clean: removes leftovers of runs that were killed, found by label; and the files of old runs, if asked for.
+// swarm-drill clean: removes leftovers of runs that were killed, found by label; if asked for, the files of old runs, or the secrets that older releases have shown.
 import { Command } from 'commander';
 import { usage } from '../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
@@ -8,16 +8,30 @@ import { engineOption, evidenceOption, signingKeyFdOption, signingKeyOption } fr
 
 interface Options extends CleanRunsOptions, CleanEngineOptions {
   readonly oldRuns?: boolean;
+  readonly published?: boolean;
 }
 
-/** Options about the engine. All others are for --old-runs. */
-const OF_ENGINE: readonly string[] = ['engine', 'all', 'lab'];
+/** The options of each task. */
+const TASKS = {
+  engine: ['--engine', '--all', '--lab'],
+  '--old-runs': [
+    '--old-runs',
+    '--keep',
+    '--reports',
+    '--evidence',
+    '--dry-run',
+    '--signing-key',
+    '--signing-key-fd',
+  ],
+  '--published': ['--published', '--reports', '--evidence', '--dry-run'],
+} satisfies Record<string, readonly string[]>;
 
 const examples = `
 Examples:
   swarm-drill clean                                removes what killed runs left in the engine
   swarm-drill clean --old-runs --keep 400d         removes the files of runs older than 400 days, except what the
-                                                   ledger needs; the ledger records each removal`;
+                                                   ledger needs; the ledger records each removal
+  swarm-drill clean --published --dry-run          says where reports of older releases may show passwords or rows`;
 
 export const cleanSubcommand = new Command('clean')
   .description('remove what killed runs left in the engine')
@@ -32,28 +46,46 @@ export const cleanSubcommand = new Command('clean')
     '--keep <time>',
     'with --old-runs: how long to keep files, e.g. 400d (default: as evidence.yml says)',
   )
-  .option('--reports <directory>', 'with --old-runs: where reports of runs are', DEFAULT_REPORTS)
+  .option(
+    '--published',
+    'remove passwords and rows from the reports of older releases, where no signature covers them',
+  )
+  .option(
+    '--reports <directory>',
+    'with --old-runs or --published: where reports of runs are',
+    DEFAULT_REPORTS,
+  )
   .addOption(evidenceOption())
-  .option('--dry-run', 'with --old-runs: only print what would be removed')
+  .option('--dry-run', 'with --old-runs or --published: only print what would be removed')
   .addOption(signingKeyOption())
   .addOption(signingKeyFdOption())
   .addHelpText('after', examples)
-  .action(async ({ engine, all, lab, oldRuns = false, ...options }: Options, command: Command) => {
-    requireOneTask(command, oldRuns);
-    if (oldRuns) return (await import('./clean-runs.ts')).cleanRuns(options);
-    return (await import('./clean-engine.ts')).cleanEngine({ engine, all, lab });
-  });
+  .action(
+    async (
+      { engine, all, lab, oldRuns = false, published = false, ...options }: Options,
+      command: Command,
+    ) => {
+      requireOneTask(command, oldRuns ? '--old-runs' : published ? '--published' : 'engine');
+      if (oldRuns) return (await import('./clean-runs.ts')).cleanRuns(options);
+      if (published) return (await import('./clean-published.ts')).cleanPublished(options);
+      await (await import('./clean-engine.ts')).cleanEngine({ engine, all, lab });
+      if (lab === undefined) await (await import('./clean-published.ts')).offerPublished(options.reports);
+    },
+  );
 
 /** An option that is not about the task would be ignored, and `clean --dry-run` would remove things. @throws DrillError `usage` */
-function requireOneTask(command: Command, oldRuns: boolean): void {
-  const wrong = command.options.filter((option) => {
-    const name = option.attributeName();
-    return command.getOptionValueSource(name) === 'cli' && OF_ENGINE.includes(name) === oldRuns;
-  });
+function requireOneTask(command: Command, task: keyof typeof TASKS): void {
+  const wrong = command.options.filter(
+    (option) =>
+      command.getOptionValueSource(option.attributeName()) === 'cli' &&
+      !TASKS[task].includes(option.long ?? ''),
+  );
   if (wrong.length === 0) return;
   const flags = wrong.map(({ long }) => long).join(', ');
-  throw usage(
-    `options that are ${oldRuns ? 'not' : 'only'} for --old-runs: ${flags}`,
-    `${oldRuns ? 'Omit them' : 'Add --old-runs to remove files of old runs'}. Nothing was removed.`,
-  );
+  throw task === 'engine'
+    ? usage(
+        `options that are only for --old-runs: ${flags}`,
+        'Add --old-runs to remove files of old runs, or --published. Nothing was removed.',
+      )
+    : usage(`options that are not for ${task}: ${flags}`, 'Omit them. Nothing was removed.');
 }

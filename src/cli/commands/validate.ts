@@ -5,7 +5,7 @@ import { isNamed } from '../../lab/image/images.ts';
 import { checkImage } from '../../lab/named/check.ts';
 import type { ImageSource } from '../../lab/named/find.ts';
 import { findSource } from '../../lab/named/sources.ts';
-import { type DrillError, hintOf, reasonOf, shownOutput } from '../../support/errors.ts';
+import { hintOf, reasonOf, shownOutput } from '../../support/errors.ts';
 import { checkStores } from '../../stack/typescript/declared-stores.ts';
 import { EXIT } from '../exit-codes.ts';
 import { requireStartable, selectDrills } from '../select/drill-files.ts';

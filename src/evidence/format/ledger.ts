@@ -76,6 +76,10 @@ export const StartEntry = z.object({
   keep: z.string().optional().describe('how long evidence.yml promised to keep the files, e.g. 400d'),
   /** Where the files of the run stay: `here`, next to the ledger; for a ledger on a branch the CI job or the machine. */
   files: z.string().optional(),
+  onlyHarmless: z
+    .literal(true)
+    .optional()
+    .describe('its reasons have nothing that may be a password or a row'),
 });
 export const EndEntry = z.object({ ...common, event: z.literal('end'), ...outcome });
 export const MergeEntry = z.object({

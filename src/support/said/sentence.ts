@@ -40,7 +40,7 @@ const AFTER_NUMBER =
   /^(?:bytes?|[kmgt]i?b|seconds?|ms|s|minutes?|hours?|days?|errors?|files?|rows?|tables?|lines?|times?|of|tasks?)$/i;
 /** Of private networks and this machine. */
 const PRIVATE_ADDRESS = /^(?:10|127|172\.(?:1[6-9]|2\d|3[01])|192\.168)(?:\.\d{1,3}){2,3}$/;
-const BEFORE_ID = /^(?:snapshot|pack|blob|tree|index|archive|layer|commit|id)$/i;
+const BEFORE_ID = /^(?:snapshot|pack|blob|tree|index|archive|layer|commit|id|container|instance)$/i;
 
 /** Names of products, which stand in the middle of a sentence. */
 const PRODUCTS =

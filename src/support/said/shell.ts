@@ -97,7 +97,7 @@ const isKnownIdentifier = (text: string): boolean =>
 const isHarmlessValue = (part: string): boolean =>
   isKnownName(part) ||
   VARIABLE.test(part) ||
-  /^(?:[a-z]|\d{1,3}|\d{1,3}(?:\.\d{1,3}){3}|[*?.]+|r[ow]|-|[!=]=?|\]\]?)?$/.test(part);
+  /^(?:[a-z]|\d{1,3}|\d{1,3}(?:\.\d{1,3}){3}|[*?.]+|r[ow]|true|false|-|[!=]=?|\]\]?)?$/.test(part);
 
 const OF_PATH = /^(?:\.{0,2}\/|~\/|\$\{?\w+\}?\/|\w[\w.-]*\/)/;
 const OF_FILE = /[\w}*]\.(?:sql|tar|t?gz|dump|ya?ml|sh|env|zst|age|gpg|conf|archive|zip)\b/;

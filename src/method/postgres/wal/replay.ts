@@ -1,6 +1,6 @@
 // Replays archived WAL in a server that only this program can connect to, and compares where it stopped with what was expected.
 import { posix } from 'node:path';
-import { finding, reasonOf, type DrillError } from '../../../support/errors.ts';
+import { finding, reasonOf } from '../../../support/errors.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { withSidecarServer } from '../../container/sidecar.ts';
 import type { Volume } from '../../container/volume.ts';

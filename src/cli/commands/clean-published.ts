@@ -1,0 +1,69 @@
+// swarm-drill clean --published: finds passwords and rows in the reports of older releases, and removes those that no signature covers.
+import { existsSync } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { LEDGER_FILE } from '../../evidence/format/files.ts';
+import { readHistory } from '../../history/history.ts';
+import { addShownReasons } from '../../history/shown-reasons.ts';
+import { updateHistory } from '../../nights/history/update.ts';
+import { findPublished, placesIn, type PublishedRun } from '../../nights/published/find.ts';
+import { rewriteRuns } from '../../nights/published/rewrite.ts';
+import { count } from '../../support/count.ts';
+import { usage } from '../../support/errors.ts';
+import { withLock } from '../../support/lock.mjs';
+import { asReachedHere } from '../../support/project.ts';
+import type { CleanRunsOptions } from './clean-runs.ts';
+
+const WHAT_TO_DO =
+  'what to do: Change each password that these places showed, and remove the copies that CI and mail have. ' +
+  'docs/evidence.md#secrets-in-older-reports has the steps, also for what stays.';
+
+/** @throws DrillError `usage` if there is no such directory, or a run has not ended */
+export async function cleanPublished({ reports, evidence, dryRun = false }: CleanRunsOptions): Promise<void> {
+  if (!existsSync(reports))
+    throw usage(`${reports}: no such directory`, 'Name that of the runs with --reports.');
+  const runs = dryRun ? await findPublished(await readHistory(reports)) : await removePublished(reports);
+  if (!dryRun && runs.length > 0) await updateHistory({ reports, evidence });
+  const showing = runs.filter((run) => placesIn(run).length > 0);
+  for (const run of showing) {
+    const done = run.cover ? `stays, ${run.cover} covers it` : dryRun ? 'would be removed' : 'removed';
+    console.log(`${join(reports, run.directory)}: ${done}`);
+    for (const place of placesIn(run)) console.log(`  ${place}`);
+  }
+  const covered = showing.filter(({ cover }) => cover).length;
+  console.log(
+    `runs ${dryRun ? 'to clean' : 'cleaned'}: ${showing.length - covered}, that stay as they are: ${covered}`,
+  );
+  if (showing.length > 0) console.log(asReachedHere(WHAT_TO_DO));
+}
+
+const removePublished = async (reports: string): Promise<PublishedRun[]> =>
+  withLock(join(await realpath(reports), LEDGER_FILE), async () => {
+    const history = await readHistory(reports);
+    const running = history.runs().find(({ state }) => state === 'running');
+    if (running)
+      throw usage(
+        `${join(reports, running.directory)}: the run has not ended`,
+        'Wait until it ends. Nothing was changed.',
+      );
+    const runs = await findPublished(history);
+    const uncovered = runs.filter(({ cover }) => !cover);
+    if (uncovered.length > 0) await rewriteRuns(reports, uncovered);
+    await addShownReasons(
+      reports,
+      new Map(runs.flatMap(({ cover, reasons }) => (cover ? [...reasons] : []))),
+    );
+    return runs;
+  });
+
+/** Says how to go on, if older runs in this directory may show secrets. */
+export async function offerPublished(reports: string): Promise<void> {
+  const showing = (await findPublished(await readHistory(reports))).filter((run) => placesIn(run).length > 0);
+  if (showing.length === 0) return;
+  console.log(
+    asReachedHere(
+      `found: ${count(showing.length, 'run')} of an older release in ${reports} may show passwords or rows: ` +
+        '`swarm-drill clean --published --dry-run` says where',
+    ),
+  );
+}
