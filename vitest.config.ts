@@ -30,6 +30,7 @@ export default defineConfig({
           testTimeout: 60_000,
           // The files share their modules, whose loading would take as long as the tests. So no test may leave anything changed.
           isolate: false,
+          setupFiles: 'test/support/forget-known.ts',
           restoreMocks: true,
           unstubEnvs: true,
         },

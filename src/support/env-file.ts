@@ -1,10 +1,15 @@
 // Reads files of variables as people write them for a shell (`export NAME="value"`), for systemd or for Docker.
 import { usage } from './errors.ts';
 import { readText } from './read-text.ts';
+import { isSecret } from './redact-passwords.ts';
+import { knowSecrets } from './said/names.ts';
 
 /** @throws DrillError `usage` that names file and line, never a value */
-export const readEnvFile = async (file: string): Promise<Readonly<Record<string, string>>> =>
-  parseEnvFile(await readText(file), file);
+export async function readEnvFile(file: string): Promise<Readonly<Record<string, string>>> {
+  const values = parseEnvFile(await readText(file), file);
+  knowSecrets(Object.entries(values).flatMap(([name, value]) => (isSecret(name) ? value : [])));
+  return values;
+}
 
 /** A quoted value may span lines. In any other value, an unclosed quote is an ordinary character. */
 const VALUE = [

@@ -48,9 +48,10 @@ async function breaking() {
 `;
 
 /** One process for all drills: each watches from its beginning. */
-const RUNNER = `import { watchUnhandled } from '${ROOT}/src/cli/jobs/unhandled.ts';
+const RUNNER = `import { traceOrigins, watchUnhandled } from '${ROOT}/src/cli/jobs/unhandled.ts';
 import { InMemoryApplication, outagePlan, runInMemory } from '${ROOT}/test/support/in-memory-drill.ts';
 
+traceOrigins();
 const outcomes = [];
 for (const name of process.argv.slice(2)) {
   let printed = '';

@@ -141,7 +141,7 @@ test('does not repeat a refused login, nor show the password that the server rep
     },
   });
   const delivery = await send(mail(server.port, login));
-  expect(delivery?.reason).toContain('bad password [secret]');
+  expect(delivery?.reason).toContain('bad password …');
   expect(JSON.stringify(delivery)).not.toContain(PASSWORD);
   expect(logins).toBe(1);
 });

@@ -12,11 +12,21 @@ type Traced = Promise<unknown> & { [ORIGIN]?: { readonly stack?: string } };
 /** Between the call in the drill and the promise that it returns are a few functions. */
 const FRAMES = 10;
 
-/** Watches from now on. Some microseconds for each promise: a stack is only written out when it is read. */
+let isTracing = false;
+
+/**
+ * Call it before code of a drill is loaded. It takes some microseconds for each promise, which is a tenth of the start of the program, and a drill
+ * in YAML has no code.
+ */
+export function traceOrigins(): void {
+  if (!isTracing) promiseHooks.onInit(recordOrigin);
+  isTracing = true;
+}
+
+/** Watches from now on. */
 export function watchUnhandled(): UnhandledErrors & { readonly forget: () => void } {
   const thrown: Error[] = [];
   const rejected = new Map<Promise<unknown>, Error>();
-  promiseHooks.onInit(recordOrigin);
   process.on('unhandledRejection', (cause, promise: Traced) => {
     console.error(`not handled: ${describeError(cause)}`);
     const place = ownPlace(promise[ORIGIN]?.stack, cause);
@@ -56,7 +66,6 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
  * error ends the program, as it does without a listener.
  */
 export function tolerateDrillFiles(): void {
-  promiseHooks.onInit(recordOrigin);
   process.on('unhandledRejection', (cause, promise: Traced) => {
     if (ownPlace(promise[ORIGIN]?.stack, cause) === undefined) throw cause;
     console.error(`not handled: ${describeError(cause)}`);

@@ -10,7 +10,7 @@ import { endWithProgram } from '../jobs/lifeline.ts';
 import { diedOf, type DrillEnd, type FromWatched, type Start, type ToDrill } from '../jobs/messages.ts';
 import { createRuntime } from '../jobs/runtime.ts';
 import { drillOptions } from '../jobs/settings.ts';
-import { watchUnhandled } from '../jobs/unhandled.ts';
+import { watchUnhandled, traceOrigins } from '../jobs/unhandled.ts';
 import { startTypeCheck } from '../runner/types/type-check.ts';
 import { LineView } from '../terminal/line-view.ts';
 import { createPalette } from '../terminal/palette.ts';
@@ -23,6 +23,7 @@ import { firstChanged, readSources } from './what-changed.ts';
 type Event = { readonly type: 'save'; readonly at: number } | { readonly type: 'again' | 'over' | 'stop' };
 
 endWithProgram();
+traceOrigins();
 const unhandled = watchUnhandled();
 process.once('message', (message) => void serve(message as Start));
 

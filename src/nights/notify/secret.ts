@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { DrillError } from '../../support/errors.ts';
 import { decodeText } from '../../support/read-text.ts';
 import { systemReason } from '../../support/system-error.ts';
+import { knowSecrets } from '../../support/said/names.ts';
 
 /** The secrets of one target. They are in no log and in no JSON: their fields are private. */
 export class Secrets {
@@ -31,6 +32,7 @@ export class Secrets {
     const value = file === undefined ? process.env[variable ?? '']?.trim() : await this.#readFile(file);
     if (!value) throw missing(`the environment variable ${variable} is not set`, 'Set it for the job');
     this.#values.add(value);
+    knowSecrets([value]);
     return value;
   }
 

@@ -9,6 +9,7 @@ import type { Swarm } from '../../swarm/swarm.ts';
 import type { ObjectFacts, StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { typedCommand } from '../../support/program/typed-command.ts';
+import { knowSecrets } from '../../support/said/names.ts';
 
 type ValueSource = NonNullable<BackupDrill['secrets']>[string];
 
@@ -59,6 +60,12 @@ export async function readExternalValues(
 
 /** Errors contain neither the value nor what a command printed. */
 export async function readValue(where: string, source: ValueSource, base: string): Promise<Buffer> {
+  const value = await readSource(where, source, base);
+  knowSecrets([value.toString().trim()]);
+  return value;
+}
+
+async function readSource(where: string, source: ValueSource, base: string): Promise<Buffer> {
   if ('env' in source) {
     const value = process.env[source.env];
     if (value) return Buffer.from(value);

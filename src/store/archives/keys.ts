@@ -3,6 +3,7 @@ import { readBytes, readText } from '../../support/read-text.ts';
 import type { StoreSource } from '../source.ts';
 import type { Store } from '../store.ts';
 import { readToolEnvironment, resolvePath } from '../tool.ts';
+import { knowSecrets } from '../../support/said/names.ts';
 import type { Keys } from './unseal.ts';
 
 /** GPG uses those of this account. */
@@ -17,6 +18,7 @@ export async function readKeys(
   const path = (name?: string) => (name === undefined ? undefined : resolvePath(base, name));
   const [keyFile, passphraseFile] = [path(key), path(file)];
   const written = passphraseFile && (await readText(passphraseFile)).replace(/\n$/, '');
+  knowSecrets([written]);
   return {
     keyFile,
     key: keyFile === undefined ? undefined : await readBytes(keyFile),

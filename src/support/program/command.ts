@@ -2,6 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { execa, ExecaError, type Options } from 'execa';
+import { knowNames } from '../said/names.ts';
 import { adviceIn, commandName, commandReason } from './command-reason.ts';
 import { hasRefused } from './machine-failure.ts';
 import { DrillError } from '../errors.ts';
@@ -114,6 +115,8 @@ export const filter = (program: string, args: readonly string[], input: Readable
 
 function explain(cause: unknown, argv: readonly string[], known: string | undefined): unknown {
   if (!(cause instanceof ExecaError)) return cause;
+  // The program may repeat the paths that it was given.
+  knowNames(argv.filter((word) => /^\/[^\s@=]*$/.test(word)));
   const missing = cause.code === 'ENOENT';
   const output = [cause.stdout, cause.stderr].filter((text) => typeof text === 'string').join('\n');
   const command = commandName(argv);

@@ -1,7 +1,8 @@
-// Names that a drill may repeat: those that its user has given to services, volumes and files.
+// What a drill knows of its user's texts: names of services, volumes and files, which it may repeat, and passwords, which it must not.
 
 const names = new Set<string>();
 const pathParts = new Set<string>();
+const secrets = new Set<string>();
 
 /** Shorter ones may be a part of anything. */
 const SHORTEST_NAME = 2;
@@ -18,3 +19,20 @@ export function knowNames(found: Iterable<string | undefined>): void {
 export const isKnownName = (text: string): boolean => names.has(text);
 
 export const isKnownPathPart = (text: string): boolean => names.has(text) || pathParts.has(text);
+
+/** A shorter password may be a word such as `postgres`: where it is missing in a sentence, everybody can tell which. */
+const SHORTEST_SECRET = 9;
+
+/** Passwords are hidden even if they consist of usual words. */
+export function knowSecrets(values: Iterable<string | undefined>): void {
+  for (const value of values)
+    if (value !== undefined && value.length >= SHORTEST_SECRET && !value.startsWith('/')) secrets.add(value);
+}
+
+export const withoutSecrets = (text: string): string =>
+  [...secrets].reduce((rest, secret) => (names.has(secret) ? rest : rest.replaceAll(secret, '…')), text);
+
+/** For a process that goes on with another project. */
+export function forgetKnown(): void {
+  for (const known of [names, pathParts, secrets]) known.clear();
+}

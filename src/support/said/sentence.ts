@@ -2,7 +2,7 @@
 // name or a password. Shown is what is known to be harmless; everything else is `…`.
 import { constants } from 'node:os';
 import { noteInFull } from './in-full.ts';
-import { isKnownName } from './names.ts';
+import { isKnownName, withoutSecrets } from './names.ts';
 import { shownPath, shownUrl } from './path.ts';
 import { isProgram } from './programs.ts';
 import { KNOWN_WORDS } from './words.ts';
@@ -129,7 +129,7 @@ function messageIn(line: string): string {
  * @param said what somebody else's program has printed
  */
 export function harmless(said: string): string {
-  const line = messageIn(said.trim()).slice(0, LONGEST_LINE);
+  const line = messageIn(withoutSecrets(said).trim()).slice(0, LONGEST_LINE);
   let before = '';
   let told = 0;
   const text = line.replaceAll(PARTS, (part: string, ...rest: unknown[]) => {

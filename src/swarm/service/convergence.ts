@@ -4,6 +4,7 @@ import { harmless } from '../../support/said/sentence.ts';
 import type { TaskInspection } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import type { Node } from '../node/node.ts';
+import { knowNames } from '../../support/said/names.ts';
 import { isJob, isSteady, placeOf, timeOf } from './steady.ts';
 import { readProgress, type ServiceProgress } from './task-progress.ts';
 
@@ -33,7 +34,14 @@ export function describeMissing(progress: ServiceProgress, isThere: (task: TaskI
   if (running.length === desired) return undefined;
   const waiting = due.find((task) => !running.includes(task));
   const last = failed[0] ?? (waiting?.Status.Err ? undefined : lastFailure(tasks, running));
-  const { Name } = service.Spec;
+  const { Name, TaskTemplate } = service.Spec;
+  const { Image = '', Mounts = [] } = TaskTemplate.ContainerSpec ?? {};
+  knowNames([
+    Name,
+    Image,
+    Image.replace(/@.*/, ''),
+    ...Mounts.flatMap(({ Source, Target }) => [Source, Target]),
+  ]);
   const done = finished.length > 0 || isJob(service) ? `, ${finished.length} finished` : '';
   const states = [
     ...(waiting ? [isRunning(waiting) && isThere(waiting) ? 'just started' : stateOf(waiting)] : []),

@@ -37,7 +37,7 @@ test('does not repeat a password that the command printed', async () => {
   const fetch = 'echo "login as $NAS_PASSWORD failed" >&2; exit 1';
   await expect(
     openStore({ fetch, env: 'nas.env', directory: 'stage' }, { base: stage.path }),
-  ).rejects.toMatchObject({ message: 'login as [secret] failed (the `fetch` command)' });
+  ).rejects.toMatchObject({ message: 'login as … failed (the `fetch` command)' });
 });
 
 test('finds the newest backup of the swarm state', async () => {

@@ -1,6 +1,6 @@
 // What may be shown of what other programs print.
 import { beforeAll, expect, test } from 'vitest';
-import { knowNames } from '../../../../src/support/said/names.ts';
+import { knowNames, knowSecrets } from '../../../../src/support/said/names.ts';
 import { harmless, harmlessLines } from '../../../../src/support/said/sentence.ts';
 
 beforeAll(() => knowNames(['shop', '/srv/dumps/shop.sql']));
@@ -49,4 +49,11 @@ test('of many lines, those stay that say something', () => {
   expect(harmlessLines('Anna Smith\nERROR:  out of memory\nERROR:  out of memory\n\nAnna')).toBe(
     'ERROR:  out of memory',
   );
+});
+
+test('a password that consists of usual words is left out once it is known', () => {
+  const line = 'login with correct default value failed';
+  expect(harmless(line)).toBe(line);
+  knowSecrets(['correct default value']);
+  expect(harmless(line)).toBe('login with … failed');
 });
