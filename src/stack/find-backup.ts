@@ -1,13 +1,13 @@
 // What a drill finds before any node starts: the newest backup, what else the restore needs, and what nothing brings back.
 import type { StoredBackup } from '../drill/plan.ts';
 import { readExternalValues, type ReadValue } from './deploy/externals.ts';
-import { canProve, findOrigins } from './origins/find.ts';
-import { requireEntries } from './origins/questions.ts';
+import { canProve, findOrigins } from './origins/find-origins.ts';
+import { requireEntries } from './origins/missing-entries.ts';
 import type { ReadDrill } from './read-drill.ts';
 import { findSwarmFile, type SwarmFile } from './restore/swarm/file.ts';
 import type { FoundBackup, Restorer } from './restorer.ts';
-import { intoFolder } from './runbook/targets.ts';
-import { type FindOptions, findStored, storesOf } from './stored/find.ts';
+import { intoFolder } from './runbook/runbook-targets.ts';
+import { type FindOptions, findStored, storesOf } from './stored/find-stored.ts';
 
 /** Returns how to look into the stores of the drill, which are opened anew. */
 export const findOptionsOf = ({ base, drill }: ReadDrill): FindOptions => ({

@@ -15,12 +15,12 @@ import type { Session, Stacks } from './deploy/session.ts';
 import type { BackupDrill } from './drill-file/definition.ts';
 import { addedVolumes, isFromBackup, type Target } from './drill-file/targets.ts';
 import { toQuestion } from './expect/questions.ts';
-import { findOrigins } from './origins/find.ts';
-import { describeEntry } from './origins/questions.ts';
+import { findOrigins } from './origins/find-origins.ts';
+import { describeEntry } from './origins/missing-entries.ts';
 import { findNamed } from './places/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from './restore/swarm/file.ts';
 import { FETCHED, isFetched, observe } from './stored/check-store.ts';
-import { type FindOptions, findTarget } from './stored/find.ts';
+import { type FindOptions, findTarget } from './stored/find-stored.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly drill: BackupDrill;

@@ -8,9 +8,9 @@ import type { BackupDrill } from './drill-file/definition.ts';
 import { pathsIn } from './drill-file/known-paths.ts';
 import { findTargets, type Target, withFullPaths } from './drill-file/targets.ts';
 import { withOneVolume } from './places/data.ts';
-import { readBroughtStacks } from './runbook/placed-stacks.ts';
+import { readBroughtStacks } from './runbook/brought-stacks.ts';
 import { planRunbook, type PlannedRunbook } from './runbook/plan.ts';
-import { findRunbookTargets } from './runbook/targets.ts';
+import { findRunbookTargets } from './runbook/runbook-targets.ts';
 
 export interface ReadDrill extends Stacks {
   /** Absolute path of the drill file. */

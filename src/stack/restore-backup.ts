@@ -6,10 +6,10 @@ import type { Session } from './deploy/session.ts';
 import { addedVolumes, copiesOf } from './drill-file/targets.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
 import { namesStacks, type ReadDrill } from './read-drill.ts';
-import { restoreSwarm } from './restore/swarm/restore.ts';
+import { restoreSwarm } from './restore/swarm/restore-swarm.ts';
 import type { FoundBackup, Restorer } from './restorer.ts';
 import { seeStarted } from './runbook/started.ts';
-import type { OnArtifact } from './stored/find.ts';
+import type { OnArtifact } from './stored/find-stored.ts';
 import type { RestoredStacks } from './verify/restored.ts';
 
 interface OnEmptySwarm {

@@ -4,19 +4,19 @@ import type { ProofRow } from '../model/disaster.ts';
 import type { StackFacts } from './compose/facts.ts';
 import type { Session } from './deploy/session.ts';
 import type { ReadDrill } from './read-drill.ts';
-import { DEFAULT_LIMIT, type Found, proveLost, restoreStacks } from './restore/restore.ts';
+import { DEFAULT_LIMIT, type FoundInStores, proveLost, restoreStacks } from './restore/restore-stacks.ts';
 import type { RestoredData } from './restore/restored-data.ts';
-import { withoutKnown } from './restore/swarm/contents.ts';
+import { withoutKnown } from './restore/swarm/swarm-contents.ts';
 import type { SwarmFile } from './restore/swarm/file.ts';
-import { dissolve } from './restore/swarm/restore.ts';
+import { dissolve } from './restore/swarm/restore-swarm.ts';
 import { checkRunbook, findForeign } from './runbook/foreign.ts';
-import { type BroughtAlong, readBroughtAlong } from './runbook/place.ts';
+import { type BroughtAlong, readBroughtAlong } from './runbook/brought-along.ts';
 import type { PlannedRunbook } from './runbook/plan.ts';
-import { type FollowedRunbook, followRunbook, proveNothingRuns } from './runbook/restore.ts';
-import { onlyNamed } from './runbook/targets.ts';
-import type { OnArtifact } from './stored/find.ts';
+import { type FollowedRunbook, followRunbook, proveNothingRuns } from './runbook/follow-runbook.ts';
+import { onlyNamed } from './runbook/runbook-targets.ts';
+import type { OnArtifact } from './stored/find-stored.ts';
 
-export interface FoundBackup extends Found {
+export interface FoundBackup extends FoundInStores {
   /** What people bring to the manager before they follow the runbook: nothing without one. */
   readonly broughtAlong: BroughtAlong;
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { readPostgres } from '../../src/stack/typescript/database.ts';
+import { readPostgres } from '../../src/stack/typescript/stack-database.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 
 const TABLES = 1500;

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { findOrigins } from '../../src/stack/origins/find.ts';
+import { findOrigins } from '../../src/stack/origins/find-origins.ts';
 import { readCommitted } from '../../src/stack/places/clone.ts';
-import { readStack } from '../../src/stack/compose/read.ts';
+import { readStack } from '../../src/stack/compose/read-stack.ts';
 import type { BackupDrillInput } from '../../src/stack/drill-file/definition.ts';
 import { listFiles } from '../../src/stack/deploy/host-files.ts';
 import { findTargets, withFullPaths } from '../../src/stack/drill-file/targets.ts';
-import { storesOf } from '../../src/stack/stored/find.ts';
+import { storesOf } from '../../src/stack/stored/find-stored.ts';
 
 let home = '';
 /** The project; its name is no problem either. */

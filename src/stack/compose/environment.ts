@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { reasonOf } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
-import type { ComposeFile } from './load.ts';
+import type { ComposeFile } from './load-compose-files.ts';
 import { fieldsOf, listOf, pairOf, pairsOf, textOf } from './raw.ts';
 
 /** @param name of the service */

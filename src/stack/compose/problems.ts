@@ -1,6 +1,6 @@
 // What `docker stack deploy` refuses, ignores or changes in the files of a stack.
 import type { ServiceFacts, StackFacts } from './facts.ts';
-import type { ComposeFile, Notes, Path } from './load.ts';
+import type { ComposeFile, Notes, Path } from './load-compose-files.ts';
 import { fieldsOf, isFields, listOf, textOf } from './raw.ts';
 
 const TOP = words('version services networks volumes secrets configs');

@@ -3,7 +3,7 @@ import { kindOfImage, kindOfService } from '../databases/recognise.ts';
 import { readMount, readPorts } from './entries.ts';
 import { readEnvironment } from './environment.ts';
 import type { MountFacts, Position, PortFacts, ServiceFacts } from './facts.ts';
-import type { ComposeFile } from './load.ts';
+import type { ComposeFile } from './load-compose-files.ts';
 import { commandOf, fieldsOf, isFields, listOf, textOf, textsOf } from './raw.ts';
 import { backupReason, schedulerReason } from './roles.ts';
 

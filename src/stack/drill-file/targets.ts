@@ -9,7 +9,7 @@ import { anonymousVolume, findPath, findService, sourceOf, usersOf } from '../pl
 import type { BackupDrill, RestoreEntry, Source } from './definition.ts';
 
 const DUMPS = ['postgres', 'mariadb', 'mysql', 'sqlite', 'valkey', 'redis'] as const;
-export type DumpKind = (typeof DUMPS)[number];
+export type DumpField = (typeof DUMPS)[number];
 
 interface Common {
   /** As in the drill file: `uploads`. */
@@ -32,7 +32,7 @@ export interface FilesTarget extends Common {
 
 export interface DumpTarget extends Common {
   readonly kind: 'dump';
-  readonly database: DumpKind;
+  readonly database: DumpField;
   readonly service: ServiceFacts;
   /** Pattern of the file in the backup. */
   readonly path: string;
@@ -163,7 +163,7 @@ function findTarget(
       services: [service.fullName],
     };
   }
-  const database = DUMPS.find((kind) => kind in entry) as DumpKind;
+  const database = DUMPS.find((kind) => kind in entry) as DumpField;
   const service = findService(name, stacks, `restore.${name}`);
   const found = service.database;
   if (found !== undefined && database !== 'sqlite' && familyOf(database) !== familyOf(found))
@@ -173,7 +173,7 @@ function findTarget(
     name,
     database,
     service,
-    path: (entry as Readonly<Record<DumpKind, string>>)[database],
+    path: (entry as Readonly<Record<DumpField, string>>)[database],
     roles: 'roles' in entry ? entry.roles : undefined,
     databaseName: 'database' in entry ? entry.database : undefined,
     file: runsSql({ database })

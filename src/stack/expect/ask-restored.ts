@@ -1,7 +1,7 @@
 // Asks restored stacks what the drill expects. Nobody has to wait for a service that can't answer.
 import type { Seconds } from '../../support/clock.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
-import { isLacking } from '../origins/find.ts';
+import { isLacking } from '../origins/find-origins.ts';
 import { findAbsent } from './absent.ts';
 import { type Answered, askAll, sinceStart, WITH_DATA } from './ask.ts';
 import type { Question } from './question.ts';

@@ -2,7 +2,7 @@
 import type { Session } from '../deploy/session.ts';
 import type { BackupDrill, Expectation } from '../drill-file/definition.ts';
 import type { Target } from '../drill-file/targets.ts';
-import type { StoredTarget } from '../stored/find.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 import type { Question } from './question.ts';
 import { toQuestion } from './questions.ts';
 

@@ -1,6 +1,6 @@
 // Writes a proposed drill file line by line, with a mark where only the user knows the value.
 import { yamlLine } from '../../support/yaml.ts';
-import type { Entry } from './restore.ts';
+import type { Entry } from './restore-entries.ts';
 
 export interface Todo {
   readonly line: number;

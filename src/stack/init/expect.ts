@@ -2,9 +2,9 @@
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { addressOf, mostTelling, proposeQuestion } from '../expect/proposal.ts';
 import { fullPath, usersOf } from '../places/lookup.ts';
-import { primariesOf } from '../stored/search/dumps.ts';
+import { primariesOf } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
-import type { Entry } from './restore.ts';
+import type { Entry } from './restore-entries.ts';
 
 export function proposeExpectations(
   stack: StackFacts,

@@ -5,7 +5,7 @@ import { basename, dirname, join, posix, relative } from 'node:path';
 import { readText } from '../../support/read-text.ts';
 import { isWithin } from '../places/project.ts';
 import { OF_EACH_HOST } from '../runbook/foreign.ts';
-import { readRunbook } from '../runbook/read.ts';
+import { readRunbook } from '../runbook/read-runbook.ts';
 import { readScript, type ScriptFacts } from './read-script.ts';
 
 export interface FoundRunbook {

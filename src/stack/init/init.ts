@@ -6,7 +6,7 @@ import { readEnvFile } from '../../support/env-file.ts';
 import { usage } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { writeAtomically } from '../../support/write-file.ts';
-import { placeholdersOf, readStack } from '../compose/read.ts';
+import { placeholdersOf, readStack } from '../compose/read-stack.ts';
 import { isStackName } from '../drill-file/definition.ts';
 import { findRunbook } from './find-runbook.ts';
 import { proposeDrill } from './propose.ts';

@@ -7,7 +7,7 @@ import { countLines } from './count-lines.ts';
 import { DrillText } from './drill-text.ts';
 import { findElsewhere } from './elsewhere.ts';
 import { proposeExpectations } from './expect.ts';
-import { type Entry, proposeRestore } from './restore.ts';
+import { type Entry, proposeRestore } from './restore-entries.ts';
 
 const OTHER_STACK = 'TODO-stack';
 const OTHER_VOLUME = 'TODO-volume';
@@ -32,7 +32,7 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
 
   const archive = readArchive(stack);
   const sources = stored ?? archive;
-  const found = proposeRestore(stack, sources, await findOpen(stack, stored));
+  const found = proposeRestore(stack, sources, await findMissingEntries(stack, stored));
   const expected = proposeExpectations(stack, found, sources);
   const restore = found.map((entry) => withOwnArchive(entry, sources));
   const [elsewhere] = findElsewhere(stack);
@@ -116,7 +116,7 @@ const externalValues = (objects: readonly ObjectFacts[]): Entry[] =>
     }));
 
 /** Finds the places that need an entry, if the drill leaves out what `init` proposes. */
-export async function findOpen(
+export async function findMissingEntries(
   stack: StackFacts,
   stored: Sources | undefined,
 ): Promise<readonly PlaceWithoutEntry[]> {

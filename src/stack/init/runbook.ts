@@ -2,15 +2,15 @@
 import { basename, relative } from 'node:path';
 import { readEnvFile } from '../../support/env-file.ts';
 import type { StackFacts, Variable } from '../compose/facts.ts';
-import { placeholdersOf } from '../compose/read.ts';
+import { placeholdersOf } from '../compose/read-stack.ts';
 import { readArchive } from '../stored/search/archive.ts';
-import { primariesOf } from '../stored/search/dumps.ts';
+import { primariesOf } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
 import { DrillText } from './drill-text.ts';
 import { proposeExpectations } from './expect.ts';
 import { type FoundRunbook, isBackup } from './find-runbook.ts';
-import { findOpen } from './propose.ts';
-import { type Entry, proposeRestore } from './restore.ts';
+import { findMissingEntries } from './propose.ts';
+import { type Entry, proposeRestore } from './restore-entries.ts';
 
 const SECRET = /pass(?:word|phrase|wd)?|secret|token|key|credential|\.env$/i;
 
@@ -107,7 +107,7 @@ export async function proposeRunbookDrill(
   text.addAll('restore', proposed.restore);
   text.addAll('runbook', proposed.runbook);
   // What a drill would restore by itself shows what can be asked.
-  const restored = proposeRestore(stack, sources, await findOpen(stack, stored));
+  const restored = proposeRestore(stack, sources, await findMissingEntries(stack, stored));
   const expected = proposeExpectations(stack, restored, sources).map((one) => guess(one, stack, sources));
   const none = {
     value: { command: 'TODO-command', in: 'TODO-service', 'at-least': 1 },

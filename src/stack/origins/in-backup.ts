@@ -8,7 +8,7 @@ import { findPlace } from '../stored/search/folders.ts';
 import { listNight } from '../stored/search/look-into.ts';
 import type { PlaceWithoutEntry } from './sort.ts';
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
-import type { FindOptions } from '../stored/find.ts';
+import type { FindOptions } from '../stored/find-stored.ts';
 
 /** Returns the stores of a drill. @param withFetched also those whose `fetch` command has to run first */
 export function storesIn(

@@ -64,7 +64,7 @@ export async function sortPlaces(stacks: readonly StackFacts[], options: SortOpt
   };
 }
 
-interface Context extends SortOptions {
+interface SortContext extends SortOptions {
   readonly stack: StackFacts;
   /** A service of another one may write to the same folder. */
   readonly stacks: readonly StackFacts[];
@@ -88,7 +88,7 @@ async function sortStack(
 }
 
 /** @returns `along`: paths that come with the project without an entry; `elsewhere`: places that do not */
-async function sortKept(context: Context) {
+async function sortKept(context: SortContext) {
   const { stack, targets, running, project } = context;
   const withoutEntry: PlaceWithoutEntry[] = [];
   const along: string[] = [];
@@ -129,7 +129,7 @@ async function sortKept(context: Context) {
 async function bring(
   along: readonly string[],
   elsewhere: readonly string[],
-  { stack, targets, running, project }: Context,
+  { stack, targets, running, project }: SortContext,
 ) {
   const isUsed = ({ services }: Target): boolean =>
     running.some(({ fullName }) => services.includes(fullName));
@@ -157,7 +157,7 @@ async function bring(
 
 async function comesAlong(
   place: KeptPlace,
-  { project, stacks, isStored }: Pick<Context, 'project' | 'stacks' | 'isStored'>,
+  { project, stacks, isStored }: Pick<SortContext, 'project' | 'stacks' | 'isStored'>,
 ): Promise<boolean> {
   const mounted = project.look(place.name);
   const { isInside, type, clone } = mounted;

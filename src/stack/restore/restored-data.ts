@@ -1,8 +1,8 @@
 // What came back for each entry of `restore`, in whatever way it was restored.
 import type { Counted } from '../../model/contents.ts';
-import type { Loaded } from './dumps.ts';
+import type { Loaded } from './load-dumps.ts';
 import type { Arrived } from './files.ts';
-import type { LoadedByTool } from './load/load.ts';
+import type { LoadedByTool } from './load/load-with-tool.ts';
 
 export type RestoredEntry =
   ({ readonly kind: 'files' } & Arrived) | ({ readonly kind: 'dump' } & Loaded) | RestoredByTool;

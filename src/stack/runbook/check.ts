@@ -1,7 +1,7 @@
 // Whether each line of a runbook does its work: scripts go on after an error, and end as if nothing had happened.
 import type { Check } from '../../model/check.ts';
 import { WORKS_AGAIN } from './judge.ts';
-import type { FollowedRunbook } from './restore.ts';
+import type { FollowedRunbook } from './follow-runbook.ts';
 
 export const runbookWorks = ({ runbook, trouble, worksAgain }: FollowedRunbook): Check => ({
   name: `${runbook.name}: no line fails`,

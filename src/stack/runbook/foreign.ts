@@ -5,7 +5,7 @@ import { shownPath } from '../../support/said/path.ts';
 import { isWithin } from '../places/project.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
-import { readBroughtAlong } from './place.ts';
+import { readBroughtAlong } from './brought-along.ts';
 import type { PlannedRunbook } from './plan.ts';
 
 export interface Foreign {

@@ -6,7 +6,7 @@ import { usage } from '../../support/errors.ts';
 import { systemReason } from '../../support/system-error.ts';
 import { isWithin } from '../places/project.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
-import { readRunbook, type Runbook } from './read.ts';
+import { readRunbook, type Runbook } from './read-runbook.ts';
 
 export type RunbookFields = NonNullable<BackupDrill['runbook']>;
 

@@ -1,7 +1,7 @@
 // What reports show of the lines of a runbook.
 import { harmless } from '../../support/said/sentence.ts';
 import { shownScript } from '../../support/said/shell.ts';
-import type { Runbook } from './read.ts';
+import type { Runbook } from './read-runbook.ts';
 
 /** @param lines of a script */
 export const shownLines = (lines: readonly string[]): string[] => shownScript(lines.join('\n')).split('\n');

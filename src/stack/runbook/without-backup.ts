@@ -10,7 +10,7 @@ import { isOfHost } from '../places/data.ts';
 import { isOfSwarm } from '../deploy/containers.ts';
 import { copyFiles } from '../deploy/host-files.ts';
 import type { Session } from '../deploy/session.ts';
-import type { BroughtAlong } from './place.ts';
+import type { BroughtAlong } from './brought-along.ts';
 
 /**
  * The services keep their settings, secrets and networks. The runbook itself is not followed again: a careful one stops where the backup is

@@ -3,7 +3,7 @@ import { usage } from '../../support/errors.ts';
 import type { Stacks } from '../deploy/session.ts';
 import type { RestoreEntry } from '../drill-file/definition.ts';
 import { findTargets, withFullPaths } from '../drill-file/targets.ts';
-import { nameInDrill } from '../origins/questions.ts';
+import { nameInDrill } from '../origins/missing-entries.ts';
 import { type PlaceWithoutEntry, sortPlaces } from '../origins/sort.ts';
 import { isWithin, type ProjectPath } from '../places/project.ts';
 

@@ -8,7 +8,7 @@ import { quoteLiteral } from '../../support/sql.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ObjectFacts, ServiceFacts } from '../compose/facts.ts';
 import { type Client, Connection } from './connection.ts';
-import { databaseTarget, OWN_SCHEMA } from './database.ts';
+import { databaseTarget, OWN_SCHEMA } from './stack-database.ts';
 
 export type OwnStorage =
   | { readonly kind: 'rows'; readonly service: ServiceFacts }

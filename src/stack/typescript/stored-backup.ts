@@ -7,10 +7,10 @@ import { StoreSource } from '../../store/source.ts';
 import { usage } from '../../support/errors.ts';
 import { askedBackup, declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
-import { findStored, storesOf, type StoredTarget } from '../stored/find.ts';
+import { findStored, storesOf, type StoredTarget } from '../stored/find-stored.ts';
 import { dumpTarget, filesTarget, restoreDump, restoreFiles } from './stored-part.ts';
 import type { Session } from '../deploy/session.ts';
-import type { DatabaseTarget } from './database.ts';
+import type { DatabaseTarget } from './stack-database.ts';
 
 /** The fields of `from` in a drill file: `{ restic: 's3:https://s3.example/backup', env: '../ops/backup.env' }`. */
 export type StoredBackupSource = z.input<typeof StoreSource>;

@@ -16,11 +16,11 @@ import { runsSql } from '../databases/recognise.ts';
 import type { Session } from '../deploy/session.ts';
 import type { DumpTarget, FilesTarget } from '../drill-file/targets.ts';
 import { findService, usersOf } from '../places/lookup.ts';
-import { loadDump } from '../restore/dumps.ts';
-import { putFiles } from '../restore/place-files.ts';
-import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find.ts';
+import { loadDump } from '../restore/load-dumps.ts';
+import { putFiles } from '../restore/bring-files.ts';
+import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
 import { folderInTar } from '../verify/folder-of-tar.ts';
-import { type DatabaseTarget, noSqlServer } from './database.ts';
+import { type DatabaseTarget, noSqlServer } from './stack-database.ts';
 
 interface Part {
   readonly path: string;

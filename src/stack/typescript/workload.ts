@@ -32,17 +32,17 @@ import { findService } from '../places/lookup.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { findForeign } from '../runbook/foreign.ts';
 import { stoppedError } from '../runbook/judge.ts';
-import { readBroughtAlong } from '../runbook/place.ts';
+import { readBroughtAlong } from '../runbook/brought-along.ts';
 import { planRunbook } from '../runbook/plan.ts';
-import { followRunbook } from '../runbook/restore.ts';
+import { followRunbook } from '../runbook/follow-runbook.ts';
 import {
   type ChecksOptions,
   type LeaveOut,
   readStackContents,
   stackChecks,
   type StackContents,
-} from './contents.ts';
-import { databaseTarget, type DatabaseTarget } from './database.ts';
+} from './stack-contents.ts';
+import { databaseTarget, type DatabaseTarget } from './stack-database.ts';
 import { imagesForRunbook, type NeededImages } from './images-for-runbook.ts';
 import { findMounted } from './mounted.ts';
 import { findRecordStorage, type RecordCommands, type RecordStorage, recordsOf, runIn } from './records.ts';

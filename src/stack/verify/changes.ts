@@ -14,7 +14,7 @@ import { NEWEST_FILE } from '../../store/age.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
 import { reasonOf } from '../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
-import type { StoredTarget } from '../stored/find.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { countNights, hasMoreThanSize } from './earlier.ts';
 import type { RestoredStacks } from './restored.ts';

@@ -9,8 +9,8 @@ import { servicesOf } from '../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
 import type { Reply } from '../expect/question.ts';
-import { describeMissing } from '../origins/questions.ts';
-import type { Found } from '../restore/restore.ts';
+import { describeMissing } from '../origins/missing-entries.ts';
+import type { FoundInStores } from '../restore/restore-stacks.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
 import { mayExplain } from './may-explain.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -106,7 +106,7 @@ const recorded = (name: string, { observation, ...rest }: Recorded): Check => ({
   observe: async () => observation,
 });
 
-function isRecent({ stored, swarm }: Found, rpo: number): Check {
+function isRecent({ stored, swarm }: FoundInStores, rpo: number): Check {
   const now = Date.now();
   const files = [
     ...stored.map(({ target, item }) => ({

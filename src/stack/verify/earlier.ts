@@ -12,9 +12,9 @@ import { sha256 } from '../../support/sha256.ts';
 import { step } from '../../support/trace.ts';
 import { servicesOf } from '../deploy/session.ts';
 import type { DatabaseFile, DumpTarget } from '../drill-file/targets.ts';
-import { loadDump, putDump } from '../restore/dumps.ts';
-import { DEFAULT_LIMIT, startServers } from '../restore/restore.ts';
-import type { StoredTarget } from '../stored/find.ts';
+import { loadDump, putDump } from '../restore/load-dumps.ts';
+import { DEFAULT_LIMIT, startServers } from '../restore/restore-stacks.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -129,11 +129,11 @@ async function listWithEarlier(
   return found;
 }
 
-type Listed = Pick<Nights, 'now' | 'earlier' | 'smaller'>;
+type ListedBackups = Pick<Nights, 'now' | 'earlier' | 'smaller'>;
 type OfBackup = (item: StoredItem, counted: Counted) => Contents;
 
 /** A file that was cut off shows only next to the same file of an earlier backup. @param items newest first */
-function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): Listed {
+function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): ListedBackups {
   let smaller: readonly string[] = [];
   const [first = now, ...earlier] = items.map((item, index) => {
     const contents = index === 0 ? now : ofBackup(item, countFiles(item.entries));
@@ -147,7 +147,7 @@ function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: 
 }
 
 /** How large the dumps are shows much of what is not known of those that no drill has loaded. */
-function compareSizes(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): Listed {
+function compareSizes(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): ListedBackups {
   const sizeOf = ({ bytes }: StoredItem) => ({ bytes: { [DUMP]: bytes } });
   const [item, ...earlier] = items;
   return {

@@ -5,7 +5,7 @@ import { holdServices } from '../deploy/deploy.ts';
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
 import { isOfHost } from '../places/data.ts';
 import { isWithin, type ProjectPath } from '../places/project.ts';
-import { replaceValues } from '../restore/swarm/contents.ts';
+import { replaceValues } from '../restore/swarm/swarm-contents.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** Kills every task, lets none start, and empties all volumes and directories. */

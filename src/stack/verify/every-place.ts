@@ -1,6 +1,6 @@
 // The check that the drill says for each place with data what brings it back.
 import type { Check } from '../../model/check.ts';
-import type { MissingEntry } from '../origins/questions.ts';
+import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { RestoredStacks } from './restored.ts';
 
 export const everyPlaceHasEntry = ({ session }: Pick<RestoredStacks, 'session'>): Check => ({

@@ -1,7 +1,7 @@
 // Whether a place that started empty may be the reason for an unexpected answer.
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
 import type { Question } from '../expect/question.ts';
-import type { MissingEntry } from '../origins/questions.ts';
+import type { MissingEntry } from '../origins/missing-entries.ts';
 
 /**
  * Whether a place without an entry may be the reason why something is not as expected: then it says nothing about the backup. Databases depend on nothing

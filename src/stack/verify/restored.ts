@@ -5,16 +5,16 @@ import type { BackupDrill } from '../drill-file/definition.ts';
 import type { Target } from '../drill-file/targets.ts';
 import type { Answered } from '../expect/ask.ts';
 import type { Question } from '../expect/question.ts';
-import type { Found } from '../restore/restore.ts';
+import type { FoundInStores } from '../restore/restore-stacks.ts';
 import type { RestoredData } from '../restore/restored-data.ts';
-import type { FollowedRunbook } from '../runbook/restore.ts';
+import type { FollowedRunbook } from '../runbook/follow-runbook.ts';
 
 /** What was restored, and what it answered. */
 export interface RestoredStacks {
   readonly session: Session;
   readonly drill: BackupDrill;
   readonly targets: readonly Target[];
-  readonly found: Found;
+  readonly found: FoundInStores;
   readonly data: RestoredData;
   /** Set if the user's own runbook has restored them. */
   readonly runbook?: FollowedRunbook | undefined;

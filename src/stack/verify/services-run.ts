@@ -12,7 +12,7 @@ import { inUsersWords } from '../compose/names.ts';
 import { listStarted } from '../deploy/containers.ts';
 import { awaitRunning, findCrash, isNotRunning } from '../deploy/running.ts';
 import { servicesOf } from '../deploy/session.ts';
-import { isLacking } from '../origins/find.ts';
+import { isLacking } from '../origins/find-origins.ts';
 import type { Memory } from './changes.ts';
 import type { RestoredStacks } from './restored.ts';
 

@@ -12,7 +12,7 @@ import { releaseServices } from '../deploy/deploy.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
-import { DEFAULT_LIMIT, startServers } from '../restore/restore.ts';
+import { DEFAULT_LIMIT, startServers } from '../restore/restore-stacks.ts';
 import { startWithoutData } from '../runbook/without-backup.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import { everyPlaceHasEntry } from './every-place.ts';

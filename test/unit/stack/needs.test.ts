@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { readStack } from '../../../src/stack/compose/read.ts';
+import { readStack } from '../../../src/stack/compose/read-stack.ts';
 import { BackupDrill, type BackupDrillInput } from '../../../src/stack/drill-file/definition.ts';
 import { checkNeeds } from '../../../src/stack/needs.ts';
 import { findTargets } from '../../../src/stack/drill-file/targets.ts';
-import { storesOf } from '../../../src/stack/stored/find.ts';
+import { storesOf } from '../../../src/stack/stored/find-stored.ts';
 import { withFiles } from './compose/files.ts';
 
 const home = await mkdtemp(join(tmpdir(), 'swarm-drill-needs-'));

@@ -8,7 +8,7 @@ import { DrillError, usage } from '../../../support/errors.ts';
 import { readOpeningKey, readUnlockKey } from '../../../swarm-backup/file/keys.ts';
 import { chooseStrategy, readWholeFile } from '../../../swarm-backup/preflight/restore.ts';
 import type { BackupDrill } from '../../drill-file/definition.ts';
-import { findItem, type FindOptions } from '../../stored/find.ts';
+import { findItem, type FindOptions } from '../../stored/find-stored.ts';
 
 export type SwarmFile = NonNullable<Awaited<ReturnType<typeof findSwarmFile>>>;
 

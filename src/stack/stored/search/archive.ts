@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { shortNameOf } from '../../../lab/named/name.ts';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { type DataPlace, isPerTask } from '../../places/data.ts';
-import { findDumps } from './dumps.ts';
+import { findDumps } from './dump-jobs.ts';
 import type { Sources } from './sources.ts';
 
 const STORES = 'where the backups are (also borg, archives, directory), and a file with its password';

@@ -13,7 +13,7 @@ import { databaseOfKind } from '../../databases/recognise.ts';
 import { readPaths } from './dated-paths.ts';
 import { type Files, findFolder, findPlace } from './folders.ts';
 import { findInstead } from './instead.ts';
-import { findOwnArchives, inOwnArchive, type Listed } from './own-archives.ts';
+import { findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
 import type { Sources } from './sources.ts';
 import { dumpFor } from './stored-dumps.ts';
@@ -35,7 +35,7 @@ export async function listNight(store: Store, stack: StackFacts) {
   const machines = await Promise.all(
     machinesOf(night).map(async (ofMachine) => {
       const files = new Map<string, Stored>();
-      const lists: Listed[] = [];
+      const lists: ListedArchive[] = [];
       // Each night has the same: the newest comes first.
       for (const point of newestOfSeries(ofMachine)) {
         const listed = await point.listAll('/');

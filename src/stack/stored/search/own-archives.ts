@@ -7,7 +7,7 @@ import type { RecoveryPoint, StoredFile } from '../../../store/store.ts';
 import { readPaths } from './dated-paths.ts';
 import { bareNameOf, filesIn, type Stored, type Tar } from './tars.ts';
 
-export type Listed = Readonly<{ point: RecoveryPoint; files: Iterable<StoredFile> }>;
+export type ListedArchive = Readonly<{ point: RecoveryPoint; files: Iterable<StoredFile> }>;
 
 /** As if it was a tar in the store, whose path begins with its name. */
 export interface OwnArchive extends Tar {
@@ -17,12 +17,12 @@ export interface OwnArchive extends Tar {
   readonly from?: object;
 }
 
-export function findOwnArchives(source: StoreSource, listed: readonly Listed[]): OwnArchive[] {
+export function findOwnArchives(source: StoreSource, listed: readonly ListedArchive[]): OwnArchive[] {
   if ('archives' in source) return archivesOf(source, listed);
   return 'restic' in source ? snapshotsOf(source, listed) : [];
 }
 
-function archivesOf(source: SourceOf<'archives'>, listed: readonly Listed[]): OwnArchive[] {
+function archivesOf(source: SourceOf<'archives'>, listed: readonly ListedArchive[]): OwnArchive[] {
   const names = readPaths(listed.map(({ point }) => `/${point.id}`));
   const folder = namesFiles(source.archives) ? posix.dirname(source.archives) : source.archives;
   return listed.map(({ point, files }, index) => {
@@ -37,7 +37,7 @@ function archivesOf(source: SourceOf<'archives'>, listed: readonly Listed[]): Ow
 }
 
 /** autorestic mounts each volume at `/data`: only a tag says which one it was. */
-function snapshotsOf(source: SourceOf<'restic'>, listed: readonly Listed[]): OwnArchive[] {
+function snapshotsOf(source: SourceOf<'restic'>, listed: readonly ListedArchive[]): OwnArchive[] {
   return listed.flatMap(({ point, files }) => {
     const tag = point.tags?.find((one) => one.startsWith(LOCATION));
     if (tag === undefined || point.paths?.length !== 1 || !point.paths[0]?.endsWith('/data')) return [];

@@ -2,7 +2,7 @@
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { findKept, type KeptPlace } from '../../places/kept.ts';
-import { primariesOf } from './dumps.ts';
+import { primariesOf } from './dump-jobs.ts';
 import { type Files, findPlace } from './folders.ts';
 import { dumpFor, findDumps, isNamedAsDump, type StoredDump } from './stored-dumps.ts';
 import {
@@ -16,7 +16,7 @@ import {
   wordsOf,
 } from './tars.ts';
 
-export interface Found {
+export interface SearchResult {
   /** Also what is in tars that no place is called like. */
   readonly files: Files;
   readonly dumps: readonly StoredDump[];
@@ -26,7 +26,7 @@ export interface Found {
   readonly guess?: string;
 }
 
-interface Context {
+interface SearchContext {
   readonly stack: StackFacts;
   /** Those that may be in a backup. */
   readonly places: readonly KeptPlace[];
@@ -36,7 +36,11 @@ interface Context {
   readonly tars: readonly Tar[];
 }
 
-export async function search(files: Files, archives: readonly Tar[], stack: StackFacts): Promise<Found> {
+export async function search(
+  files: Files,
+  archives: readonly Tar[],
+  stack: StackFacts,
+): Promise<SearchResult> {
   const places = findKept(stack).filter(({ kind, role }) => kind !== 'anonymous' && role === 'data');
   const context = { stack, places, archives, tars: tarsAmong(files.values()) };
   const named = await findNamed(files, context);
@@ -45,7 +49,7 @@ export async function search(files: Files, archives: readonly Tar[], stack: Stac
   return guessLast(await openOthers(named, context), context);
 }
 
-async function findNamed(files: Files, context: Context): Promise<Found> {
+async function findNamed(files: Files, context: SearchContext): Promise<SearchResult> {
   const { stack, places, archives, tars } = context;
   const dumps = await findDumps(files.values(), stack.name);
   const copied = places.filter((place) => !isDumped(place, dumps, stack));
@@ -58,7 +62,7 @@ async function findNamed(files: Files, context: Context): Promise<Found> {
 const MOST_TARS = 5;
 
 /** Adds what is in tars that no place is called like. */
-async function openOthers(found: Found, { stack, tars }: Context): Promise<Found> {
+async function openOthers(found: SearchResult, { stack, tars }: SearchContext): Promise<SearchResult> {
   const used = found.tars
     .values()
     .map(({ pattern }) => pattern)
@@ -73,7 +77,7 @@ async function openOthers(found: Found, { stack, tars }: Context): Promise<Found
 }
 
 /** Where one place is left, and one tar that may be of any place, it probably is that of this one. */
-async function guessLast(found: Found, context: Context): Promise<Found> {
+async function guessLast(found: SearchResult, context: SearchContext): Promise<SearchResult> {
   const { stack, places, archives, tars } = context;
   const [last, another] = neededIn(found, context);
   if (!last || another) return found;
@@ -91,20 +95,20 @@ async function guessLast(found: Found, context: Context): Promise<Found> {
     : found;
 }
 
-const leftIn = ({ files, dumps, tars }: Found, { places, stack }: Context): KeptPlace[] =>
+const leftIn = ({ files, dumps, tars }: SearchResult, { places, stack }: SearchContext): KeptPlace[] =>
   places.filter(
     (place) =>
       !tars.has(place.name) && !isDumped(place, dumps, stack) && findPlace(files, place, stack) === undefined,
   );
 
 /** Without those that probably are made again, such as caches. */
-const neededIn = (found: Found, context: Context): KeptPlace[] =>
+const neededIn = (found: SearchResult, context: SearchContext): KeptPlace[] =>
   leftIn(found, context).filter(({ guess }) => guess === undefined);
 
 const isDumped = ({ server }: KeptPlace, dumps: readonly StoredDump[], stack: StackFacts): boolean =>
   server !== undefined && runsSql(server) && dumpFor(server, stack, dumps) !== undefined;
 
-const undumpedIn = ({ dumps }: Found, stack: StackFacts): ServiceFacts[] =>
+const undumpedIn = ({ dumps }: SearchResult, stack: StackFacts): ServiceFacts[] =>
   primariesOf(stack).filter((server) => !dumpFor(server, stack, dumps));
 
 /** Words that don't say whose files a tar has. */

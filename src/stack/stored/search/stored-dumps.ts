@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { familyOf } from '../../databases/recognise.ts';
 import { isOfCalendar, readPaths } from './dated-paths.ts';
-import { primariesOf } from './dumps.ts';
+import { primariesOf } from './dump-jobs.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
 import type { Stored } from './tars.ts';
 

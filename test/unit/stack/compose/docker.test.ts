@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { ServiceFacts } from '../../../../src/stack/compose/facts.ts';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import { composePaths, withFiles } from './files.ts';
 
 const ENV = { SET: 'value', EMPTY: '', HOME: '/home/user' };

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StackFacts } from '../../../../src/stack/compose/facts.ts';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 type Env = Readonly<Record<string, string>>;

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { StackFacts } from '../../../../src/stack/compose/facts.ts';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import { copyToNode, createBindSources } from '../../../../src/stack/deploy/host-files.ts';
 import { sortPlaces } from '../../../../src/stack/origins/sort.ts';
 import type { Node } from '../../../../src/swarm/node/node.ts';

@@ -1,6 +1,6 @@
 // Which volumes a restore removes from the nodes that Swarm moved services to.
 import { expect, test } from 'vitest';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import { volumesOfOneNode } from '../../../../src/stack/deploy/strays.ts';
 import { withFiles } from '../compose/files.ts';
 

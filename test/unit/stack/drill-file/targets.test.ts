@@ -3,7 +3,7 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import { BackupDrill } from '../../../../src/stack/drill-file/definition.ts';
 import { proposeDrill } from '../../../../src/stack/init/propose.ts';
 import { addedVolumes, findTargets, withFullPaths } from '../../../../src/stack/drill-file/targets.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { fileNamesIn } from '../../../../src/method/valkey/load-rdb.ts';
-import { readSettings } from '../../../../src/stack/restore/dumps.ts';
+import { readSettings } from '../../../../src/stack/restore/load-dumps.ts';
 import { readStacks } from '../../../../src/stack/deploy/session.ts';
 
 const CONFIG = 'appendonly no\ndbfilename from-file.rdb\nappendfilename "log.aof"\n';

@@ -1,6 +1,6 @@
 // What reports show of the lines of a runbook.
 import { expect, test } from 'vitest';
-import { readRunbook } from '../../../../src/stack/runbook/read.ts';
+import { readRunbook } from '../../../../src/stack/runbook/read-runbook.ts';
 import { quoteLine, shownRunbook } from '../../../../src/stack/runbook/shown-line.ts';
 
 test('of a page, the commands are shown as those of a script, and of the text what is no name or password', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sortData } from '../../../../src/stack/typescript/contents.ts';
+import { sortData } from '../../../../src/stack/typescript/stack-contents.ts';
 import { findRecordStorage, idsIn } from '../../../../src/stack/typescript/records.ts';
 import { readFiles } from '../compose/files.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { Answered } from '../../../../src/stack/expect/ask.ts';
-import type { Loaded } from '../../../../src/stack/restore/dumps.ts';
+import type { Loaded } from '../../../../src/stack/restore/load-dumps.ts';
 import { checksOf } from '../../../../src/stack/verify/checks.ts';
 import type { RestoredStacks } from '../../../../src/stack/verify/restored.ts';
 

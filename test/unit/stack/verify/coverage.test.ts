@@ -2,7 +2,7 @@
 import { composePaths, withFiles } from '../compose/files.ts';
 import { expect, test } from 'vitest';
 import type { CheckResult } from '../../../../src/model/check.ts';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import { coverageOfStack } from '../../../../src/stack/verify/coverage.ts';
 import type { RestoredStacks } from '../../../../src/stack/verify/restored.ts';
 

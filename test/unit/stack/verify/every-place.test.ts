@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { readFiles } from '../compose/files.ts';
 import { expect, test } from 'vitest';
 import { runCheck } from '../../../../src/drill/run-check.ts';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import type { BackupDrillInput } from '../../../../src/stack/drill-file/definition.ts';
 import { findTargets, withFullPaths } from '../../../../src/stack/drill-file/targets.ts';
-import { findOrigins } from '../../../../src/stack/origins/find.ts';
-import { storesOf } from '../../../../src/stack/stored/find.ts';
+import { findOrigins } from '../../../../src/stack/origins/find-origins.ts';
+import { storesOf } from '../../../../src/stack/stored/find-stored.ts';
 import { everyPlaceHasEntry } from '../../../../src/stack/verify/every-place.ts';
 import type { RestoredStacks } from '../../../../src/stack/verify/restored.ts';
 

@@ -3,7 +3,7 @@ import { readFiles } from '../compose/files.ts';
 import { expect, test } from 'vitest';
 import type { BackupDrillInput } from '../../../../src/stack/drill-file/definition.ts';
 import { findTargets } from '../../../../src/stack/drill-file/targets.ts';
-import type { MissingEntry } from '../../../../src/stack/origins/questions.ts';
+import type { MissingEntry } from '../../../../src/stack/origins/missing-entries.ts';
 import { mayExplain } from '../../../../src/stack/verify/may-explain.ts';
 
 const stacks = [

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NEEDS_DATA, SERVICES_ASKED } from '../../../../src/drill/plan.ts';
 import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
-import { readStack } from '../../../../src/stack/compose/read.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
 import type { Reply } from '../../../../src/stack/expect/question.ts';
 import type { RestoredStacks } from '../../../../src/stack/verify/restored.ts';
 import { needsData } from '../../../../src/stack/verify/without-data.ts';

@@ -51,7 +51,7 @@ async function look(now: Now) {
       Name: 'db',
       Mode: { Replicated: { Replicas: 1 } },
       TaskTemplate: {
-        ContainerSpec: { Mounts: mounts },
+        ContainerSpec: { Image: 'shop:1', Mounts: mounts },
         Placement: { Constraints: constraints },
         ...now.needs,
       },

@@ -9,8 +9,8 @@ import { describe, expect, test } from 'vitest';
 import { findData } from '../../../../../src/stack/places/data.ts';
 import type { ServiceFacts, StackFacts } from '../../../../../src/stack/compose/facts.ts';
 import { readDump } from '../../../../../src/stack/stored/search/read-dump.ts';
-import { findOpen } from '../../../../../src/stack/init/propose.ts';
-import { proposeRestore } from '../../../../../src/stack/init/restore.ts';
+import { findMissingEntries } from '../../../../../src/stack/init/propose.ts';
+import { proposeRestore } from '../../../../../src/stack/init/restore-entries.ts';
 import { lookInto } from '../../../../../src/stack/stored/search/look-into.ts';
 import { readFiles, withFiles } from '../../compose/files.ts';
 
@@ -114,7 +114,7 @@ test('knows the database of a volume that is a file, and no other that is called
     const file = join(volume, 'wiki.db');
     new DatabaseSync(file).exec('CREATE TABLE pages (id INTEGER)');
     const found = await lookInto({ directory }, directory, stack);
-    const restore = proposeRestore(stack, found, await findOpen(stack, found));
+    const restore = proposeRestore(stack, found, await findMissingEntries(stack, found));
     expect(restore).toEqual([
       { name: 'data', value: { files: '/shop_data/_data' } },
       { name: 'wiki', value: { sqlite: '/shop_data/_data/wiki.db', at: '/data/wiki.db' } },
@@ -161,7 +161,7 @@ volumes: { slots: { name: "slots-{{.Task.Slot}}" } }`,
     for (const slot of ['slots-2', 'slots-1', 'other-slots-1'])
       await mkdir(join(directory, slot, '_data'), { recursive: true });
     const found = await lookInto({ directory }, directory, stack);
-    expect(proposeRestore(stack, found, await findOpen(stack, found))).toEqual([
+    expect(proposeRestore(stack, found, await findMissingEntries(stack, found))).toEqual([
       { name: 'slots', value: { files: '/slots-1/_data' } },
       // A file that is mounted alone.
       { name: './users.db', value: { files: '/users.db' } },
@@ -186,7 +186,7 @@ describe('a tar of a volume is proposed', () => {
         await execa('tar', ['-caf', file, ...args], { cwd: join(directory, 'files') });
       }
       const found = await lookInto({ directory: 'backup' }, directory, stack);
-      const [entry] = proposeRestore(stack, found, await findOpen(stack, found));
+      const [entry] = proposeRestore(stack, found, await findMissingEntries(stack, found));
       const { files } = entry?.value as { files: string };
       return [files, found.filesIn?.(files)?.count];
     });

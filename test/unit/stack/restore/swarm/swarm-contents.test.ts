@@ -7,8 +7,8 @@ import {
   replaceReferences,
   swarmCameBack,
   withoutKnown,
-} from '../../../../../src/stack/restore/swarm/contents.ts';
-import { addressesOf } from '../../../../../src/stack/restore/swarm/restore.ts';
+} from '../../../../../src/stack/restore/swarm/swarm-contents.ts';
+import { addressesOf } from '../../../../../src/stack/restore/swarm/restore-swarm.ts';
 import type { Manifest, Objects } from '../../../../../src/swarm-backup/file/manifest.ts';
 import type { Swarm } from '../../../../../src/swarm/swarm.ts';
 

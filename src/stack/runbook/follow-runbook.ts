@@ -5,15 +5,15 @@ import { reportFact, step } from '../../support/trace.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { createExternals } from '../deploy/externals.ts';
 import { copyFiles } from '../deploy/host-files.ts';
-import { putFiles } from '../restore/place-files.ts';
-import type { Found } from '../restore/restore.ts';
+import { putFiles } from '../restore/bring-files.ts';
+import type { FoundInStores } from '../restore/restore-stacks.ts';
 import type { RestoredData, RestoredEntry } from '../restore/restored-data.ts';
-import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find.ts';
+import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
 import { factOf } from './fact.ts';
 import type { Foreign } from './foreign.ts';
 import { findTrouble, isComplete, stoppedError, type Trouble, WORKS_AGAIN } from './judge.ts';
-import type { BroughtAlong } from './place.ts';
+import type { BroughtAlong } from './brought-along.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { type Ended, runOnManager } from './run.ts';
 import { withoutPlaced } from './said.ts';
@@ -37,7 +37,7 @@ const LONGEST_SILENCE = minutes(10);
  */
 export async function followRunbook(
   session: Session,
-  { stored, externals }: Pick<Found, 'stored' | 'externals'>,
+  { stored, externals }: Pick<FoundInStores, 'stored' | 'externals'>,
   {
     runbook,
     broughtAlong,

@@ -12,7 +12,7 @@ import { runsSql } from '../databases/recognise.ts';
 import { adaptStacks } from '../deploy/deploy.ts';
 import { servicesOf, type Session, volumeInUse, volumeOf } from '../deploy/session.ts';
 import { findData } from '../places/data.ts';
-import { databaseChecks, type DatabaseContents, readDatabase } from './database.ts';
+import { databaseChecks, type DatabaseContents, readDatabase } from './stack-database.ts';
 import { RECORDS_DIRECTORY } from './own-records.ts';
 
 export interface StackContents {

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { createsTables } from '../../../../src/stack/restore/dumps.ts';
+import { createsTables } from '../../../../src/stack/restore/load-dumps.ts';
 
 const HEAD = "--\n-- PostgreSQL database dump\n--\n\nSET client_encoding = 'UTF8';\n";
 const TABLE = 'CREATE TABLE public.orders (id integer);\n';

@@ -3,8 +3,8 @@ import { readFiles } from '../compose/files.ts';
 import { expect, test } from 'vitest';
 import type { BackupDrillInput } from '../../../../src/stack/drill-file/definition.ts';
 import { findTargets } from '../../../../src/stack/drill-file/targets.ts';
-import { canProve } from '../../../../src/stack/origins/find.ts';
-import type { MissingEntry } from '../../../../src/stack/origins/questions.ts';
+import { canProve } from '../../../../src/stack/origins/find-origins.ts';
+import type { MissingEntry } from '../../../../src/stack/origins/missing-entries.ts';
 
 const stacks = [
   await readFiles({

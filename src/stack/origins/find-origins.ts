@@ -2,9 +2,9 @@
 import type { StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
-import type { FindOptions } from '../stored/find.ts';
+import type { FindOptions } from '../stored/find-stored.ts';
 import { findInBackup, isInBackup, storesIn } from './in-backup.ts';
-import { proposeEntries, type MissingEntry } from './questions.ts';
+import { proposeEntries, type MissingEntry } from './missing-entries.ts';
 import { type SortedPlaces, sortPlaces } from './sort.ts';
 
 export interface Origins extends Pick<SortedPlaces, 'ofProject' | 'remarks'> {

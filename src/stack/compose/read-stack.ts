@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { envFilesOf } from './environment.ts';
 import type { ObjectFacts, ServiceFacts, StackFacts, Variable } from './facts.ts';
-import { type ComposeFile, loadFile, Notes } from './load.ts';
+import { type ComposeFile, loadFile, Notes } from './load-compose-files.ts';
 import { fieldsOf, isFields, textOf, textsOf } from './raw.ts';
 import { checkReferences, checkSyntax, checkVersions } from './problems.ts';
 import { describeServices, mergeServices, readService, type Service } from './service.ts';

@@ -9,7 +9,7 @@ import { type Fields, isFields } from './raw.ts';
 export type Path = readonly (string | number)[];
 
 /** What the files of a stack are read with. */
-export interface Source {
+export interface ComposeSource {
   /** That of the first file: all relative paths start there. */
   readonly folder: string;
   /** What the shell that deploys has. */
@@ -17,7 +17,7 @@ export interface Source {
   readonly notes: Notes;
 }
 
-export interface ComposeFile extends Source {
+export interface ComposeFile extends ComposeSource {
   readonly file: string;
   /** As written. */
   readonly raw: Fields;
@@ -28,7 +28,7 @@ export interface ComposeFile extends Source {
 }
 
 /** @param file absolute path @throws DrillError `usage` for a file that can't be read, or is no mapping */
-export async function loadFile(file: string, source: Source): Promise<ComposeFile> {
+export async function loadFile(file: string, source: ComposeSource): Promise<ComposeFile> {
   const { env, notes } = source;
   const tree = readYaml(await readText(file), {
     name: file,

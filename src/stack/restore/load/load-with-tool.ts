@@ -9,7 +9,7 @@ import { waitUntil } from '../../../support/poll.ts';
 import { BACKUP_FOLDER, type LoadTarget } from '../../drill-file/targets.ts';
 import type { Session } from '../../deploy/session.ts';
 import { createDestination, fill } from '../files.ts';
-import type { StoredTarget } from '../../stored/find.ts';
+import type { StoredTarget } from '../../stored/find-stored.ts';
 import { commandFor } from './command.ts';
 import { explainTool, isNotReady } from './explain.ts';
 import { runBeforeStart } from './before-start.ts';

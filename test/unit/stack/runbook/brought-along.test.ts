@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { readStack } from '../../../../src/stack/compose/read.ts';
-import { readBroughtAlong } from '../../../../src/stack/runbook/place.ts';
+import { readStack } from '../../../../src/stack/compose/read-stack.ts';
+import { readBroughtAlong } from '../../../../src/stack/runbook/brought-along.ts';
 import { planRunbook, type RunbookFields } from '../../../../src/stack/runbook/plan.ts';
-import { findRunbookTargets, intoFolder } from '../../../../src/stack/runbook/targets.ts';
-import type { StoredTarget } from '../../../../src/stack/stored/find.ts';
+import { findRunbookTargets, intoFolder } from '../../../../src/stack/runbook/runbook-targets.ts';
+import type { StoredTarget } from '../../../../src/stack/stored/find-stored.ts';
 
 let home: string;
 beforeEach(async () => {

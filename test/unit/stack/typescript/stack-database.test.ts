@@ -5,7 +5,7 @@ import {
   databaseChecks,
   databaseTarget,
   rowsObservation,
-} from '../../../../src/stack/typescript/database.ts';
+} from '../../../../src/stack/typescript/stack-database.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
 import { readFiles } from '../compose/files.ts';
 

@@ -4,11 +4,11 @@ import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import type { DataStore } from '../databases/data-stores.ts';
 import { dataStoreOf, familyOf, runsSql } from '../databases/recognise.ts';
 import { isFilledByTool } from '../drill-file/targets.ts';
-import { nameInDrill } from '../origins/questions.ts';
+import { nameInDrill } from '../origins/missing-entries.ts';
 import type { PlaceWithoutEntry } from '../origins/sort.ts';
 import { isPerTask } from '../places/data.ts';
 import type { KeptPlace } from '../places/kept.ts';
-import { isReplica } from '../stored/search/dumps.ts';
+import { isReplica } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
 
 /** A line of the drill file: a field, or an entry of one. */

@@ -10,15 +10,15 @@ import { createExternals, type ReadValue } from '../deploy/externals.ts';
 import { awaitRunning, awaitServers } from '../deploy/running.ts';
 import { homeOf, type Session } from '../deploy/session.ts';
 import type { DumpTarget, LoadTarget } from '../drill-file/targets.ts';
-import type { MissingEntry } from '../origins/questions.ts';
+import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { ProjectPath } from '../places/project.ts';
-import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find.ts';
-import { loadDump, putDump } from './dumps.ts';
+import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
+import { loadDump, putDump } from './load-dumps.ts';
 import { compareArrived, createDestination } from './files.ts';
-import { loadWithTool } from './load/load.ts';
-import { putFiles } from './place-files.ts';
+import { loadWithTool } from './load/load-with-tool.ts';
+import { putFiles } from './bring-files.ts';
 import type { RestoredData, RestoredEntry } from './restored-data.ts';
-import { withoutKnown } from './swarm/contents.ts';
+import { withoutKnown } from './swarm/swarm-contents.ts';
 import type { SwarmFile } from './swarm/file.ts';
 
 /** How long a recovery may take if the drill has no RTO. */
@@ -28,7 +28,7 @@ export const DEFAULT_LIMIT = seconds(600);
 const PATIENCE = minutes(1);
 
 /** What a drill restores, found before any node starts. */
-export interface Found {
+export interface FoundInStores {
   readonly stored: readonly StoredTarget[];
   readonly externals: readonly ReadValue[];
   /** Of production's swarm, if the drill names one. */
@@ -90,7 +90,7 @@ async function hasFiles(
  */
 export async function restoreStacks(
   session: Session,
-  { stored, externals, swarm }: Found,
+  { stored, externals, swarm }: FoundInStores,
   { onArtifact, limit }: { readonly onArtifact: OnArtifact; readonly limit: Seconds },
 ): Promise<RestoredData> {
   const entries = new Map<string, RestoredEntry>();

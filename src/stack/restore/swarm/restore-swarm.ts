@@ -15,9 +15,9 @@ import { joinNodes } from '../../../swarm/membership.ts';
 import type { Node } from '../../../swarm/node/node.ts';
 import { hostOf } from '../../../swarm/peers.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
-import type { OnArtifact } from '../../stored/find.ts';
+import type { OnArtifact } from '../../stored/find-stored.ts';
 import type { Session } from '../../deploy/session.ts';
-import { compareWithProduction } from './contents.ts';
+import { compareWithProduction } from './swarm-contents.ts';
 import type { SwarmFile } from './file.ts';
 
 /** Has every node leave the lab's swarm. @returns proof of it */

@@ -4,7 +4,7 @@ import { usage } from '../../support/errors.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { findTargets, type Target } from '../drill-file/targets.ts';
-import type { StoredTarget } from '../stored/find.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 
 /** @throws DrillError `usage` for an entry that would do the work of the runbook */
 export function findRunbookTargets(

@@ -2,8 +2,8 @@
 import type { FilesTarget } from '../drill-file/targets.ts';
 import type { Session } from '../deploy/session.ts';
 import { type Arrived, compareArrived, createDestination, fill } from './files.ts';
-import { putMountedFile } from './mounted-file.ts';
-import type { StoredTarget } from '../stored/find.ts';
+import { putMountedFile } from './write-mounted-file.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 
 export async function putFiles(
   session: Session,

@@ -12,7 +12,7 @@ import type { Seconds } from '../../support/clock.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
 import { databaseOfKind } from '../databases/recognise.ts';
 import { isFromBackup, type StoredKind, type Target } from '../drill-file/targets.ts';
-import { findMountedFile } from './mounted-file.ts';
+import { findMountedFile } from './find-mounted-file.ts';
 
 /** A target with what will be restored into it. */
 export interface StoredTarget<T extends StoredKind = StoredKind> {

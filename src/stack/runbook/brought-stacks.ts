@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { resolvePath } from '../../store/tool.ts';
 import { readEnvFile } from '../../support/env-file.ts';
 import type { StackFacts } from '../compose/facts.ts';
-import { placeholdersOf, readStack } from '../compose/read.ts';
+import { placeholdersOf, readStack } from '../compose/read-stack.ts';
 import type { PlannedRunbook } from './plan.ts';
 
 /** `docker compose` finds these by itself. */

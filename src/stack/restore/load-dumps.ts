@@ -21,7 +21,7 @@ import type { DatabaseFile, DumpTarget } from '../drill-file/targets.ts';
 import type { Session } from '../deploy/session.ts';
 import { createDestination } from './files.ts';
 import { judgeOf } from './replaced.ts';
-import type { StoredTarget } from '../stored/find.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 
 /** What a dump brought. */
 export interface Loaded {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readRunbook } from '../../../../src/stack/runbook/read.ts';
+import { readRunbook } from '../../../../src/stack/runbook/read-runbook.ts';
 
 const PAGE = `# The shop is gone
 
