@@ -2,6 +2,7 @@
 import { asReachedHere } from './project.ts';
 import { harmless, harmlessLines } from './said/sentence.ts';
 import { shownScript } from './said/shell.ts';
+import { knowNames } from './said/names.ts';
 
 /**
  * What an error says about the drill.
@@ -89,11 +90,13 @@ const mayRepeatData = (error: Error): boolean =>
   (/\bJSON\b/.test(error instanceof SyntaxError ? error.message : '') ||
     ['code', 'errno', 'statusCode'].some((field) => field in error));
 
-const messageOf = (error: Error): string =>
-  !mayRepeatData(error)
-    ? error.message.trim()
-    : harmless(error.message.replaceAll(/\s+/g, ' ')) ||
-      [error.name, (error as { readonly code?: string }).code].join(' ').trim();
+function messageOf(error: Error): string {
+  if (!mayRepeatData(error)) return error.message.trim();
+  // The socket that this program has called.
+  const { code, address } = error as { readonly code?: string; readonly address?: string };
+  knowNames([address]);
+  return harmless(error.message.replaceAll(/\s+/g, ' ')) || [error.name, code].join(' ').trim();
+}
 
 /** Returns all that the error and its causes say, to search it for a message that is known. Never print it. */
 export const wordsOf = (error: unknown): string =>

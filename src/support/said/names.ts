@@ -11,7 +11,8 @@ const SHORTEST_NAME = 2;
 export function knowNames(found: Iterable<string | undefined>): void {
   for (const name of found) {
     if (name === undefined || name.length < SHORTEST_NAME) continue;
-    names.add(name);
+    // An image is `name:tag@digest`.
+    for (const part of [name, ...name.split(/[:@]/)]) names.add(part);
     for (const part of [...name.split('/'), ...name.split(/[/:@]/)]) pathParts.add(part);
   }
 }
