@@ -1,9 +1,16 @@
 // The test projects of vitest: unit (no engine), programs (with git, OpenSSL and a mail server), options (dumps and archives with options
 // that a seed draws), cli (the program), pages (in a browser), nights (runs that no one watches: killed, overlapping, without a disk), lab
 // (needs a lab), docker (an ordinary user's engine), methods (each backup method), jobs (drills side by side and on several engines),
-// controls, scenarios (the traps of the drills of single failures), facts (about Swarm, on each engine version), drills.
+// rarely (what takes long and seldom breaks), controls, scenarios (the traps of the drills of single failures), facts (about Swarm, on each engine version), drills.
 // Node.js loads the modules itself, as in the program.
 import { defineConfig } from 'vitest/config';
+import { RARELY } from './test/rarely.ts';
+
+/** Returns the files of a folder of `test/` that each change has to pass. */
+const usualIn = (folder: string) => ({
+  include: [`test/${folder}/**/*.test.ts`],
+  exclude: Object.keys(RARELY),
+});
 
 const lab = { globalSetup: 'test/support/open-lab.ts', testTimeout: 0, hookTimeout: 0 };
 
@@ -26,7 +33,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           ...sideBySide,
-          include: ['test/unit/**/*.test.ts'],
+          ...usualIn('unit'),
           testTimeout: 60_000,
           // The files share their modules, whose loading would take as long as the tests. So no test may leave anything changed.
           isolate: false,
@@ -41,7 +48,7 @@ export default defineConfig({
         test: {
           name: 'programs',
           ...sideBySide,
-          include: ['test/programs/**/*.test.ts'],
+          ...usualIn('programs'),
           testTimeout: 60_000,
         },
       },
@@ -96,7 +103,7 @@ export default defineConfig({
       {
         extends: true,
         // Each test starts the program, which takes seconds on a busy machine: the limit is for one that hangs.
-        test: { name: 'cli', ...sideBySide, include: ['test/cli/**/*.test.ts'], testTimeout: 60_000 },
+        test: { name: 'cli', ...sideBySide, ...usualIn('cli'), testTimeout: 60_000 },
       },
       {
         extends: true,
@@ -105,7 +112,19 @@ export default defineConfig({
       },
       {
         extends: true,
-        test: { name: 'nights', ...sideBySide, include: ['test/nights/**/*.test.ts'], testTimeout: 120_000 },
+        test: { name: 'nights', ...sideBySide, ...usualIn('nights'), testTimeout: 120_000 },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'rarely',
+          ...sideBySide,
+          include: [...Object.keys(RARELY), 'test/cli/released.test.ts'],
+          env: { SWARM_DRILL_RELEASES: 'all' },
+          testTimeout: 120_000,
+          restoreMocks: true,
+          unstubEnvs: true,
+        },
       },
       {
         extends: true,

@@ -69,6 +69,8 @@ const verify = (target: string, at: string): Promise<ProgramResult> =>
 const json = ({ stdout }: ProgramResult): unknown => JSON.parse(stdout);
 
 describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs }) => {
+  // Each change verifies all that each release stored, and does everything else with the last one. Nights do everything with each.
+  const isThorough = commit === RELEASES.at(-1)?.commit || process.env['SWARM_DRILL_RELEASES'] === 'all';
   beforeEach(async () => {
     project = await openReleasedProject(commit);
   });
@@ -84,6 +86,7 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
     test.for(['reports', `reports/${run}`])('finds %s unchanged', async (target) => {
       expect(await changed(target)).toEqual([]);
     });
+    if (!isThorough) return;
 
     test('finds a changed journal, and a ledger without its first line', async () => {
       await project.damage(`reports/${run}/${drill}/journal.jsonl`, '"journal":3', '"journal":3 ');
@@ -109,6 +112,8 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
       expect((await verify('reports', then)).stdout).toContain(`${runs.length + 1} runs`);
     });
   });
+
+  if (!isThorough) return;
 
   test('report rebuilds a drill from its journal, with all that its report had', async () => {
     const rebuilt = project.path('rebuilt');

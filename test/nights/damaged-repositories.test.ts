@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { findGone } from '../../src/contents/gone.ts';
 import { createStage, hasPrograms } from '../programs/store/tools.ts';
 import type { Night } from '../support/read-night.ts';
+import { initRestic } from '../support/restic.ts';
 
 const READ_NIGHT = fileURLToPath(new URL('../support/read-night.ts', import.meta.url));
 
@@ -25,7 +26,7 @@ const DAMAGES = {
 const TOOLS = {
   restic: {
     package: 'restic',
-    create: 'restic --no-cache -r repository init',
+    create: 'true',
     backUp: 'restic --no-cache -r repository backup --host node-1 "$SHOP"; chmod -R u+w repository',
     restoreNewest: 'restic --no-cache --no-lock -r repository restore latest --target restored',
   },
@@ -67,6 +68,7 @@ test.concurrent.for(['restic', 'borg'] as const)(
     };
 
     await writeFile(join(path, 'backup.env'), 'RESTIC_PASSWORD=secret\nBORG_PASSPHRASE=secret\n');
+    if (name === 'restic') await initRestic(join(path, 'repository'), 'secret');
     await shell(`mkdir -p shop/dumps shop/uploads; ${tool.create}`);
     for (const night of [1, 2]) {
       await writeFile(join(shop, `dumps/shop-${night}.sql`), `select ${night};`);

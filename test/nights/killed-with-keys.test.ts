@@ -24,7 +24,8 @@ const SEED = process.env['SWARM_DRILL_SEED'] ?? String(randomInt(1e9));
 
 const TARGETS = ['the program', 'the drill', 'all processes'] as const;
 type Target = (typeof TARGETS)[number];
-const ROW = 'customer-299@shop.example';
+/** Labs of other tests have the same shop, without this customer. */
+const ROW = `customer-of-${process.pid}-${SEED}@shop.example`;
 
 const canRun =
   embeddedObstacle() === undefined && (await hasPrograms({ gpg: 'gpg', 'gpg-agent': 'gpg-agent' }));
@@ -45,7 +46,10 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
     await mkdir(temporary);
     key = await createKey(home);
     const shop = undo.use(await Shop.open());
-    const dump = dumpOfFullShop({ orders: 100_000, without: ['grant'] });
+    const dump = dumpOfFullShop({ orders: 100_000, without: ['grant'] }).replace(
+      'customer-299@shop.example',
+      ROW,
+    );
     await shop.write('dumps/shop.sql.gpg', await key.encrypt(dump));
     await shop.writeImages();
     drill = await shop.writeDrill('killed', {

@@ -20,6 +20,7 @@ import { createKey, type GpgKey } from '../support/gpg-key.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { swarmDrillWith } from '../support/program.ts';
 import { SecretListener } from '../support/secret-listener.ts';
+import { initRestic } from '../support/restic.ts';
 
 const PLACES = [
   ...['password of the store', 'token of fetch', 'password of the database', 'variable', 'external secret'],
@@ -103,8 +104,8 @@ describe.skipIf(!canRun)('a green, a red and a killed drill', () => {
       RESTIC_PASSWORD: word['password of the store'],
       RESTIC_REPOSITORY: join(shop.path, 'backup'),
     };
-    for (const args of [['init'], ['backup', shop.data]])
-      await execa('restic', ['--no-cache', ...args], { env });
+    await initRestic(env.RESTIC_REPOSITORY, env.RESTIC_PASSWORD);
+    await execa('restic', ['--no-cache', 'backup', shop.data], { env });
   }
 
   /** Each command lasts long enough to be seen among the processes. @param load what loads the list */

@@ -4,6 +4,8 @@ import { PACKAGE } from '../../support/project.ts';
 
 /** Projects that only run when they are named: they take long. */
 const SEPARATE = [
+  'own-backup-lab',
+  'rarely',
   'lab',
   'controls',
   'options',

@@ -1,4 +1,5 @@
 // A small shop in a folder of its own, with the backups that its owner has: the compose file, and what pg_dump and restic write.
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -7,6 +8,7 @@ import type { BackupDrillInput } from '../../../src/stack/drill-file/definition.
 import { postgresImage } from '../../../src/lab/image/recipes.ts';
 import { type StandInImage, writeImageArchive } from '../../support/image-archive.ts';
 import { ROOT } from '../../support/program.ts';
+import { initRestic } from '../../support/restic.ts';
 
 const PASSWORD = 'backup-secret';
 export const DAY = 24 * 60 * 60_000;
@@ -68,7 +70,7 @@ export class Shop implements AsyncDisposable {
       execa('restic', ['--no-cache', '--repo', repository, ...args], {
         env: { RESTIC_PASSWORD: PASSWORD, TZ: 'UTC' },
       });
-    await restic('cat', 'config').catch(() => restic('init'));
+    if (!existsSync(join(repository, 'config'))) await initRestic(repository, PASSWORD);
     const time = at.toISOString().slice(0, 19).replace('T', ' ');
     await restic('backup', '--host', host, '--time', time, this.data);
   }

@@ -16,6 +16,7 @@ import type { StoredItem } from '../../../src/store/store.ts';
 import { processesWith } from '../../support/processes.ts';
 import { toolOrUnproven } from '../../support/tools.ts';
 import { createKey, type GpgKey } from '../../support/gpg-key.ts';
+import { initRestic } from '../../support/restic.ts';
 import { createStage, hasPrograms, type Stage } from './tools.ts';
 
 /** More than fits into a pipe, so that a program that nobody reads from would wait for ever. */
@@ -55,8 +56,8 @@ const STORES: Readonly<Record<string, () => Promise<StoreSource>>> = {
   },
   async restic() {
     await writeFile(join(stage.path, 'restic.env'), 'RESTIC_PASSWORD=x\n');
-    const restic = ['restic', '--no-cache', '-r', '../restic'];
-    const script = `cd files && ${restic.join(' ')} init && ${restic.join(' ')} backup dumps`;
+    await initRestic(join(stage.path, 'restic'), 'x');
+    const script = 'cd files && restic --no-cache -r ../restic backup dumps';
     await stage.run({ RESTIC_PASSWORD: 'x' }, 'sh', '-c', script);
     return { restic: 'restic', env: 'restic.env' };
   },

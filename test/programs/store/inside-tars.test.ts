@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openStore } from '../../../src/store/open.ts';
 import { pickItem } from '../../../src/store/pick.ts';
 import type { StoreSource } from '../../../src/store/source.ts';
+import { initRestic } from '../../support/restic.ts';
 import { createStage, hasPrograms, listRestored, readText, type Stage } from './tools.ts';
 
 const now = new Date();
@@ -146,7 +147,7 @@ describe('the tar is', () => {
     await writeFile(join(stage.path, 'restic.env'), 'RESTIC_PASSWORD=x\n');
     const restic = (...args: string[]) =>
       stage.run({ RESTIC_PASSWORD: 'x' }, 'restic', '--no-cache', '-r', 'restic', ...args);
-    await restic('init');
+    await initRestic(join(stage.path, 'restic'), 'x');
     await restic('backup', nights);
     const item = await pick(`${nights}/*/Bilder.tar.gz/Bilder`, { restic: 'restic', env: 'restic.env' });
     expect(await listRestored(item)).toEqual(CONTENTS);

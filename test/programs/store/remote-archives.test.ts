@@ -48,6 +48,8 @@ describe.skipIf(!(await hasPrograms({ rclone: 'rclone', ssh: 'openssh-client' })
       await using server = await serveBuckets(join(stage.path, 's3'));
       const keys = 'access_key_id=drill,secret_access_key=Geheimnis';
       const archives = `rclone::s3,provider=Other,${keys},endpoint="${server.url}":backup/shop 1`;
+      // rclone can't read S3 where it is set.
+      vi.stubEnv('AWS_CA_BUNDLE', undefined);
       await using listener = SecretListener.open();
       const store = await openStore({ archives }, { base: stage.path });
       expect(await readText(await pickItem(store, '/backup/shop.dump', { now }))).toBe('dump');

@@ -7,6 +7,7 @@ import { pickItem } from '../../../src/store/pick.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { describeError } from '../../../src/support/errors.ts';
+import { initRestic } from '../../support/restic.ts';
 import { serveRepository } from './rest-server.ts';
 import {
   createStage,
@@ -59,7 +60,7 @@ describe.skipIf(!(await hasPrograms({ restic: 'restic' })))(
         '\uFEFF# nightly\r\nexport RESTIC_PASSWORD_FILE="password"\r\n',
       );
       await writeFile(join(stage.path, 'ops/password'), `${PASSWORD}\n`);
-      await stage.run({ RESTIC_PASSWORD: PASSWORD }, 'restic', '--no-cache', '--repo', 'repo', 'init');
+      await initRestic(join(stage.path, 'repo'), PASSWORD);
       await write('old/gone.dump', 'only in old snapshots');
       await write('dumps/shop-1.dump', 'first', ago(31));
       await backUp(40, 'node-1');
@@ -161,7 +162,7 @@ describe.skipIf(!(await hasPrograms({ restic: 'restic' })))(
     test('does not take the dump of the night before where the shell listed the dumps, and one was missing', async () => {
       const restic = (...args: string[]) =>
         stage.run({ RESTIC_PASSWORD: PASSWORD }, 'restic', '--no-cache', '--repo', 'listed', ...args);
-      await restic('init');
+      await initRestic(join(stage.path, 'listed'), PASSWORD);
       await stage.run({}, 'mkdir', '-p', 'job/dumps', 'job/uploads');
       for (const name of ['dumps/crm.sql', 'dumps/shop.sql', 'uploads/a.jpg'])
         await writeFile(join(stage.path, 'job', name), 'x');

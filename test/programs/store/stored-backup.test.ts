@@ -10,8 +10,9 @@ import type { Volume } from '../../../src/method/container/volume.ts';
 import { askForBackup, checkStores } from '../../../src/stack/typescript/declared-stores.ts';
 import { readStacks, type Session } from '../../../src/stack/deploy/session.ts';
 import { type StoredBackup, storedBackup } from '../../../src/stack/typescript/stored-backup.ts';
-import type { DatabaseTarget } from '../../../src/stack/typescript/database.ts';
+import type { DatabaseTarget } from '../../../src/stack/typescript/stack-database.ts';
 import { openStore } from '../../../src/store/open.ts';
+import { initRestic } from '../../support/restic.ts';
 import { createStage, hasPrograms, hashOf, type Stage } from './tools.ts';
 
 const canRun = await hasPrograms({ restic: 'restic' });
@@ -44,7 +45,7 @@ describe.skipIf(!canRun)('a repository', () => {
       stage.run({ RESTIC_PASSWORD: 'secret' }, 'restic', '--no-cache', '--repo', 'nas', ...args);
     await stage.run({}, 'mkdir', '-p', 'srv/uploads', 'srv/empty');
     await writeFile(join(stage.path, 'srv/uploads/a.jpg'), 'a');
-    await restic('init');
+    await initRestic(join(stage.path, 'nas'), 'secret');
     await restic('backup', 'srv');
   });
   afterEach(() => askForBackup(undefined));

@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# What .ci/run and .ci/nightly share. Every step runs, even if an earlier one failed; the last line is `N passed, N failed`, counted in steps.
+
+# Programs print differently where it is set, as CI systems do.
+export CI=true
+
+logs=$(mktemp -d)
+trap 'rm -rf "${logs:?}"' EXIT
+touch "$logs/failures" "$logs/results"
+
+# What failed in a step: each failed test with its error, or else the last lines.
+summary() {
+  printf '\n== what failed in %s\n' "$1"
+  sed 's/\x1b\[[0-9;]*m//g' "$2" >"$2.plain"
+  if grep -q '^ *FAIL ' "$2.plain"; then
+    grep -A 12 '^ *FAIL ' "$2.plain" | cut -c1-400 | sed -n 1,120p
+  else
+    tail -n 30 "$2.plain" | cut -c1-400
+  fi
+}
+
+step() {
+  local name=$1 code=0 began=$SECONDS log
+  shift
+  log=$(mktemp -p "$logs")
+  printf '\n== %s: %s\n' "$name" "$*"
+  "$@" 2>&1 | tee "$log" || code=$?
+  if ((code == 0)); then
+    echo passed >>"$logs/results"
+    echo "== $name: passed in $((SECONDS - began)) s"
+  else
+    echo failed >>"$logs/results"
+    echo "== $name: failed in $((SECONDS - began)) s (exit code $code)"
+    summary "$name" "$log" >>"$logs/failures"
+  fi
+}
+
+# Runs the steps of the second function while those of the first one wait, and prints them afterwards.
+side_by_side() {
+  "$2" >"$logs/beside" 2>&1 &
+  local beside=$!
+  "$1"
+  wait "$beside"
+  cat "$logs/beside"
+}
+
+# Once more at the end, where a shortened log still has it.
+conclude() {
+  cat "$logs/failures"
+  printf '\n%d passed, %d failed\n' "$(grep -c passed "$logs/results")" "$(grep -c failed "$logs/results")"
+  ! grep -q failed "$logs/results"
+}
+
+# Programs that tests and linters use where they are installed: without them, those tests are skipped as unproven.
+install_packages() {
+  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+    (apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@" >/dev/null) || true
+  fi
+}
+install_packages shellcheck prometheus systemd mariadb-server-core mariadb-client sqlite3 restic borgbackup busybox gpg gpg-agent
+
+# NIST publishes this schema apart from the package: without it, tests that need it are skipped as unproven.
+oscal=../shared/schemas/oscal-1.0.6-assessment-results.json
+if [ -f "$oscal" ]; then OSCAL_SCHEMA=$(realpath "$oscal") && export OSCAL_SCHEMA; fi
