@@ -27,7 +27,7 @@ const PARTS = new RegExp(
 
 /** Things of a database, an engine or a shell that have a name. People name them, and no row does. */
 const NAMED =
-  /^(?:relation|table|column|view|index|sequence|schema|database|extension|function|procedure|routine|trigger|type|constraint|role|tablespace|language|collation|operator|parameter|publication|command|program|network|service|volume|plugin|module|package|library|option|keyspace|collection|key|exec|executable)$/i;
+  /^(?:relation|table|column|view|index|sequence|schema|database|extension|function|procedure|routine|trigger|type|constraint|role|tablespace|language|collation|operator|parameter|publication|command|program|network|service|volume|plugin|module|package|library|option|keyspace|collection|exec|executable)$/i;
 const NAME = /^["'`«“‘](?<name>[\p{L}_][\p{L}\p{N}_$.-]{0,62})["'`»”’]$/u;
 /** A long option, or one character. */
 const OPTION_OR_SIGN = /^(?:--[a-z][a-z-]{1,40}|\\?.)$/u;
@@ -46,6 +46,9 @@ const BEFORE_ID = /^(?:snapshot|pack|blob|tree|index|archive|layer|commit|id|con
 const PRODUCTS =
   /^(?:Docker|Swarm|Postgres|PostgreSQL|MariaDB|MySQL|Redis|Valkey|MongoDB|Mongo|SQLite|RabbitMQ|Elasticsearch|OpenSearch|ClickHouse|InfluxDB|Node|Python|Java|Linux|Unix|Windows|Debian|Ubuntu|Alpine|GnuPG|OpenSSL|OpenLDAP|Error|Exception|Unicode|I)$/;
 
+/** `django.db.utils.OperationalError`, `PDOException`. */
+const EXCEPTION = /^(?:[a-z]+\d?\.)*[A-Z][A-Za-z]*(?:Error|Exception)$/;
+
 /** `DATABASE_URL`: an application names the variable that it misses. */
 const isVariableName = (word: string): boolean =>
   /^[A-Z]+(?:_[A-Z]+)+$/.test(word) && word.split('_').some((part) => KNOWN_WORDS.has(part.toLowerCase()));
@@ -57,11 +60,12 @@ function isKnownWord(word: string, startsSentence: boolean): boolean {
     isProgram(word) ||
     word in constants.errno ||
     isVariableName(word) ||
-    PRODUCTS.test(word)
+    PRODUCTS.test(word) ||
+    EXCEPTION.test(word)
   )
     return true;
-  const [bare = ''] = word.split(/['’]/);
-  if (bare.length === 1 || /^\$\w+$/.test(bare)) return true;
+  const bare = word.replace(/['’](?:s|t|d|m|re|ve|ll)$/i, '');
+  if (bare.length === 1 || /^\$(?:[A-Z_]+|\d)$/.test(bare)) return true;
   const isPlain = bare === bare.toLowerCase() || bare === bare.toUpperCase() || startsSentence;
   if (isPlain && KNOWN_WORDS.has(bare.toLowerCase())) return true;
   const parts = bare.includes('_')
@@ -82,15 +86,21 @@ interface Around {
   readonly before: string;
   readonly after: string;
   readonly startsSentence: boolean;
+  /** Whether only a blank is between it and another number. */
+  readonly isAmongNumbers: boolean;
   /** Whether what is before it says that a password follows. */
   readonly isSecret: boolean;
 }
 
-function isHarmlessWord(word: string, { before, after, startsSentence, isSecret }: Around): boolean {
+function isHarmlessWord(
+  word: string,
+  { before, after, startsSentence, isSecret, isAmongNumbers }: Around,
+): boolean {
   if (isSecret) return /^(?:yes|no|authentication|is|was|required|file|failed|incorrect|wrong)$/i.test(word);
   if (/^\d+$/.test(word))
     return (
-      word.length <= 3 ||
+      // Phones and cards have several short ones.
+      (word.length <= 3 && !isAmongNumbers) ||
       [BEFORE_NUMBER, PRIVATE_ADDRESS].some((pattern) => pattern.test(before)) ||
       AFTER_NUMBER.test(after)
     );
@@ -147,6 +157,7 @@ export function harmless(said: string): string {
         before,
         after: /^\s*(\p{L}+)/u.exec(line.slice(at + part.length))?.[1] ?? '',
         startsSentence: /(?:^|[.:;!?()[\]{}>|-])\s*$/.test(gap),
+        isAmongNumbers: /\b\d+\)? $/.test(gap) || /^\)? \d/.test(line.slice(at + part.length)),
         isSecret: SECRET.test(before) && /[:=]\s*$|\b(?:is|was)\s*$/.test(gap),
       };
       if (isHarmlessWord(part, around)) shown = part;

@@ -8,6 +8,8 @@ export interface Word {
   readonly text: string;
   /** Without its quotes. */
   readonly plain: string;
+  /** Set if it has a `$` that begins no variable: `'$ecret'`, `\$ecret`, `$'secret'`. */
+  readonly hasPlainDollar?: true;
   /** Set if it is `$(command)`, also with a name in front or a path behind it: `name=$(command)/folder`. */
   readonly command?: { readonly start: string; readonly command: string; readonly end: string };
 }
@@ -17,12 +19,17 @@ export function readWord(script: string, from: number): Word {
   let at = from;
   let plain = '';
   let hasCommand = false;
+  let hasPlainDollar = false;
   while (at < script.length) {
     const char = script[at] ?? '';
     if (/[\s;|&<>()]/.test(char)) break;
     const end = endOfPart(script, at);
     const part = script.slice(at, end);
     hasCommand ||= char !== "'" && /\$\(|`/.test(part);
+    hasPlainDollar ||=
+      char === "'"
+        ? part.includes('$')
+        : /\\\$|^".*\$"$/.test(part) || /^\$['"]/.test(script.slice(at, at + 2));
     plain += char === "'" || char === '"' ? part.slice(1, -1) : part.replace(/^\\/, '');
     at = end;
   }
@@ -32,6 +39,7 @@ export function readWord(script: string, from: number): Word {
     text,
     // What a command inside of a longer word prints is not known. A blank tells that it is no name.
     plain: hasCommand ? ' ' : plain,
+    ...(hasPlainDollar && { hasPlainDollar }),
     ...(start !== undefined &&
       command !== undefined &&
       end !== undefined && { command: { start, command, end } }),

@@ -91,6 +91,10 @@ interface Before {
 }
 const atStart = (isList = false): Before => ({ program: '', subcommands: 0, option: '', isList });
 
+/** Whether the next word is what `sh -c` runs. */
+const isScript = ({ program, option }: Pick<Before, 'program' | 'option'>): boolean =>
+  option.endsWith('c') && SHELLS.test(program);
+
 const isKnownIdentifier = (text: string): boolean =>
   text.split(/[-_]/).every((part) => KNOWN_WORDS.has(part.toLowerCase()));
 
@@ -166,7 +170,7 @@ function shownArgument({ text, plain }: Word, before: Before): string {
   if (ACCOUNT_OPTION.test(option)) return VARIABLE.test(plain) || isKnownName(plain) ? text : HIDDEN;
   // `docker run -p 8080:80`
   if (SECRET_OPTION.test(option)) return VARIABLE.test(plain) || /^\d+:\d+$/.test(plain) ? text : HIDDEN;
-  if (option.endsWith('c') && SHELLS.test(program)) return `'${shownScript(plain)}'`;
+  if (isScript({ program, option })) return `'${shownScript(plain)}'`;
   if (DECLARES.test(program)) return shownAssignment(plain) ?? (/^\w+$/.test(plain) ? text : HIDDEN);
   if (program === 'read' && option === '' && /^\w+$/.test(plain)) return text;
   if (/^(?:for|case|select)$/.test(program) && /^(?:in|\w)$/.test(plain)) return text;
@@ -178,6 +182,10 @@ function shownArgument({ text, plain }: Word, before: Before): string {
   return shown === plain ? text : shown;
 }
 
+/** A password may begin with `$`. A blank in its place tells that it is no variable. */
+const asText = (word: Word): Word =>
+  word.hasPlainDollar ? { ...word, plain: word.plain.replaceAll('$', ' ') } : word;
+
 function shownWord(word: Word, before: Before): string {
   if (before.isList) return HIDDEN;
   if (word.command !== undefined) {
@@ -185,7 +193,9 @@ function shownWord(word: Word, before: Before): string {
     if (before.program === '' && start.replace('"', '') === '$(') before.program = '$';
     return `${start}${shownScript(command)})${shownPath(end.slice(1))}`;
   }
-  return before.program === '' ? shownProgram(word, before) : shownArgument(word, before);
+  // In the script of another shell, it is a variable after all.
+  const own = isScript(before) ? word : asText(word);
+  return before.program === '' ? shownProgram(own, before) : shownArgument(own, before);
 }
 
 /** @param argv a program with its arguments */
@@ -200,7 +210,7 @@ export function shownScript(script: string): string {
   const outer: Before[] = [];
   let before = atStart();
   let redirect = '';
-  let documents: Word[] = [];
+  const documents: Word[] = [];
   let at = 0;
   while (at < script.length) {
     SYNTAX.lastIndex = at;
@@ -219,9 +229,9 @@ export function shownScript(script: string): string {
         /<<-?$/.test(redirect) && !redirect.endsWith('<<<')
           ? word.text
           : redirect.endsWith('<<<')
-            ? shownValue(VARIABLE.test(word.plain) ? word.plain : ' ', false)
+            ? shownValue(VARIABLE.test(asText(word).plain) ? word.plain : ' ', false)
             : redirect !== '' || isPattern
-              ? shownValue(word.plain, true)
+              ? shownValue(asText(word).plain, true)
               : shownWord(word, before);
       out.push(shown, '\n'.repeat(Math.max(0, breaksIn(word.text) - breaksIn(shown))));
       redirect = '';
@@ -241,7 +251,6 @@ export function shownScript(script: string): string {
         }
     }
   }
-  documents = [];
   return out.join('');
 }
 

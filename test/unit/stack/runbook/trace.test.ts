@@ -113,13 +113,17 @@ test('the time of a subshell belongs to the lines in it', async () => {
 test('a command takes less than 2 ms longer: a fiftieth of the time in which the Docker CLI starts', async () => {
   const commands = 25;
   const file = join(home, 'many.sh');
-  await writeFile(file, 'env true\n'.repeat(commands));
+  await writeFile(file, `${'env true\n'.repeat(commands)}times`);
   await writeFile(join(home, 'trace'), '');
-  const measure = async (env: Readonly<Record<string, string>>): Promise<number> =>
-    (await execa('bash', [file], { env })).durationMs / commands;
+  // Time of the processor, of bash and its programs: that of the clock depends on what else the machine does.
+  const measure = async (env: Readonly<Record<string, string>>): Promise<number> => {
+    const { stdout } = await execa('bash', [file], { env: { ...env, LC_ALL: 'C' } });
+    const times = [...stdout.matchAll(/0m([\d.]+)s/g)].map(([, seconds]) => Number(seconds) * 1000);
+    expect(times).toHaveLength(4);
+    return times.reduce((sum, one) => sum + one) / commands;
+  };
   const plain: number[] = [];
   const traced: number[] = [];
-  // Whatever else the machine does can only add to it.
   for (let turn = 0; turn < 4; turn += 1) {
     plain.push(await measure({}));
     traced.push(await measure(watched()));

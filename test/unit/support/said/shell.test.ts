@@ -20,6 +20,8 @@ test.for([
   ['sshpass -p tulip scp a b:', 'sshpass -p … scp a b:'],
   ['export DB_PASSWORD=tulip DIR=/srv/backup', 'export DB_PASSWORD=… DIR=/srv/backup'],
   ['PGPASSWORD=${DB_PASS:-tulip} psql', 'PGPASSWORD=… psql'],
+  ["unzip -P '$tulip' /srv/uploads.zip", 'unzip -P … /srv/uploads.zip'],
+  ["WORD=$'tulip'; gpg -d <<< \\$tulip", 'WORD=…; gpg -d <<< …'],
   ['NAMES=(tulip "red tulip")', 'NAMES=(… …)'],
   ['case $1 in tulip) exit 1;; esac', 'case $1 in …) exit 1;; esac'],
   ['psql postgres://shop:tulip@pg.example/shop?token=tulip', 'psql postgres://…/shop'],
@@ -75,8 +77,14 @@ test('a command with its arguments is shown by the same rules', () => {
   );
 });
 
-test('a script of a megabyte takes less than five seconds', () => {
-  const began = performance.now();
-  shownScript('docker exec -i shop_db psql -c "select 1" <<X\ntulip\nX\n'.repeat(20_000));
-  expect(performance.now() - began).toBeLessThan(5000);
+test('a script that is ten times as long takes no thirty times as long', () => {
+  // Time of the processor: that of the clock depends on what else the machine does.
+  const measure = (commands: number): number => {
+    const before = process.threadCpuUsage();
+    shownScript('docker exec -i shop_db psql -c "select 1" <<X\ntulip\nX\n'.repeat(commands));
+    const { user, system } = process.threadCpuUsage(before);
+    return user + system;
+  };
+  const short = measure(1000);
+  expect(measure(10_000)).toBeLessThan(30 * short);
 });
