@@ -73,6 +73,8 @@ const VARIABLE = /^\$(?:\{[#!]?\w+(?:\[[@*\d]\])?(?:[%#/,^]{1,2}[\w*./-]*)?\}|\w
 const SECRET_NAME = /PASS|SECRET|TOKEN|KEY|CREDENTIAL|PWD|AUTH/i;
 /** What follows is a password, or an account that may have one behind a colon. */
 const SECRET_OPTION = /^-(?:[pPkK]|-?[\w-]*(?:pass|secret|token|key|credential|auth)[\w-]*)$/i;
+/** Their `-p` and `-k` are about folders and modes. */
+const HAS_NO_PASSWORD = /^(?:mkdir|rmdir|mktemp|cp|install|tar|gzip|gunzip)$/;
 const ACCOUNT_OPTION = /^-(?:[uU]|-?user(?:name)?)$/;
 
 /** Of these programs, several letters after one `-` are as many options; of others, what follows the first may be a value: `-psecret`. */
@@ -101,7 +103,7 @@ const isKnownIdentifier = (text: string): boolean =>
 const isHarmlessValue = (part: string): boolean =>
   isKnownName(part) ||
   VARIABLE.test(part) ||
-  /^(?:[a-z]|\d{1,3}|\d{1,3}(?:\.\d{1,3}){3}|[*?.]+|r[ow]|true|false|-|[!=]=?|\]\]?)?$/.test(part);
+  /^(?:[a-z]|\d{1,3}|\d{1,3}(?:\.\d{1,3}){3}|[*?.]+|r[ow]|true|false|yes|no|-|[!=]=?|\]\]?)?$/.test(part);
 
 const OF_PATH = /^(?:\.{0,2}\/|~\/|\$\{?\w+\}?\/|\w[\w.-]*\/)/;
 const OF_FILE = /[\w}*]\.(?:sql|tar|t?gz|dump|ya?ml|sh|env|zst|age|gpg|conf|archive|zip)\b/;
@@ -169,7 +171,8 @@ function shownArgument({ text, plain }: Word, before: Before): string {
   }
   if (ACCOUNT_OPTION.test(option)) return VARIABLE.test(plain) || isKnownName(plain) ? text : HIDDEN;
   // `docker run -p 8080:80`
-  if (SECRET_OPTION.test(option)) return VARIABLE.test(plain) || /^\d+:\d+$/.test(plain) ? text : HIDDEN;
+  if (SECRET_OPTION.test(option) && !HAS_NO_PASSWORD.test(program))
+    return VARIABLE.test(plain) || /^\d+:\d+$/.test(plain) ? text : HIDDEN;
   if (isScript({ program, option })) return `'${shownScript(plain)}'`;
   if (DECLARES.test(program)) return shownAssignment(plain) ?? (/^\w+$/.test(plain) ? text : HIDDEN);
   if (program === 'read' && option === '' && /^\w+$/.test(plain)) return text;

@@ -40,6 +40,7 @@ test.for([
 test.for([
   '#!/usr/bin/env bash',
   'set -euo pipefail',
+  'mkdir -p /srv/backup && gunzip -k /srv/backup/shop.sql.gz',
   'cd "$(dirname "$0")/.."',
   'docker stack deploy --compose-file deploy/shop.yml shop',
   'gunzip -c "$f" | docker exec -i $(docker ps -q -f name=shop_db) psql -U shop -d shop',
