@@ -122,8 +122,6 @@ export default defineConfig({
           include: [...Object.keys(RARELY), 'test/cli/released.test.ts'],
           env: { SWARM_DRILL_RELEASES: 'all' },
           testTimeout: 120_000,
-          restoreMocks: true,
-          unstubEnvs: true,
         },
       },
       {

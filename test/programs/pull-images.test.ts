@@ -11,6 +11,8 @@ import { pullImage } from '../../src/lab/named/skopeo.ts';
 import { hostSource } from '../../src/lab/named/sources.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { ImageRegistry } from '../support/image-registry.ts';
+import { ownerOf } from '../../src/support/owner.ts';
+import { ownerIn, placeInMemory } from '../../src/support/private-places.ts';
 
 const PASSWORD = 'correct horse';
 let home: string;
@@ -131,7 +133,8 @@ test('logs in as the Docker CLI does, and leaves no login behind', async () => {
   const { loads, missing } = await find(`${locked.address}/shop/secret:1`);
   expect(missing).toEqual([]);
   expect(loads).toMatchObject([{ images: [{ source: 'registry', origin: 'registry' }] }]);
-  expect((await readdir(tmpdir())).filter((name) => name.startsWith('swarm-drill-login-'))).toEqual([]);
+  const folders = await readdir(await placeInMemory());
+  expect(folders.filter((name) => ownerIn(name) === ownerOf(process.pid))).toEqual([]);
 });
 
 test('lists everything that is missing at once, each in the words of its registry', async () => {
