@@ -48,7 +48,7 @@ describe('what 3110a09c has published', () => {
       'unsigned',
     );
     expect(exitCode).toBe(0);
-    expect(stdout).toContain(`${UNSIGNED}: would be removed\n  by-hand: line 4 of restore.sh: `);
+    expect(stdout).toContain(`${UNSIGNED}: would be cleaned\n  by-hand: line 4 of restore.sh: `);
     expect(stdout).toContain('by-hand: line 5 of restore.sh: unzip -q -o -P … uploads.zip -d /srv/uploads');
     expect(stdout).not.toMatch(SECRETS);
     expect(filesOf(project, '{reports,unsigned}')).toEqual(before);

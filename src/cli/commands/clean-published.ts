@@ -26,7 +26,7 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   if (!dryRun && runs.length > 0) await updateHistory({ reports, evidence });
   const showing = runs.filter((run) => placesIn(run).length > 0);
   for (const run of showing) {
-    const done = run.cover ? `stays, ${run.cover} covers it` : dryRun ? 'would be removed' : 'removed';
+    const done = run.cover ? `stays, ${run.cover} covers it` : dryRun ? 'would be cleaned' : 'cleaned';
     console.log(`${join(reports, run.directory)}: ${done}`);
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }
@@ -58,7 +58,11 @@ const removePublished = async (reports: string): Promise<PublishedRun[]> =>
 
 /** Says how to go on, if older runs in this directory may show secrets. */
 export async function offerPublished(reports: string): Promise<void> {
-  const showing = (await findPublished(await readHistory(reports))).filter((run) => placesIn(run).length > 0);
+  // Reports that this user can't read are no reason for `clean` to fail.
+  const runs = await readHistory(reports)
+    .then(findPublished)
+    .catch(() => []);
+  const showing = runs.filter((run) => placesIn(run).length > 0);
   if (showing.length === 0) return;
   console.log(
     asReachedHere(

@@ -11,5 +11,9 @@ export function noteInFull(said: string): void {
   const path = process.env[IN_FULL];
   if (path === undefined || path === '' || said === last) return;
   last = said;
-  appendFileSync(path, `${new Date().toISOString()} ${said}\n`, { mode: 0o600 });
+  try {
+    appendFileSync(path, `${new Date().toISOString()} ${said}\n`, { mode: 0o600 });
+  } catch {
+    // A full disk must not take the place of the error that is being told.
+  }
 }

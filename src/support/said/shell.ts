@@ -201,12 +201,6 @@ function shownWord(word: Word, before: Before): string {
   return before.program === '' ? shownProgram(own, before) : shownArgument(own, before);
 }
 
-/** @param argv a program with its arguments */
-export function shownCommand(argv: readonly string[]): string {
-  const before = atStart();
-  return argv.map((plain) => shownWord({ text: plain, plain }, before)).join(' ');
-}
-
 /** Returns the same number of lines. @param script for a shell */
 export function shownScript(script: string): string {
   const out: string[] = [];

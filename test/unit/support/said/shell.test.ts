@@ -1,7 +1,7 @@
 // What may be shown of commands: people have to recognise the line, and nobody else must learn a password from it.
 import { beforeAll, expect, test } from 'vitest';
 import { knowNames } from '../../../../src/support/said/names.ts';
-import { shownCommand, shownScript } from '../../../../src/support/said/shell.ts';
+import { shownScript } from '../../../../src/support/said/shell.ts';
 
 beforeAll(() => knowNames(['shop', 'shop_db', 'shop_uploads', 'web', 'deploy/shop.yml']));
 
@@ -70,12 +70,6 @@ test('what a script gives to a program is data, and every line keeps its number'
   expect(shownScript(script.join('\n')).split('\n')).toEqual([
     ...['psql <<SQL', '…', 'SQL', 'awk …', '', ' /srv/a', 'date'],
   ]);
-});
-
-test('a command with its arguments is shown by the same rules', () => {
-  expect(shownCommand(['restic', '-r', '/srv/restic', 'restore', '--password-command', 'echo tulip'])).toBe(
-    'restic -r /srv/restic restore --password-command …',
-  );
 });
 
 test('a script that is ten times as long takes no thirty times as long', () => {
