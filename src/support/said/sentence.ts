@@ -15,6 +15,7 @@ const LONGEST_LINE = 2000;
 const PARTS = new RegExp(
   [
     String.raw`(?<code>\bERROR \d{4} \([0-9A-Z]{5}\)|\bE\d{4,5}\b|\bSQLSTATE\b\W{0,2}[0-9A-Z]{5}\b)`,
+    String.raw`(?<option>(?<=^|\s)--[a-z]+(?:-[a-z]+)*(?=$|[\s=.,:]))`,
     String.raw`(?<url>\b[a-z][a-z+]{1,12}:\/\/[^\s"'<>]+)`,
     String.raw`(?<quoted>"(?:[^"\\]|\\.)*"|${'`'}[^${'`'}]*${'`'}|«[^»]*»|“[^”]*”|‘[^’]*’|(?<![\p{L}\p{N}])'(?:[^'\\]|\\.)*'(?!\p{L}))`,
     String.raw`(?<address>[\p{L}\p{N}.+_-]+@[\p{L}\p{N}.-]+)`,
@@ -147,7 +148,7 @@ export function harmless(said: string): string {
     const at = rest.at(-3) as number;
     const gap = line.slice(0, at);
     let shown = HIDDEN;
-    if (kind['code'] !== undefined) shown = part;
+    if ((kind['code'] ?? kind['option']) !== undefined) shown = part;
     else if (kind['url'] !== undefined) shown = shownUrl(part);
     else if (kind['quoted'] !== undefined) shown = shownQuote(part, before);
     else if (kind['path'] !== undefined) shown = shownPath(part);

@@ -15,6 +15,7 @@ test.for([
   'Error: connect ECONNREFUSED 127.0.0.1:5432',
   "KeyError: 'DATABASE_URL'",
   'java.lang.IllegalStateException: Unable to decrypt the secret key',
+  'unknown flag: --no-such-flag',
   'tar: Unexpected EOF in archive',
   'gpg: decryption failed: No secret key',
 ])('a reason stays as it is: %s', (line) => {
