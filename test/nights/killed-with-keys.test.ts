@@ -100,7 +100,7 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
     while (!hasEnded) {
       for (const path of await findSecrets(marker))
         seen.add(key.parts.includes(basename(path)) ? 'key' : 'text');
-      await sleep(100);
+      await sleep(seen.has('key') ? 2000 : 100);
     }
     duration = performance.now() - began;
     const { exitCode, stdout } = await run.program;
@@ -109,6 +109,28 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
     expect(await findSecrets(marker)).toEqual([]);
     expect(await ownProcesses()).toEqual([]);
   }, 600_000);
+
+  async function runUntilGpg(share: number): Promise<DrillRun> {
+    const run = await start();
+    await vi.waitUntil(async () => (await ownProcesses('gpg')).length > 0, {
+      timeout: 120_000,
+      interval: 10,
+    });
+    await sleep(share * 1000);
+    return run;
+  }
+
+  /** Returns a run that still goes on. How long one takes depends on what else the machine does. */
+  async function runFor(share: number): Promise<DrillRun> {
+    for (;;) {
+      const began = performance.now();
+      const run = await start();
+      const moment = sleep(share * duration, 'due', { ref: false });
+      if ((await Promise.race([moment, run.program])) === 'due') return run;
+      duration = performance.now() - began;
+      await run[Symbol.asyncDispose]();
+    }
+  }
 
   const random = new Randomness(SEED);
   const kills = Array.from({ length: KILLS }, (_, index) => ({
@@ -123,14 +145,7 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
     { timeout: 600_000 },
     async ({ target, withGpg, share }) => {
       const marker = await mark();
-      await using run = await start();
-      if (withGpg) {
-        await vi.waitUntil(async () => (await ownProcesses('gpg')).length > 0, {
-          timeout: 120_000,
-          interval: 10,
-        });
-        await sleep(share * 1000);
-      } else await sleep(share * duration);
+      await using run = await (withGpg ? runUntilGpg(share) : runFor(share));
       const program = run.program.pid as number;
       const own = await ownProcesses();
       const ofDrill = (await processesWith('drill-main')).filter((pid) => own.includes(pid));
