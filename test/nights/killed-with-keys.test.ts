@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -70,18 +70,36 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
     return found;
   }
 
-  /** Returns the files with the key, its owner's name or a restored row that are younger than `marker`. */
-  async function findSecrets(marker: string): Promise<string[]> {
-    const places = [temporary, '/dev/shm', `/run/user/${process.getuid?.()}`, cacheDirectory()];
-    const texts = ['-exec', 'grep', '-qsF', '-e', ROW, '-e', key.owner, '{}', ';'];
-    const isSecret = [...key.parts.flatMap((name) => ['-name', name, '-o']), ...texts];
+  const inMemory = ['/dev/shm', `/run/user/${process.getuid?.()}`];
+  const namedLikeKey = (): string[] => [
+    '(',
+    ...key.parts.flatMap((name) => ['-name', name, '-o']),
+    '-false',
+    ')',
+    '-print',
+  ];
+  const withText = (): string[] => ['-exec', 'grep', '-lsF', '-e', ROW, '-e', key.owner, '{}', '+'];
+
+  /** Returns the files that are younger than `marker`, and that `which` prints. */
+  async function findFiles(
+    places: readonly string[],
+    marker: string,
+    which: readonly string[],
+  ): Promise<string[]> {
     // Files of other labs come and go while it looks.
-    const { stdout } = await execa(
-      'find',
-      [...places, '-type', 'f', '-newer', marker, '(', ...isSecret, ')', '-print'],
-      { reject: false },
-    );
+    const { stdout } = await execa('find', [...places, '-type', 'f', '-newer', marker, ...which], {
+      reject: false,
+    });
     return stdout.split('\n').filter(Boolean);
+  }
+
+  /** Returns the files with the key, its owner's name or a restored row. */
+  async function findSecrets(marker: string): Promise<string[]> {
+    const places = [temporary, ...inMemory, cacheDirectory()];
+    return [
+      ...(await findFiles(places, marker, namedLikeKey())),
+      ...(await findFiles(places, marker, withText())),
+    ];
   }
 
   async function mark(): Promise<string> {
@@ -97,15 +115,20 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
     const seen = new Set<string>();
     let hasEnded = false;
     void run.program.then(() => (hasEnded = true));
-    while (!hasEnded) {
-      for (const path of await findSecrets(marker))
-        seen.add(key.parts.includes(basename(path)) ? 'key' : 'text');
-      await sleep(seen.has('key') ? 2000 : 100);
-    }
+    // The key is there for seconds, and a look at the cache may take longer.
+    const watch = async (what: string, look: () => Promise<readonly string[]>): Promise<void> => {
+      while (!hasEnded && !seen.has(what)) {
+        if ((await look()).length > 0) seen.add(what);
+        await sleep(100);
+      }
+    };
+    await watch('key', () => findFiles(inMemory, marker, namedLikeKey()));
+    await watch('rows', () => findFiles([cacheDirectory()], marker, withText()));
+    await run.program;
     duration = performance.now() - began;
     const { exitCode, stdout } = await run.program;
     expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
-    expect(seen).toEqual(new Set(['key', 'text']));
+    expect(seen).toEqual(new Set(['key', 'rows']));
     expect(await findSecrets(marker)).toEqual([]);
     expect(await ownProcesses()).toEqual([]);
   }, 600_000);
