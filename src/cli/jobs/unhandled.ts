@@ -1,6 +1,7 @@
 // Notices the errors in the process of a drill that nobody waits for. Connections break when a drill destroys what is at their other end, and
 // libraries and this program may leave such an error: it is printed, and ends nothing. An error of the drill's own code proves that something
 // which the drill was to do is not done. Where a promise was made tells the two apart: its error may come from anywhere.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 import type { UnhandledErrors } from '../../drill/runtime.ts';
 import { isOwnCode, linesIn, placeOf } from '../../drill/verdict/own-code.ts';
@@ -12,19 +13,26 @@ type Traced = Promise<unknown> & { [ORIGIN]?: { readonly stack?: string } };
 /** Between the call in the drill and the promise that it returns are a few functions. */
 const FRAMES = 10;
 
+let isWatching = false;
 let isTracing = false;
+/** Has a value in all that the file of a drill starts while it is loaded. */
+const ofDrillFile = new AsyncLocalStorage<true>();
 
-/**
- * Call it before code of a drill is loaded. It takes some microseconds for each promise, which is a tenth of the start of the program, and a drill
- * in YAML has no code.
- */
+/** It takes some microseconds for each promise, and Node.js makes thousands for each import: only the process of a drill with code pays that. */
 export function traceOrigins(): void {
   if (!isTracing) promiseHooks.onInit(recordOrigin);
   isTracing = true;
 }
 
+/** Runs `load`, which imports the file of a drill. */
+export function loadOwnCode<T>(load: () => Promise<T>): Promise<T> {
+  if (isWatching) traceOrigins();
+  return ofDrillFile.run(true, load);
+}
+
 /** Watches from now on. */
 export function watchUnhandled(): UnhandledErrors & { readonly forget: () => void } {
+  isWatching = true;
   const thrown: Error[] = [];
   const rejected = new Map<Promise<unknown>, Error>();
   process.on('unhandledRejection', (cause, promise: Traced) => {
@@ -66,8 +74,8 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
  * error ends the program, as it does without a listener.
  */
 export function tolerateDrillFiles(): void {
-  process.on('unhandledRejection', (cause, promise: Traced) => {
-    if (ownPlace(promise[ORIGIN]?.stack, cause) === undefined) throw cause;
+  process.on('unhandledRejection', (cause) => {
+    if (!ofDrillFile.getStore()) throw cause;
     console.error(`not handled: ${describeError(cause)}`);
   });
 }

@@ -10,7 +10,7 @@ import type { Tag } from '../../drill/tags.ts';
 import { describeError, DrillError, hintOf, reasonOf, usage } from '../../support/errors.ts';
 import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
-import { traceOrigins } from '../jobs/unhandled.ts';
+import { loadOwnCode } from '../jobs/unhandled.ts';
 
 const SUFFIXES = '*.drill.ts or *.drill.yml';
 
@@ -136,8 +136,9 @@ async function importDrill(file: string): Promise<void> {
     await loadDrillFile(file);
     return;
   }
-  traceOrigins();
-  const { default: declared } = (await import(pathToFileURL(file).href)) as { readonly default?: unknown };
+  const { default: declared } = (await loadOwnCode(() => import(pathToFileURL(file).href))) as {
+    readonly default?: unknown;
+  };
   await declared;
 }
 
