@@ -25,7 +25,9 @@ for (const file of files('*.py'))
     process.exitCode = 1;
   }
 
-const { error, status } = spawnSync('shellcheck', files('*.sh', '.ci/run', '.ci/nightly'), { stdio: 'inherit' });
+const { error, status } = spawnSync('shellcheck', files('*.sh', '.ci/run', '.ci/nightly'), {
+  stdio: 'inherit',
+});
 if (error) {
   console.error(
     `shellcheck: ${error.message}\nInstall it: apt-get install shellcheck, or brew install shellcheck.`,
