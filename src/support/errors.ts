@@ -84,9 +84,13 @@ export const hintOf = (error: unknown): string | undefined =>
     .filter((cause) => cause instanceof DrillError)
     .find(({ hint }) => hint !== undefined)?.hint;
 
+const isOfCommandLine = (error: Error): boolean =>
+  'code' in error && String(error.code).startsWith('commander.');
+
 /** Errors of servers, engines and the system have a code, and `JSON.parse` quotes what it has read. */
 const mayRepeatData = (error: Error): boolean =>
   !(error instanceof DrillError) &&
+  !isOfCommandLine(error) &&
   (/\bJSON\b/.test(error instanceof SyntaxError ? error.message : '') ||
     ['code', 'errno', 'statusCode'].some((field) => field in error));
 

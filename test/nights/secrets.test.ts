@@ -70,10 +70,11 @@ const RUNBOOK = `#!/bin/bash
 read -rp 'Password? ' typed
 echo "$typed"; cat /root/token; ls -R /srv/backup
 printf '%s' ${word['argument in a runbook']} | docker secret create api_key -
-docker volume create mail_list && cp /srv/backup/* /var/lib/docker/volumes/mail_list/_data/
+docker volume create mail_list && cp -r /srv/backup/. /var/lib/docker/volumes/mail_list/_data/
 docker stack deploy --detach=true -c /opt/mail.yml mail
 tar -xf /srv/backup/line
 cat /srv/backup/line | python3 -c 'import sys; sys.exit("Error: invalid row " + sys.stdin.read())'
+echo done
 `;
 
 const canRun =
