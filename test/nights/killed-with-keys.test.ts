@@ -1,5 +1,6 @@
 // A drill has the key of an encrypted dump, and somebody kills it at a random moment. The next start leaves no key, no agent and no restored row.
 import { randomInt } from 'node:crypto';
+import { globSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -123,7 +124,9 @@ describe.skipIf(!canRun)(`with the seed ${SEED}`, () => {
       }
     };
     await watch('key', () => findFiles(inMemory, marker, namedLikeKey()));
-    await watch('rows', () => findFiles([cacheDirectory()], marker, withText()));
+    // Only in its own lab: others may write gigabytes meanwhile.
+    const lab = join(cacheDirectory(), 'running', `${run.program.pid}-*`);
+    await watch('rows', () => findFiles([temporary, ...globSync(lab)], marker, withText()));
     await run.program;
     duration = performance.now() - began;
     const { exitCode, stdout } = await run.program;
