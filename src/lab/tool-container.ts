@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { pack } from 'tar-stream';
 import { seconds } from '../support/clock.ts';
 import { currentSignal } from '../support/trace.ts';
+import { asSettings } from '../support/program/typed-command.ts';
 import type { ContainerSpec } from './engine/api.ts';
 import type { Engine } from './engine/engine.ts';
 import type { ContainerProcess, ExecOptions } from './engine/start-process.ts';
@@ -39,7 +40,7 @@ export async function createTool(
     Labels: { [TOOL_LABEL]: '' },
     OpenStdin: true,
     StdinOnce: true,
-    Env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
+    Env: asSettings(env),
     ...settings,
     HostConfig: {
       NetworkMode: network,

@@ -12,6 +12,7 @@ import { waitUntil, type Answer } from '../support/poll.ts';
 import { isOfMachine } from '../support/program/machine-failure.ts';
 import { commandLine } from '../support/program/shell.ts';
 import { step, operatorCommand } from '../support/trace.ts';
+import { asSettings } from '../support/program/typed-command.ts';
 import { encryptKeys } from './autolock.ts';
 import { takeInventory, type Inventory } from './inventory.ts';
 import { findMissingTasks, type MissingTasks } from './service/convergence.ts';
@@ -193,7 +194,7 @@ export class Swarm {
         const options = [...(await stackDeployOptions(manager)), '--compose-file', '-'];
         await manager.exec(['docker', 'stack', 'deploy', ...options, stack], {
           input: compose,
-          env: Object.entries(env).map(([key, value]) => `${key}=${value}`),
+          env: asSettings(env),
         });
       },
       operatorCommand(
