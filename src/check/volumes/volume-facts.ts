@@ -5,16 +5,24 @@ import type { ServiceContainer } from './service-containers.ts';
 
 /**
  * Run by root, with a command as arguments that runs another one as the user: root may do anything. Links are left out, since their own
- * permissions mean nothing. Paths are absolute, because the user may have no access to the volume itself.
+ * permissions mean nothing. Paths are absolute, because the user may have no access to the volume itself, and in no arguments, where
+ * each user of the machine could read them.
  */
 const LOOK = `
 stat --format='%u:%g %04a' /volume
 "$@" sh -c 'if [ -w /volume ] && [ -x /volume ]; then echo writable; fi'
-find /volume -mindepth 1 ! -type l -print0 | "$@" xargs -0r sh -c 'for path; do
-  echo entries
-  [ -r "$path" ] || echo unreadable
-  [ -w "$path" ] || echo unwritable
-done' sh | sort | uniq --count`;
+find /volume -mindepth 1 ! -type l -print0 | "$@" python3 -I -S -c 'import os, sys
+entries = unreadable = unwritable = 0
+rest = b""
+while chunk := sys.stdin.buffer.read(1 << 16):
+    *paths, rest = (rest + chunk).split(bytes(1))
+    for path in paths:
+        entries += 1
+        unreadable += not os.access(path, os.R_OK)
+        unwritable += not os.access(path, os.W_OK)
+print(entries, "entries")
+print(unreadable, "unreadable")
+print(unwritable, "unwritable")'`;
 
 /** Facts of one volume, from the point of view of one user. */
 export interface VolumeFacts {

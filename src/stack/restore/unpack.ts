@@ -1,24 +1,29 @@
 // Fills a volume with what a tool unpacks. Tools create whole paths: they unpack into a folder of the volume, and what was wanted is moved up.
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Packed } from '../../store/store.ts';
 import { runProgram } from '../../support/program/command.ts';
 
 const FOLDER = '.swarm-drill-unpacked';
+const KEEP = '--same-permissions --numeric-owner --acls --xattrs';
 
 /**
  * $1 is the volume, $2 the path of the wanted directory below the folder. Its owner, mode, attributes and time become those of the volume, which
  * changes last: the time of a directory is that of its last change.
  */
-const MOVE_UP = `
-keep='--same-permissions --numeric-owner --acls --xattrs'
+const NOTE_TOP = `
 cd "$1/${FOLDER}/$2"
-tar --create --file="$1/${FOLDER}.tar" --format=posix --no-recursion $keep .
-find . -mindepth 1 -maxdepth 1 -exec mv --target-directory="$1" {} +
+tar --create --file="$1/${FOLDER}.tar" --format=posix --no-recursion ${KEEP} .`;
+const TAKE_TOP = `
 cd "$1"
 exec 3<${FOLDER}.tar
 rm -r ${FOLDER} ${FOLDER}.tar
-tar --extract --file=- $keep <&3`;
+tar --extract --file=- ${KEEP} <&3`;
+
+/** Not with `mv`: each user of the machine could read the names of the files in its arguments. */
+const MOVE_UP = `
+python3 -I -S -c 'import os, sys
+for name in os.listdir(): os.rename(name, os.path.join(sys.argv[1], name))' "$1"`;
 
 /** Some tools have no entry for the directory itself. */
 const UNPACK = `
@@ -26,13 +31,13 @@ volume=$1 root=$2 owner=$3 mode=$4 time=$5
 shift 5
 mkdir "$volume/${FOLDER}"
 cd "$volume/${FOLDER}"
-tar --extract --file=- --same-permissions --numeric-owner --acls --xattrs -- "$@"
+tar --extract --file=- ${KEEP} -- "$@"
 if [ "$mode" ]; then chown "$owner" "./$root"; chmod "$mode" "./$root"; touch --date="$time" "./$root"; fi
 set -- "$volume" "$root"`;
 
 /** Returns the command that fills a volume from the tar in its standard input. */
 export const unpackCommand = (volume: string, { root, members, self }: Packed): string[] => [
-  ...['sh', '-ec', UNPACK + MOVE_UP, 'sh', volume, root],
+  ...['sh', '-ec', UNPACK + NOTE_TOP + MOVE_UP + TAKE_TOP, 'sh', volume, root],
   ...(self
     ? [`${self.uid}:${self.gid}`, self.mode.toString(8), new Date(self.changedAt).toISOString()]
     : ['', '', '']),
@@ -49,8 +54,17 @@ export async function fillDirectory(
   try {
     await mkdir(folder);
     await unpack(folder);
-    await runProgram('sh', ['-ec', MOVE_UP, 'sh', directory, root]);
+    await runProgram('sh', ['-ec', NOTE_TOP, 'sh', directory, root]);
+    await moveEntries(join(folder, root), directory);
+    await runProgram('sh', ['-ec', TAKE_TOP, 'sh', directory]);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** With names as bytes: not each of them is UTF-8. */
+async function moveEntries(from: string, to: string): Promise<void> {
+  const pathIn = (folder: string, name: Buffer): Buffer => Buffer.concat([Buffer.from(`${folder}/`), name]);
+  for (const name of await readdir(from, { encoding: 'buffer' }))
+    await rename(pathIn(from, name), pathIn(to, name));
 }
