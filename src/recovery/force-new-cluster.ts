@@ -4,10 +4,11 @@ import { seconds } from '../support/clock.ts';
 import { DrillError, finding, usage } from '../support/errors.ts';
 import { waitUntil } from '../support/poll.ts';
 import { step, operatorCommand } from '../support/trace.ts';
-import { forceCommand, forceInitialisation, forceRequest, SWARM_PORT } from '../swarm/membership.ts';
+import { forceInitialisation, forceRequest, SWARM_PORT } from '../swarm/membership.ts';
 import type { Node } from '../swarm/node/node.ts';
 import { GREETING_LIMIT, probePeers, type Prober, readClusterId } from '../swarm/peers.ts';
 import type { Swarm } from '../swarm/swarm.ts';
+import { forceCommand } from '../swarm/force-command.ts';
 
 /** A forced start may wait for two elections of 10 to 20 s. */
 const LEADER_LIMIT = seconds(60);

@@ -1,12 +1,12 @@
 // Writes reports to disk, each file whole.
 import { existsSync, globSync } from 'node:fs';
-import { mkdir, readFile, readlink, realpath, rm, stat, symlink } from 'node:fs/promises';
+import { mkdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { JOURNAL_VERSION, type JournalEvent } from '../drill/events.ts';
 import type { Approval } from '../model/approval.ts';
 import { runNameAt } from '../support/clock.ts';
 import { reasonOf, usage } from '../support/errors.ts';
-import { replaceAtomically, writeAtomically } from '../support/write-file.ts';
+import { replaceLink, writeAtomically } from '../support/write-file.ts';
 import { FAILURE_PAGES } from './failures.ts';
 import { renderFailure, renderIndex, renderReport } from './html.ts';
 import { parseJournal, selectEvents } from './journal-reader.ts';
@@ -114,7 +114,7 @@ async function updateLatestLink(runDir: string, { drills }: Run): Promise<void> 
   const began = drills.map(({ startedAt }) => runNameAt(startedAt)).sort();
   const newer = present !== undefined && present !== name && present.slice(0, 20) > (began.at(-1) ?? name);
   if (newer && existsSync(link)) return;
-  await replaceAtomically(link, (temporary) => symlink(name, temporary));
+  await replaceLink(link, name);
 }
 
 export const toJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;

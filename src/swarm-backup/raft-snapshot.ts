@@ -7,7 +7,7 @@ import { monotonic, type Seconds, seconds } from '../support/clock.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
 import { waitUntil } from '../support/poll.ts';
 import { withCleanup } from '../support/with-cleanup.ts';
-import { SNAPSHOTS } from './copy/copy-running.ts';
+import { SNAPSHOTS } from './raft/read-raft.ts';
 import { type Manager, undoLimit } from './engine/manager.ts';
 
 const WRITE_LIMIT = seconds(30);

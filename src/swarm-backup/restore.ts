@@ -17,7 +17,6 @@ import { KNOWN_MANAGERS, SWARM } from './file/node-key.ts';
 import { type ManagerProbe, probeSwarm, type SwarmProbe } from './engine/probe.ts';
 import type { Manifest } from './file/manifest.ts';
 import { readIntentLog, type RestoreOperation, stampOf, writeIntentLog } from './intent-log.ts';
-import { requireOtherManagersGone } from './preflight/other-managers.ts';
 import {
   chooseStrategy,
   type OpenableFile,
@@ -33,7 +32,7 @@ import { restartSwarm, swapDirectories, unpackToStaging } from './replace.ts';
 interface RestoreRequest extends OpenableFile {
   /** Replace an existing swarm. */
   readonly yes: boolean;
-  /** Restore a file again that is already restored, and lose what has changed since. */
+  /** Restore a file again that is already restored, and lose what has changed since; also where the network says that the address is taken. */
   readonly force: boolean;
   readonly unlockKey?: string | undefined;
   /**
@@ -52,6 +51,8 @@ export interface RestoreResult {
   readonly strategy: RestoreStrategy['by'];
   /** Whether the swarm has a new unlock key, which `keepUnlockKey` was called with. */
   readonly hasNewUnlockKey: boolean;
+  /** Which swarm was here before, and whether it was newer than the file; undefined if none was replaced. */
+  readonly replaced: string | undefined;
   /** Path of the old swarm directory; undefined when it was removed since. */
   readonly previous: string | undefined;
   /** Seconds from stopping the engine to the end of the comparison with the manifest. */
@@ -84,6 +85,7 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
       alreadyRestored: true,
       strategy: strategyOf(manifest),
       hasNewUnlockKey: false,
+      replaced: undefined,
       previous: (await root.has(restored.previous)) ? `${root.path}/${restored.previous}` : undefined,
       seconds: 0,
       warnings: recovered?.notes ?? [],
@@ -95,10 +97,15 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
     };
   const strategy = chooseStrategy(manifest, texts, request.unlockKey);
   requireKeeper(strategy, request);
-  const running = await preflightRestore(manager, probe, manifest, request.yes);
-  const unprovenWarnings = await step('look for other managers', () =>
-    requireOtherManagersGone(manager, manifest, texts.get(KNOWN_MANAGERS)),
-  );
+  const {
+    containers: running,
+    replaced,
+    warnings: unprovenWarnings,
+  } = await preflightRestore(manager, probe, {
+    ...request,
+    manifest,
+    knownManagers: texts.get(KNOWN_MANAGERS),
+  });
 
   const operation = newOperation(running);
   let result: Omit<RestoreResult, 'waiting' | 'failure'>;
@@ -125,6 +132,7 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
       alreadyRestored: false,
       strategy: strategy.by,
       hasNewUnlockKey: newUnlockKey !== undefined,
+      replaced,
       previous: `${root.path}/${previous}`,
       seconds,
       warnings: [
@@ -237,13 +245,17 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
 }
 
 function restoreWarnings({ node, engine }: Manifest, now: ManagerProbe): string[] {
-  const others = now.members.filter(({ ID }) => ID !== node.id);
+  const others = now.members
+    .filter(({ ID }) => ID !== node.id)
+    .map(({ Description }) => Description.Hostname);
   return [
     ...(now.engine === engine ? [] : [`the backup is from engine ${engine}, this one is ${now.engine}`]),
-    ...(others.length > 0
-      ? [
-          `raft still lists ${others.map(({ Description }) => Description.Hostname).join(', ')}: workers that run reconnect; managers must leave, be removed (docker node rm --force) and join again`,
-        ]
-      : []),
+    ...(others.length > 0 ? [`raft still lists ${others.join(', ')}: ${REJOIN}`] : []),
   ];
 }
+
+/** Which managers a worker knows, only its own disk says. */
+const REJOIN =
+  'a worker that knows this manager reconnects within a minute. Old managers, and workers that stay Down in `docker node ls`, know only ' +
+  'managers that are gone: run `docker swarm leave --force` on each, then the command that `docker swarm join-token worker` prints here, ' +
+  'and remove its old entry (docker node rm --force, with its id)';

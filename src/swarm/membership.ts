@@ -4,7 +4,6 @@ import type { Engine } from '../lab/engine/engine.ts';
 import { EngineError, ignoreNotFound } from '../lab/engine/errors.ts';
 import { monotonic, type Seconds, seconds } from '../support/clock.ts';
 import { retryWhile, waitUntil } from '../support/poll.ts';
-import { commandLine } from '../support/program/shell.ts';
 import { step, operatorCommand } from '../support/trace.ts';
 import type { Node } from './node/node.ts';
 
@@ -30,7 +29,7 @@ export const initialiseSwarm = ({ engine, address }: Node, pool?: AddressPool): 
 
 /**
  * Request that makes a manager the only one of its swarm.
- * @param settings of the swarm as they are in raft. Default: none, which turns autolock off; see `ResetSettings`
+ * @param settings of the swarm as they are in raft. Default: none, which turns autolock off; see `forceCommand`
  */
 export const forceRequest = ({ address }: Node, settings?: SwarmInit['Spec']): SwarmInit => ({
   ListenAddr: LISTEN_ADDRESS,
@@ -64,41 +63,6 @@ export async function forceInitialisation(engine: Engine, request: SwarmInit): P
   } catch (error) {
     if (!(error instanceof EngineError && NO_LEADER_YET.test(error.message))) throw error;
   }
-}
-
-/** Settings that a forced initialisation resets if the request leaves them out (docs/reference/swarm-facts.md). */
-interface ResetSettings {
-  readonly CAConfig?: { readonly ForceRotate?: number };
-  readonly EncryptionConfig?: { readonly AutoLockManagers?: boolean };
-}
-
-const BUILT_IN_POOL = '10.0.0.0/8';
-
-/** The same as a command, with every option that keeps a setting of the swarm. */
-export function forceCommand({ ListenAddr, AdvertiseAddr, Spec = {}, ...request }: SwarmInit): string {
-  const { DefaultAddrPool = [], SubnetSize = 24 } = request;
-  const { CAConfig: { ForceRotate = 0 } = {}, EncryptionConfig } = Spec as ResetSettings;
-  const hasOwnPool =
-    DefaultAddrPool.length > 0 && (String(DefaultAddrPool) !== BUILT_IN_POOL || SubnetSize !== 24);
-  // The CLI can't pass this on, and would start another rotation of the root certificate.
-  if (ForceRotate > 0) {
-    const body = {
-      ...{ ListenAddr, AdvertiseAddr, ForceNewCluster: true },
-      ...(hasOwnPool && { DefaultAddrPool, SubnetSize }),
-      Spec: { CAConfig: { ForceRotate }, EncryptionConfig },
-    };
-    return commandLine([
-      ...['curl', '--fail', '--unix-socket', '/var/run/docker.sock'],
-      ...['--header', 'Content-Type: application/json', '--data', JSON.stringify(body)],
-      'http://docker/swarm/init',
-    ]);
-  }
-  return commandLine([
-    ...['docker', 'swarm', 'init', '--force-new-cluster', '--advertise-addr', AdvertiseAddr],
-    ...(hasOwnPool ? DefaultAddrPool.flatMap((pool) => ['--default-addr-pool', pool]) : []),
-    ...(hasOwnPool ? ['--default-addr-pool-mask-length', String(SubnetSize)] : []),
-    ...(EncryptionConfig?.AutoLockManagers ? ['--autolock'] : []),
-  ]);
 }
 
 /** A new leader may need this long to sign certificates. */

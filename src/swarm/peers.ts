@@ -18,7 +18,14 @@ export interface Peer {
 }
 
 /** Whether a running manager of the cluster answers, or why that is unknown. */
-type PeerStatus = Peer & ({ readonly alive: true } | { readonly alive: false; readonly reason: string });
+type PeerStatus = Peer & ({ readonly alive: true } | Silent);
+
+interface Silent {
+  readonly alive: false;
+  readonly reason: string;
+  /** Whether some machine has answered at its address, if only with a refusal. */
+  readonly isTaken: boolean;
+}
 
 const listed = z.array(z.object({ node_id: z.string(), addr: z.string() }));
 
@@ -50,9 +57,10 @@ export function probePeers(
         // Not the CA, which may have been rotated. The id of a cluster never changes.
         return subject.O === clusterId && subject.OU === 'swarm-manager'
           ? { ...peer, id: String(subject.CN), alive: true }
-          : { ...peer, alive: false, reason: 'something else answers there' };
+          : { ...peer, alive: false, reason: 'something else answers there', isTaken: true };
       } catch (error) {
-        return { ...peer, alive: false, reason: reasonOf(error) };
+        const isTaken = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
+        return { ...peer, alive: false, reason: reasonOf(error), isTaken };
       }
     }),
   );

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { describeError } from '../../src/support/errors.ts';
 
 /** Programs that hints name with arguments; other words between backticks are options and fields. */
-const COMMAND = /`((?:docker|git|echo|apt-get) [^`]+)`/g;
+const COMMAND = /`((?:docker|git|echo|apt-get|ip) [^`]+)`/g;
 
 export const commandsIn = (text: string): string[] =>
   [...text.matchAll(COMMAND)].map(([, command = '']) => command);

@@ -52,7 +52,8 @@ const renderForecast = ({ unfinished }: BackupForecast): CommandOutcome => ({
 });
 
 export function renderRestore({ manifest, recovered, previous, ...result }: RestoreResult): CommandOutcome {
-  const { alreadyRestored, strategy, hasNewUnlockKey, seconds, warnings, waiting, failure } = result;
+  const { alreadyRestored, strategy, hasNewUnlockKey, replaced, seconds, warnings, waiting, failure } =
+    result;
   return {
     lines: [
       ...recoveredLine(recovered),
@@ -71,6 +72,7 @@ export function renderRestore({ manifest, recovered, previous, ...result }: Rest
               : []),
             `  from stopping the engine to the verified manager: ${formatSeconds(seconds)}`,
           ]),
+      ...(replaced === undefined ? [] : [`  before the restore: ${replaced}`]),
       ...(previous === undefined
         ? []
         : [`  the old directory is preserved in ${previous}: it holds keys, remove it when all is well`]),
@@ -84,6 +86,7 @@ export function renderRestore({ manifest, recovered, previous, ...result }: Rest
       alreadyRestored,
       strategy,
       hasNewUnlockKey,
+      replaced: replaced ?? null,
       previous: previous ?? null,
       seconds,
       ...manifestSummary(manifest),

@@ -1,12 +1,12 @@
 // One folder for an auditor: the runs of a CI system, downloaded from its jobs, with the ledger of its branch and what people signed since.
 import { existsSync, readdirSync } from 'node:fs';
-import { cp, symlink } from 'node:fs/promises';
+import { cp } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { readLedger } from '../../history/ledger.ts';
 import { takeAttested } from '../../nights/ci/attest-on-branch.ts';
 import { ATTESTED, type BranchOfOrigin, filesIn, readExisting } from '../../nights/ci/branch.ts';
 import { usage } from '../../support/errors.ts';
-import { replaceAtomically } from '../../support/write-file.ts';
+import { replaceLink } from '../../support/write-file.ts';
 import { BUNDLE_FILE, PLAN_FILE, STATEMENT_FILE } from '../format/files.ts';
 import { isEnd } from '../format/ledger.ts';
 import { isEarlier } from '../ledger/merge.ts';
@@ -49,7 +49,7 @@ export async function gatherReports(
   }
   const here = known.filter(isHere);
   const newest = here.at(-1);
-  if (newest !== undefined) await replaceAtomically(join(output, 'latest'), (link) => symlink(newest, link));
+  if (newest !== undefined) await replaceLink(join(output, 'latest'), newest);
   const ended = new Set(entries.filter(isEnd).map(({ directory }) => directory));
   return {
     here,

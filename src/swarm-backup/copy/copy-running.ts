@@ -9,16 +9,13 @@ import { requireOpened } from '../autolock/opened.ts';
 import type { ReadableRoot, RunningManager } from '../engine/manager.ts';
 import { ENGINE_STATE, isKeyEncrypted, KNOWN_MANAGERS, NODE_KEY, SWARM } from '../file/node-key.ts';
 import type { SwarmFile } from '../file/entries.ts';
-import { RaftLog } from '../raft/log.ts';
 import { NotWhole } from '../raft/message.ts';
-import { readSnapshot } from '../raft/snapshot.ts';
+import { listRaft, LOG, RAFT, readRaft, SNAPSHOTS } from '../raft/read-raft.ts';
+import { adviseOnCopy } from './not-copied.ts';
 import { requireStartable } from './startable.ts';
 import { writeBack } from './write-back.ts';
 
 const CERTIFICATES = `${SWARM}/certificates`;
-const RAFT = `${SWARM}/raft`;
-export const SNAPSHOTS = `${RAFT}/snap-v3-encrypted`;
-const LOG = `${RAFT}/wal-v3-encrypted`;
 
 export interface SwarmCopy {
   /** With their directories, each before what is in it. */
@@ -53,7 +50,7 @@ export async function copyRunning(manager: RunningManager, isTrial = false): Pro
     throw new DrillError(`the swarm directory of ${name} could not be copied: ${reasonOf(cause)}`, {
       code: 'not-copied',
       cause,
-      hint: "Look for raft errors in its engine's log, or back up another manager.",
+      hint: await adviseOnCopy(engine),
     });
   }
 }
@@ -74,19 +71,7 @@ const settingsOf = ({ Spec, TLSInfo, RootRotationInProgress }: ClusterInspection
 /** @throws NotWhole */
 async function copyOnce({ root, engine }: RunningManager, raftIndex: number): Promise<SwarmFile[]> {
   const before = await readSurroundings(root);
-  // Before the log: an engine records a snapshot there, then writes its file, and then removes what is older.
-  const snapshots = (await Promise.all(before.snapshots.map((path) => root.readFiles(path)))).flat();
-  const newest = snapshots
-    .map(({ path, bytes }) => readSnapshot(path, bytes))
-    .reduce((one, other) => (other.index > one.index ? other : one), NO_SNAPSHOT);
-  const log = new RaftLog(newest);
-  const logFiles: SwarmFile[] = [];
-  for (const path of before.log)
-    for (const file of await root.readFiles(path)) {
-      // An engine refuses a log that ends within a record. What it has reserved behind that is not kept in memory.
-      const bytes = Buffer.from(file.bytes.subarray(0, log.read(path, file.bytes)));
-      logFiles.push({ ...file, bytes });
-    }
+  const { snapshots, newest, logFiles, log } = await readRaft(root, before);
   requireSame(before, await readSurroundings(root));
   log.end();
   if (log.committed < raftIndex)
@@ -100,9 +85,6 @@ async function copyOnce({ root, engine }: RunningManager, raftIndex: number): Pr
     ...[directory(RAFT), directory(SNAPSHOTS), ...snapshots, directory(LOG), ...logFiles],
   ];
 }
-
-/** In a swarm that has not taken any. */
-const NO_SNAPSHOT = { index: 0, term: 0, data: new Uint8Array() };
 
 const directory = (path: string): SwarmFile => ({
   ...{ path, type: 'directory', mode: 0o700, uid: 0, gid: 0 },
@@ -124,16 +106,10 @@ type Surroundings = Awaited<ReturnType<typeof readSurroundings>>;
 
 /** `worker/` is left out: it has only what this node ran. */
 async function readSurroundings(root: ReadableRoot) {
-  const namesIn = async (directory: string, type: RegExp): Promise<string[]> =>
-    (await root.list(directory))
-      .filter((name) => type.test(name))
-      .toSorted()
-      .map((name) => `${directory}/${name}`);
   const known = (await root.has(KNOWN_MANAGERS)) ? [KNOWN_MANAGERS] : [];
   return {
     certificates: await root.readFiles(CERTIFICATES),
     settings: (await Promise.all([ENGINE_STATE, ...known].map((path) => root.readFiles(path)))).flat(),
-    snapshots: await namesIn(SNAPSHOTS, /\.snap$/),
-    log: await namesIn(LOG, /\.wal$/),
+    ...(await listRaft(root)),
   };
 }

@@ -10,12 +10,12 @@ import type { Seconds } from '../../support/clock.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { SWARM } from '../file/node-key.ts';
+import { hostNetwork } from './host-network.ts';
 import { localDataRoot } from './local-data-root.ts';
 import { waitUntilAnswering, ANSWER_LIMIT, ENGINE_LIMIT, type Manager, STOP_ENGINE } from './manager.ts';
 import { findEngineUnit, findOpenFileHolders } from './open-files.ts';
 import { rememberDependants, startDependants } from './systemd-dependants.ts';
 import { GREETING_LIMIT } from '../../swarm/peers.ts';
-import { isInRange } from '../../swarm/service/placement.ts';
 
 interface HostOptions {
   /** Its engine, e.g. `unix:///var/run/docker.sock`. */
@@ -29,14 +29,6 @@ interface HostOptions {
   readonly limit?: Seconds | undefined;
   /** Whether the engine may have to be stopped. Default true. */
   readonly stops?: boolean;
-}
-
-function findCard(address: string) {
-  const cards = Object.entries(networkInterfaces()).flatMap(([card, own = []]) =>
-    own.flatMap(({ cidr, internal }) => (cidr && !internal ? { card, cidr } : [])),
-  );
-  const found = cards.find(({ cidr }) => isInRange(address, cidr));
-  return found && { card: found.card, bits: found.cidr.slice(found.cidr.indexOf('/') + 1) };
 }
 
 /** systemd refuses to start a unit that was started three times within a minute, as a backup, a restore and its rollback do. */
@@ -70,7 +62,7 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
           .flat()
           .map((card) => card?.address ?? ''),
       ].filter(Boolean),
-    cardFor: findCard,
+    network: hostNetwork,
     async dial(address, port) {
       const socket = connectTo(port, address);
       socket.setTimeout(GREETING_LIMIT * 1000, () =>

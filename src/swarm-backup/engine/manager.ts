@@ -25,14 +25,28 @@ export interface RunningManager {
 
 export interface Manager extends RunningManager {
   readonly root: DataRoot;
-  /** Returns the network card that is in the subnet of an address, with the size of the subnet, e.g. `24`; undefined where that is not known. */
-  cardFor?(address: string): { readonly card: string; readonly bits: string } | undefined;
+  /** Undefined where its addresses are not its own to change, as in a container. */
+  readonly network?: HostNetwork;
   /** Connects from this machine to a port of another one. @throws when nothing accepts the connection */
   dial(address: string, port: number): Promise<Duplex>;
   /** Shuts the engine down, and returns when nothing of it runs. Harmless when it is stopped. */
   stop(): Promise<void>;
   /** Starts the engine, and returns when it answers. Harmless when it runs. */
   start(): Promise<void>;
+}
+
+export interface HostNetwork {
+  /** Returns how the machine gets this address, as the end of a sentence with the commands. */
+  adviseToTake(address: string): Promise<string>;
+  /** Returns another machine that has an address of this one; undefined if none answers, or that can't be asked. */
+  findTwin(address: string): Promise<Twin | undefined>;
+}
+
+export interface Twin {
+  /** The address of its network card. */
+  readonly hardware: string;
+  /** The command with which this machine gives the address up. */
+  readonly release: string;
 }
 
 /** The engine's data root. Names are paths in it, e.g. `swarm`. */

@@ -14,6 +14,10 @@ export const ENGINE_STATE = `${SWARM}/docker-state.json`;
 export const parseNodeId = (certificate: string): string | undefined =>
   /^CN=(.+)$/m.exec(new X509Certificate(certificate).subject)?.[1];
 
+/** Returns the id of the node's cluster, the certificate's organisation. @throws when it is not a certificate */
+export const parseClusterId = (certificate: string): string | undefined =>
+  /^O=(.+)$/m.exec(new X509Certificate(certificate).subject)?.[1];
+
 /**
  * Whether the certificate has expired: an engine starts with such a one only to force a new cluster (swarmkit, node/node.go). One that is
  * damaged has not.

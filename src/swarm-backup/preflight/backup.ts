@@ -4,6 +4,7 @@ import { openPrivateKey, parseKeyFile } from '../autolock/key-file.ts';
 import type { RunningManager } from '../engine/manager.ts';
 import { type ManagerProbe, probeSwarm } from '../engine/probe.ts';
 import { isKeyEncrypted, NODE_CERTIFICATE, NODE_KEY, parseNodeId } from '../file/node-key.ts';
+import { adviseOnQuorum } from './lost-quorum.ts';
 
 /**
  * @param unlockKey compared with the one that the manager is locked with, if it is
@@ -37,7 +38,8 @@ export async function requireManager(
       hint:
         probe.state === 'locked'
           ? 'Unlock it first: docker swarm unlock.'
-          : 'Repair the swarm first, or copy its directory by hand while the engine is stopped.',
+          : ((probe.state === 'pending' ? await adviseOnQuorum({ root }) : undefined) ??
+            'See with `docker node ls` whether it is still starting. If not, keep a copy of its directory before you repair it.'),
     });
   await requireSameEngine({ root, engine }, probe.nodeId);
   await requireKey();

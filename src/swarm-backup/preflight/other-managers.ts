@@ -2,31 +2,42 @@
 import { finding } from '../../support/errors.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
-import { KNOWN_MANAGERS, NODE_CERTIFICATE, parseNodeId } from '../file/node-key.ts';
 import { probePeers, type Peer, parsePeers } from '../../swarm/peers.ts';
+import { readOwner } from './own-directory.ts';
 
-export const STOP_OTHERS =
-  'Stop the engines of the other managers first. If that swarm works, let this manager leave and join again instead.';
+const OTHERS_RUN =
+  'Do not restore: a manager that runs has the swarm as it is now. Run `docker node ls` there. If it lists the nodes, let this machine join, ' +
+  'with the command that `docker swarm join-token manager` prints there. If it says that there is no leader, `swarm-drill swarm backup` there ' +
+  'says how to keep its state. Only to go back to the file, shut the other managers down first, for good.';
+
+interface Looked {
+  /** About what could not be proven. */
+  readonly warnings: string[];
+  /** Whether a machine that is no manager of this swarm answers at the address in the file. */
+  readonly isAddressTaken: boolean;
+}
 
 /**
  * Probes every manager that the file or the directory here names. Asking this engine is not enough: locked, without a quorum or
  * stopped it lists no managers, and on a new disk it never knew them.
  * @param known the `state.json` of the file
- * @returns warnings about what could not be proven. @throws DrillError `others-alive`
+ * @throws DrillError `others-alive`
  */
 export async function requireOtherManagersGone(
   manager: Manager,
   { cluster, node, init, objects }: Manifest,
   known: string | undefined,
-): Promise<string[]> {
-  const { root } = manager;
-  // A machine with the address of the backed-up manager replaces it. Behind NAT that manager may run somewhere else.
-  const own = [readOwner(await root.read(NODE_CERTIFICATE)), ...(node.addressIsOwn ? [node.id] : [])];
-  const isOther = ({ id }: Peer): boolean => !own.includes(id);
+): Promise<Looked> {
+  const owner = await readOwner(manager.root);
+  // A machine with the address of the backed-up manager replaces it. Behind NAT, only its directory says who it is.
+  const isBackedUp = node.addressIsOwn
+    ? (await manager.addresses()).includes(node.address)
+    : owner.nodeId === node.id;
+  const isOther = ({ id }: Peer): boolean => (id === node.id ? !isBackedUp : id !== owner.nodeId);
   const peers = [
     { id: node.id, address: init.AdvertiseAddr },
     ...parsePeers(known),
-    ...parsePeers(await root.read(KNOWN_MANAGERS)),
+    ...owner.managers,
   ].filter(isOther);
   const found = await probePeers(manager, peers, cluster.id);
   const nameOf = ({ id, address }: Peer): string =>
@@ -35,24 +46,22 @@ export async function requireOtherManagersGone(
   if (alive.length > 0)
     throw finding(
       `other managers of the swarm run (${alive.map(nameOf).toSorted().join(', ')}): a restore would make two swarms with one identity`,
-      { code: 'others-alive', hint: STOP_OTHERS },
+      { code: 'others-alive', hint: OTHERS_RUN },
     );
   const silent = found.flatMap((one) => (one.alive ? [] : [`${nameOf(one)} (${one.reason})`]));
+  return {
+    warnings: warnOfSilent(silent, cluster.managers),
+    isAddressTaken: found.some((one) => !one.alive && one.isTaken && one.address === init.AdvertiseAddr),
+  };
+}
+
+function warnOfSilent(silent: readonly string[], managers: number): string[] {
   if (silent.length > 0)
     return [
       `these managers did not answer: ${silent.join(', ')}. If one of them runs where this machine can't reach it, there are now two swarms with one identity`,
     ];
-  if (cluster.managers === 1) return [];
+  if (managers === 1) return [];
   return [
-    `the backup is of a swarm with ${cluster.managers} managers and does not contain the addresses of the others: none was probed`,
+    `the backup is of a swarm with ${managers} managers and does not contain the addresses of the others: none was probed`,
   ];
-}
-
-/** The node that a directory belongs to; undefined when its certificate is missing or damaged. */
-function readOwner(certificate: string | undefined): string | undefined {
-  try {
-    return certificate === undefined ? undefined : parseNodeId(certificate);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,17 +1,20 @@
 // Chooses how a swarm file can be restored, and checks that this machine may be restored from it.
 import { buffer } from 'node:stream/consumers';
 import { finding } from '../../support/errors.ts';
+import { step } from '../../support/trace.ts';
 import { unsealKeyFile } from '../autolock/unseal.ts';
 import { requireUnlockKey } from './backup.ts';
 import type { SwarmProbe } from '../engine/probe.ts';
-import { ENGINE_STATE, isExpired, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY } from '../file/node-key.ts';
+import { isExpired, KNOWN_MANAGERS, NODE_CERTIFICATE, NODE_KEY } from '../file/node-key.ts';
 import { readSwarmFile } from '../file/read.ts';
 import type { OpeningKey } from '../file/seal.ts';
 import type { SwarmFileSource } from '../file/target.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 import { type Container, listStoppable } from '../running/containers.ts';
-import { STOP_OTHERS } from './other-managers.ts';
+import { requireAddress } from './address.ts';
+import { requireOtherManagersGone } from './other-managers.ts';
+import { requireConsent } from './own-swarm.ts';
 
 export interface OpenableFile {
   readonly source: SwarmFileSource;
@@ -84,37 +87,39 @@ export function requireKeeper(
     );
 }
 
+interface Cleared {
+  /** Those that run here and have to run again; the services will be those of the backup. */
+  readonly containers: Container[];
+  /** Which swarm is replaced, and whether it is newer than the file; undefined if there is none. */
+  readonly replaced: string | undefined;
+  readonly warnings: readonly string[];
+}
+
+interface PreflightOptions {
+  readonly manifest: Manifest;
+  /** The `state.json` of the file. */
+  readonly knownManagers?: string | undefined;
+  readonly yes: boolean;
+  readonly force: boolean;
+}
+
 /**
- * @returns the containers that run here and have to run again; the services will be those of the backup
- * @throws DrillError `moved-address`, `others-alive`, `swarm-exists`, `no-swarm-mode`, `unfinished-tasks`
+ * Other managers are looked for first: what is advised after that would do harm while one of them runs.
+ * @throws DrillError `others-alive`, `moved-address`, `address-taken`, `swarm-exists`, `no-swarm-mode`, `unfinished-tasks`
  */
 export async function preflightRestore(
   manager: Manager,
   probe: SwarmProbe,
-  { node, cluster }: Manifest,
-  yes: boolean,
-): Promise<Container[]> {
-  const own = await manager.addresses();
-  if (node.addressIsOwn && !own.includes(node.address)) {
-    const { bits, card } = manager.cardFor?.(node.address) ?? { bits: '…', card: '…' };
-    throw finding(
-      `the backup is of the manager at ${node.address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,
-      {
-        code: 'moved-address',
-        // A forced initialisation keeps the old address and ignores another one, and workers look for their manager there.
-        hint: `Add that address first: ip address add ${node.address}/${bits} dev ${card}`,
-      },
-    );
-  }
-  requireAlone(manager, probe, cluster.id);
-  if (!yes && (probe.state === 'silent' ? await manager.root.has(ENGINE_STATE) : probe.state !== 'none'))
-    throw finding(`there is a swarm on ${manager.name} already`, {
-      code: 'swarm-exists',
-      hint: 'Pass --yes to replace it (the old directory is preserved).',
-    });
-  if (probe.state === 'silent') return [];
+  { manifest, knownManagers, yes, force }: PreflightOptions,
+): Promise<Cleared> {
+  requireAlone(manager, probe, manifest.cluster.id);
+  const { warnings, isAddressTaken } = await step('look for other managers', () =>
+    requireOtherManagersGone(manager, manifest, knownManagers),
+  );
+  await requireAddress(manager, manifest.node, { isTaken: isAddressTaken, force });
+  const replaced = await requireConsent(manager, probe, { manifest, yes });
   if (probe.state === 'none') await requireSwarmMode(manager);
-  return listStoppable(manager);
+  return { containers: probe.state === 'silent' ? [] : await listStoppable(manager), replaced, warnings };
 }
 
 /** A manager of a swarm that works is not replaced. @throws DrillError `others-alive` */
@@ -129,7 +134,10 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
   throw probe.clusterId === backedUp
     ? finding(
         `${name} belongs to a swarm whose other managers run (${names.join(', ')}): a restore would make two swarms with one identity`,
-        { code: 'others-alive', hint: STOP_OTHERS },
+        {
+          code: 'others-alive',
+          hint: 'Do not restore: this swarm works, and is newer than the file. Only to go back to the file, shut the other managers down first, for good.',
+        },
       )
     : finding(
         `${name} is a manager of another swarm than the one in the file, and the other managers of that swarm run (${names.join(', ')})`,

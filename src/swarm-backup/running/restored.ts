@@ -12,6 +12,7 @@ import type { Manifest } from '../file/manifest.ts';
 import { type BroughtBack, type Missing, type RestoredSwarm, TASK_LABEL, waitFor } from './containers.ts';
 import { whyHostName, whyIdle, whyNodes, whyPort, whyVolumes } from './what-comes-first.ts';
 import { whyNetworks, whySettings } from './what-the-host-lacks.ts';
+import { afterRollback, hasUnfinishedUpdate } from './unfinished-update.ts';
 
 /** Waits until every service runs as it did when the backup was made, or something else has to come first. */
 export async function awaitServices(manager: Manager, restored: RestoredSwarm): Promise<BroughtBack> {
@@ -22,7 +23,7 @@ export async function awaitServices(manager: Manager, restored: RestoredSwarm): 
     const now = await readNow(engine, restored.manifest);
     for (const one of now.services) {
       const { ID, Spec } = one.service;
-      if (notes.has(ID) || !isLeftDown(one)) continue;
+      if (notes.has(ID) || !isLeftDown(one) || hasUnfinishedUpdate(one.service)) continue;
       await updateByForce(engine, ID);
       const why =
         'has a restart policy that keeps Swarm from starting it again, so the restore forced an update';
@@ -118,5 +119,9 @@ async function listMissing(
         volumes),
     };
   });
-  return (await Promise.all(found)).filter((one) => one !== undefined);
+  const missing = await Promise.all(found);
+  return services.flatMap(({ service }, index) => {
+    const one = missing[index];
+    return one ? afterRollback(one, service) : [];
+  });
 }

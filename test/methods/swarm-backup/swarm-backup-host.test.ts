@@ -183,7 +183,7 @@ test('restores after the address that the machine lacks was added as the error s
   });
   const refused = await restore();
   expect(refused).toMatchObject({ exitCode: 1, json: { error: { code: 'moved-address' } } });
-  expect(refused.json['error']).toMatchObject({ hint: expect.stringContaining('/… dev …') as string });
+  expect(refused.json['error']).toMatchObject({ hint: expect.stringContaining('/32 dev lo`') as string });
   // A new machine has an address of its own in the same subnet.
   const other = `${machine.address.replace(/\d+$/, '250')}${bits}`;
   await machine.ok(`ip address add ${other} dev eth0`);
@@ -191,7 +191,7 @@ test('restores after the address that the machine lacks was added as the error s
     await machine.ok(`ip address del ${other} dev eth0`);
   });
   const { hint } = (await restore()).json['error'] as { hint: string };
-  await machine.ok(/ip address add .*/.exec(hint)?.[0] ?? 'false');
+  await machine.ok(/ip address add [^`]*/.exec(hint)?.[0] ?? 'false');
   const { exitCode, stderr } = await restore();
   expect(exitCode, stderr).toBe(0);
   expect(await secretInside()).toBe(value);

@@ -251,6 +251,10 @@ test('restores onto a new node at the same address', async () => {
 
 test('refuses a node at another address before anything is touched', async () => {
   const other = await stage.site.startNode({ name: 'manager-2', role: 'manager' });
+  expect((await stage.restore(other.volume, 'one.age')).json).toMatchObject({
+    error: { code: 'others-alive', reason: expect.stringContaining(`manager-1 at ${manager().address}`) },
+  });
+  const stopped = await manager().stop();
   const { exitCode, json } = await stage.restore(other.volume, 'one.age');
   expect(exitCode).toBe(1);
   expect(json).toMatchObject({
@@ -262,6 +266,8 @@ test('refuses a node at another address before anything is touched', async () =>
   });
   expect(await leftIn(other)).toEqual(['swarm']);
   await other.destroy();
+  stage.swarm.replace(await stopped.start());
+  await stage.swarm.ready();
 });
 
 test('says how a raft snapshot interval is set back that a killed backup has left', async () => {

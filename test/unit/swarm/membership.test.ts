@@ -4,13 +4,9 @@ import type { MemberSpec, SwarmInit } from '../../../src/lab/engine/api.ts';
 import type { Engine } from '../../../src/lab/engine/engine.ts';
 import { EngineError } from '../../../src/lab/engine/errors.ts';
 import { seconds } from '../../../src/support/clock.ts';
-import {
-  activateNodes,
-  forceCommand,
-  forceInitialisation,
-  joinNodes,
-} from '../../../src/swarm/membership.ts';
+import { activateNodes, forceInitialisation, joinNodes } from '../../../src/swarm/membership.ts';
 import type { Node } from '../../../src/swarm/node/node.ts';
+import { forceCommand } from '../../../src/swarm/force-command.ts';
 
 /** A manager, and one node whose ingress network knows, at each question, the next of these lists of peers. */
 function scripted(answers: (readonly string[] | Error)[]) {

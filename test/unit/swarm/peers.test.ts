@@ -25,8 +25,8 @@ test('gives the reason for each peer that does not answer', async () => {
       { id: 'gone', address: '[::ffff:127.0.0.1]:1' },
     ];
     expect(await probePeers(manager, peers, 'cluster', seconds(0.2))).toEqual([
-      { ...peers[0], alive: false, reason: 'no answer within 0.2 s' },
-      { ...peers[1], alive: false, reason: expect.stringContaining('ECONNREFUSED') },
+      { ...peers[0], alive: false, reason: 'no answer within 0.2 s', isTaken: false },
+      { ...peers[1], alive: false, isTaken: true, reason: expect.stringContaining('ECONNREFUSED') },
     ]);
   } finally {
     for (const socket of callers) socket.destroy();

@@ -10,6 +10,7 @@ const RESTORED: RestoreResult = {
   alreadyRestored: false,
   strategy: 'forced initialisation',
   hasNewUnlockKey: false,
+  replaced: undefined,
   previous: undefined,
   seconds: 12,
   warnings: [],

@@ -4,17 +4,22 @@ import type { Manager } from '../../../../src/swarm-backup/engine/manager.ts';
 import { requireOtherManagersGone } from '../../../../src/swarm-backup/preflight/other-managers.ts';
 import { sampleManifest } from '../../../support/swarm-manifest.ts';
 
-async function warningsOf(addressIsOwn: boolean): Promise<{ dialled: string[]; warnings: string[] }> {
+async function warningsOf(
+  addressIsOwn: boolean,
+  own = [sampleManifest.node.address],
+): Promise<{ dialled: string[]; warnings: string[] }> {
   const dialled: string[] = [];
   const manager = {
     root: { read: async () => undefined },
+    addresses: async () => own,
     async dial(address: string, port: number) {
       dialled.push(`${address}:${port}`);
       throw new Error('connection refused');
     },
   } as unknown as Manager;
   const manifest = { ...sampleManifest, node: { ...sampleManifest.node, addressIsOwn } };
-  return { warnings: await requireOtherManagersGone(manager, manifest, undefined), dialled };
+  const { warnings } = await requireOtherManagersGone(manager, manifest, undefined);
+  return { warnings, dialled };
 }
 
 test('does not probe the manager that this machine replaces', async () => {
@@ -27,4 +32,8 @@ test('probes the manager of the backup when its address was translated: it may r
     dialled: [address],
     warnings: [expect.stringContaining(`these managers did not answer: ${address} (connection refused)`)],
   });
+});
+
+test('probes the manager of the backup from a machine that does not have its address', async () => {
+  expect((await warningsOf(true, ['192.0.2.9'])).dialled).toEqual([sampleManifest.init.AdvertiseAddr]);
 });

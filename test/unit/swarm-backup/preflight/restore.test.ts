@@ -79,19 +79,24 @@ test('refuses an engine with nftables, which would be stopped in vain', async ()
     ({
       name: 'this host',
       addresses: async () => [sampleManifest.node.address],
+      root: { read: async () => undefined },
       engine: {
         info: async () => ({ FirewallBackend: { Driver } }),
         containers: { list: async () => [] },
       },
     }) as unknown as Manager;
   const preflight = (driver: string) =>
-    preflightRestore(machine(driver), { state: 'none' }, sampleManifest, false);
+    preflightRestore(
+      machine(driver),
+      { state: 'none' },
+      { manifest: sampleManifest, yes: false, force: false },
+    );
   await expect(preflight('nftables')).rejects.toMatchObject({ code: 'no-swarm-mode' });
-  expect(await preflight('iptables')).toEqual([]);
+  expect(await preflight('iptables')).toMatchObject({ containers: [] });
 });
 
 test.for([
-  ['the swarm of the file', sampleManifest.cluster.id, 'Stop the engines of the other managers first'],
+  ['the swarm of the file', sampleManifest.cluster.id, 'Do not restore: this swarm works'],
   ['another swarm', 'foreign', 'docker node demote m2 && until docker swarm leave'],
 ] as const)('says how a working manager of %s can be used', async ([, clusterId, advice]) => {
   const member = (ID: string): Member => ({
@@ -108,7 +113,9 @@ test.for([
   } as unknown as Manager;
   const members = ['m1', 'm2'].map(member);
   const probe = { state: 'manager', engine: '', nodeId: 'm2', clusterId, caDigest: '', members } as const;
-  await expect(preflightRestore(manager, probe, sampleManifest, true)).rejects.toMatchObject({
+  await expect(
+    preflightRestore(manager, probe, { manifest: sampleManifest, yes: true, force: false }),
+  ).rejects.toMatchObject({
     code: 'others-alive',
     message: expect.stringContaining('(m1)'),
     hint: expect.stringContaining(advice),

@@ -39,6 +39,8 @@ interface Now {
   readonly name?: string;
   /** How many tasks ran when the backup was made; left out by older files. */
   readonly ran?: number;
+  /** State of its last update. */
+  readonly update?: string;
 }
 
 async function look(now: Now) {
@@ -47,6 +49,7 @@ async function look(now: Now) {
     ID: 's1',
     UpdatedAt: ago(now.updated ?? 3600),
     Version: { Index: 1 },
+    ...(now.update !== undefined && { UpdateStatus: { State: now.update } }),
     Spec: {
       Name: 'db',
       Mode: { Replicated: { Replicas: 1 } },
@@ -291,4 +294,16 @@ test.for<[string, Now, string, boolean]>([
     commands: [expect.stringMatching(/^docker |^systemctl restart docker$/)],
     isFinal,
   });
+});
+
+test.for<[string, Now]>([
+  ['that does not run', { state: 'failed', error: 'task: non-zero exit (1)' }],
+  ['without its data', { mounts: DATA, volume: 10 }],
+])('a service %s is rolled back first only if its update has not ended', async ([, now]) => {
+  const changes = async (update: string) =>
+    (await look({ ...now, update }))?.commands.filter((one) => !one.includes(' ps '));
+  const force = 'docker service update --force db';
+  for (const update of ['paused', 'updating'])
+    expect(await changes(update)).toEqual(['docker service rollback --detach db', force]);
+  for (const update of ['completed', 'rollback_paused']) expect(await changes(update)).toEqual([force]);
 });

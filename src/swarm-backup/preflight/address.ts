@@ -1,0 +1,44 @@
+// The address of the backed-up manager: this machine needs it, and no other one may have it. A forced initialisation keeps the old address and
+// ignores another one, and workers look for their manager there.
+import { finding } from '../../support/errors.ts';
+import type { Manager } from '../engine/manager.ts';
+import type { Manifest } from '../file/manifest.ts';
+
+interface AddressOptions {
+  /** Whether another machine has answered there. */
+  readonly isTaken: boolean;
+  /** Believes that no other machine has it, whatever the network says. */
+  readonly force: boolean;
+}
+
+/** @throws DrillError `moved-address`, `address-taken` */
+export async function requireAddress(
+  manager: Manager,
+  { address, addressIsOwn, name }: Manifest['node'],
+  { isTaken, force }: AddressOptions,
+): Promise<void> {
+  if (!addressIsOwn) return;
+  const own = await manager.addresses();
+  if (own.includes(address)) return force ? undefined : requireOnlyHere(manager, address, name);
+  const first = isTaken
+    ? `A machine still answers at ${address}, though not as a manager of this swarm. If that is ${name}, restore there, or start its engine. Otherwise shut it down, or give it another address.`
+    : `No manager answers at ${address}. Make sure that ${name} is off for good, and not only out of reach.`;
+  const then = (await manager.network?.adviseToTake(address)) ?? 'use a machine that has this address.';
+  throw finding(
+    `the backup is of the manager at ${address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,
+    { code: 'moved-address', hint: `${first} Then ${then}` },
+  );
+}
+
+/** What is sent to an address of this machine never leaves it: the manager that has it, too, can't be called. */
+async function requireOnlyHere({ network, name }: Manager, address: string, backedUp: string): Promise<void> {
+  const twin = await network?.findTwin(address);
+  if (!twin) return;
+  throw finding(
+    `another machine (${twin.hardware}) has the address ${address}, as ${name} does: if ${backedUp} runs there, a restore would make two swarms with one identity`,
+    {
+      code: 'address-taken',
+      hint: `Give the address up (\`${twin.release}\`), and run the restore again: it then asks who is there. If your network answers in the place of machines that are gone, pass --force.`,
+    },
+  );
+}

@@ -1,0 +1,43 @@
+// What to do with a manager that has lost its quorum: it still has the state of its swarm, which a restore would throw away.
+import type { SwarmInit } from '../../lab/engine/api.ts';
+import { forceCommand } from '../../swarm/force-command.ts';
+import type { RunningManager } from '../engine/manager.ts';
+import { ENGINE_STATE, isKeyEncrypted, NODE_KEY } from '../file/node-key.ts';
+import { readOwner } from './own-directory.ts';
+
+/**
+ * @param settings of the swarm, as a backup has them. Default: what the directory knows
+ * @returns undefined if this node knows no other manager that it could be waiting for
+ */
+export async function adviseOnQuorum(
+  { root }: Pick<RunningManager, 'root'>,
+  settings?: SwarmInit,
+): Promise<string | undefined> {
+  const { nodeId, managers } = await readOwner(root);
+  const self = managers.find(({ id }) => id === nodeId);
+  const others = managers.filter((one) => one !== self).map(({ address }) => address);
+  if (!self || others.length === 0) return undefined;
+  const start = `Start the other managers if you can (${others.toSorted().join(', ')}): with more than half of all, the swarm works again.`;
+  if (isKeyEncrypted((await root.read(NODE_KEY)) ?? ''))
+    return `${start} An autolocked manager can't force a new cluster: without them, only a restore is left.`;
+  const known = settings ?? parsePool(await root.read(ENGINE_STATE));
+  const command = forceCommand({ ListenAddr: '', ...known, AdvertiseAddr: self.address, ...unlocked(known) });
+  const pool = known ? '' : ' If the swarm has a --default-addr-pool of its own, add it.';
+  return `${start} If they are gone for good, keep the state of this manager, and force a new cluster here: \`${command}\`.${pool}`;
+}
+
+/** Somebody may have turned autolock off since the backup. */
+const unlocked = (settings: Partial<SwarmInit> | undefined): Pick<SwarmInit, 'Spec'> => ({
+  Spec: { ...settings?.Spec, EncryptionConfig: { AutoLockManagers: false } },
+});
+
+/** Only the manager that has created the swarm with a pool of its own remembers it. */
+function parsePool(state = ''): Pick<SwarmInit, 'DefaultAddrPool' | 'SubnetSize'> | undefined {
+  try {
+    const { DefaultAddressPool: pools, SubnetSize } = JSON.parse(state) as Record<string, unknown>;
+    if (!Array.isArray(pools) || pools.length === 0) return undefined;
+    return { DefaultAddrPool: pools.map(String), SubnetSize: Number(SubnetSize) || 24 };
+  } catch {
+    return undefined;
+  }
+}

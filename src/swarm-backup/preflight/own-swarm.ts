@@ -1,0 +1,90 @@
+// The swarm that a restore would replace: says whether it or the file is newer, and refuses until somebody has said yes.
+import { finding } from '../../support/errors.ts';
+import { step } from '../../support/trace.ts';
+import type { Manager } from '../engine/manager.ts';
+import { listObjects, type SwarmProbe } from '../engine/probe.ts';
+import { type Manifest, missingObjects } from '../file/manifest.ts';
+import { ENGINE_STATE } from '../file/node-key.ts';
+import { adviseOnQuorum } from './lost-quorum.ts';
+import { readOwner, readRaftIndex } from './own-directory.ts';
+
+interface OwnSwarm {
+  /** Continues "it": `is newer than the file (…)`. */
+  readonly standing: string;
+  /** Whether it is the swarm of the file, and may have changes that the file lacks. */
+  readonly mayBeNewer: boolean;
+}
+
+const SHOWN_OBJECTS = 8;
+
+/** @returns what is replaced, as a sentence; undefined if there is no swarm here @throws DrillError `swarm-exists` */
+export async function requireConsent(
+  manager: Manager,
+  probe: SwarmProbe,
+  { manifest, yes }: { readonly manifest: Manifest; readonly yes: boolean },
+): Promise<string | undefined> {
+  const exists = probe.state === 'silent' ? await manager.root.has(ENGINE_STATE) : probe.state !== 'none';
+  if (!exists) return undefined;
+  const own = await compareWithFile(manager, probe, manifest);
+  if (!yes)
+    throw finding(`there is a swarm on ${manager.name} already, and it ${own.standing}`, {
+      code: 'swarm-exists',
+      hint: own.mayBeNewer
+        ? `${await adviseToKeep(manager, probe, manifest)} Only to go back to the file, and lose what has changed since, pass --yes (the old directory is preserved).`
+        : 'Pass --yes to replace it (the old directory is preserved).',
+    });
+  const replaced = `the swarm on ${manager.name} ${own.standing}`;
+  await step(`${replaced}: --yes replaces it`, () => undefined);
+  return replaced;
+}
+
+async function compareWithFile(manager: Manager, probe: SwarmProbe, manifest: Manifest): Promise<OwnSwarm> {
+  const { clusterId } = await readOwner(manager.root);
+  const lost = await describeLost(manager, probe, manifest);
+  if (clusterId !== undefined && clusterId !== manifest.cluster.id)
+    return { standing: `is another one than that of the file${lost}`, mayBeNewer: false };
+  if (probe.state === 'worker')
+    return { standing: 'is that of the file, with this node as a worker', mayBeNewer: true };
+  const [here, there] = [await readRaftIndex(manager.root), manifest.raftIndex];
+  if (probe.state !== 'manager' && here === undefined)
+    return {
+      standing: "can't be compared with the file: it has no raft log that can be read",
+      mayBeNewer: false,
+    };
+  if (here === undefined || there === undefined)
+    return { standing: `may be newer than the file of ${manifest.createdAt}${lost}`, mayBeNewer: true };
+  const entries = `raft entry ${here} here, ${there} in the file of ${manifest.createdAt}`;
+  return here >= there
+    ? {
+        standing: `is ${here > there ? 'newer than' : 'as new as'} the file (${entries})${lost}`,
+        mayBeNewer: true,
+      }
+    : { standing: `is older than the file (${entries})${lost}`, mayBeNewer: false };
+}
+
+/** Names what a swarm that works has, and the file lacks. */
+async function describeLost({ engine }: Manager, probe: SwarmProbe, { objects }: Manifest): Promise<string> {
+  if (probe.state !== 'manager') return '';
+  const names = missingObjects(await listObjects(engine), objects)
+    .filter(({ kind, id, name }) => id !== probe.nodeId && !(kind === 'networks' && name === 'ingress'))
+    .map(({ kind, name }) => `${kind.slice(0, -1)} ${name}`);
+  if (names.length === 0) return '';
+  const more = names.length > SHOWN_OBJECTS ? ` and ${names.length - SHOWN_OBJECTS} more` : '';
+  return `; the file lacks ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
+}
+
+async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manifest): Promise<string> {
+  const { state } = probe;
+  if (state === 'error')
+    return `Its engine can't start it (${probe.reason}): see first whether that can be repaired.`;
+  if (state === 'manager') return 'It works, and needs no restore.';
+  if (state === 'worker')
+    return 'See first whether a manager of it runs: `docker info` names their addresses.';
+  if (state === 'locked') return 'Unlock it first (`docker swarm unlock`), and see whether it works.';
+  if (state === 'silent')
+    return `Start its engine first (\`${manager.startCommand}\`), and see whether it works.`;
+  const advice = await adviseOnQuorum(manager, init);
+  return advice === undefined
+    ? 'See first with `docker node ls` whether it works: it may still be starting.'
+    : `It has lost its quorum. ${advice}`;
+}
