@@ -35,6 +35,7 @@ export function parseCounts(
   if (text.trim() === '')
     throw usage(`${file} is empty: the backup job could not count`, 'Run its lines by hand.');
   const found = new Map<string, Record<string, number>>();
+  const programs: Record<string, number> = {};
   const folders = new Set([...text.matchAll(/^\s*\d+\s+([^/\n]*)\//gm)].map(([, folder]) => folder));
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (line.trim() === '') continue;
@@ -44,6 +45,11 @@ export function parseCounts(
         `${file}, line ${index + 1}: expected a number and a name`,
         'See docs/changes.md: psql and find write such lines.',
       );
+    const program = /^\((routines|triggers|events)\)$/.exec(name)?.[1];
+    if (program !== undefined) {
+      programs[program] = Number(number);
+      continue;
+    }
     // `uploads/2026` is a folder of a volume; a table has no slash in its name.
     const volume = volumes.find((one) => name === one || name.startsWith(`${one}/`));
     // Of a volume that the drill does not restore: its database comes from the dump.
@@ -53,7 +59,10 @@ export function parseCounts(
     found.set(of, { ...found.get(of), [thing]: Number(number) });
   }
   const toCounted = (of: string, numbers: Numbers): Counted => ({
-    amounts: { [volumes.includes(of) ? 'folders' : 'tables']: numbers },
+    amounts: {
+      [volumes.includes(of) ? 'folders' : 'tables']: numbers,
+      ...(of === service && Object.keys(programs).length > 0 && { objects: programs }),
+    },
     flaws: {},
   });
   return Object.fromEntries([...found].map(([of, numbers]) => [of, toCounted(of, numbers)]));

@@ -1,6 +1,6 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
 import type { Observation } from '../model/check.ts';
-import type { AmountKind, Change, Contents, Counted } from '../model/contents.ts';
+import type { AmountKind, Change, Contents, Counted, Numbers } from '../model/contents.ts';
 import { count } from '../support/count.ts';
 import { commandLine } from '../support/program/shell.ts';
 import { programFrom } from '../support/project.ts';
@@ -86,14 +86,15 @@ export function compareWithProduction(
 ): readonly Change[] {
   const changes: Change[] = [];
   for (const [kind, had] of Object.entries(production.amounts) as [AmountKind, Record<string, number>][]) {
-    const restored = now.amounts[kind];
+    const restored = kind === 'objects' ? countPrograms(now) : now.amounts[kind];
     if (restored === undefined) continue;
     // Of many folders, only the sum is known.
     const counted = ALL in restored ? { [ALL]: total(had) } : had;
     for (const [name, number] of Object.entries(counted)) {
       const missing = number - (restored[name] ?? 0);
       const isGone = kind === 'tables' && !(name in restored);
-      if (!isGone && missing <= writtenInAMinute(kind, name, number, before)) continue;
+      if (!isGone && missing <= (kind === 'objects' ? 0 : writtenInAMinute(kind, name, number, before)))
+        continue;
       changes.push({
         kind,
         name,
@@ -106,6 +107,19 @@ export function compareWithProduction(
     }
   }
   return changes.sort(largestFirst);
+}
+
+/** The only objects that a backup job counts. Only their definitions are kept of a backup. */
+function countPrograms({ definitions }: Contents): Numbers | undefined {
+  const countOf = (kind: RegExp): number =>
+    Object.keys(definitions ?? {}).filter((name) => kind.test(name)).length;
+  return (
+    definitions && {
+      routines: countOf(/^(?:procedure|function) /),
+      triggers: countOf(/^trigger /),
+      events: countOf(/^event /),
+    }
+  );
 }
 
 function writtenInAMinute(

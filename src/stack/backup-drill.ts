@@ -30,6 +30,8 @@ import { tarsAreInPlace } from './verify/folder-of-tar.ts';
 import type { RestoredStacks } from './verify/restored.ts';
 import { servicesRun } from './verify/services-run.ts';
 import { needsData } from './verify/without-data.ts';
+import { filesCanBeUsed } from './verify/file-access.ts';
+import { lacksNothing } from './verify/lacks-nothing.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -102,6 +104,8 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       ...databasesHaveRows(restored),
       ...tarsAreInPlace(restored),
       ...storesHaveData(restored),
+      ...filesCanBeUsed(restored),
+      ...lacksNothing(restored),
     ],
     // Does that prove anything, and is it all that there was?
     controls: ({ restored, reports, spare }) => [

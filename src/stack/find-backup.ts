@@ -8,6 +8,7 @@ import { findSwarmFile, type SwarmFile } from './restore/swarm/file.ts';
 import type { FoundBackup, Restorer } from './restorer.ts';
 import { intoFolder } from './runbook/runbook-targets.ts';
 import { type FindOptions, findStored, storesOf } from './stored/find-stored.ts';
+import { findUnused } from './stored/unused.ts';
 
 /** Returns how to look into the stores of the drill, which are opened anew. */
 export const findOptionsOf = ({ base, drill }: ReadDrill): FindOptions => ({
@@ -38,7 +39,8 @@ export async function findBackup(
   if (origins.missingEntries.length > 0 && !canProve(origins.missingEntries, targets))
     requireEntries(origins.missingEntries);
   const broughtAlong = await restorer.readBroughtAlong();
-  return { stored: stored.map(intoFolder), swarm, externals, at, broughtAlong: broughtAlong, ...origins };
+  const unused = await findUnused(stored, read);
+  return { stored: stored.map(intoFolder), swarm, externals, at, broughtAlong, unused, ...origins };
 }
 
 /** Where the newest backup lacks a part, the last one that has it is listed. */

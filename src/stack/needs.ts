@@ -10,6 +10,8 @@ import { formatAge } from '../support/clock.ts';
 import { count } from '../support/count.ts';
 import { finding, hintOf, reasonOf, usage } from '../support/errors.ts';
 import { runProgram } from '../support/program/command.ts';
+import { openPackedDump } from '../method/container/dump-in-tar.ts';
+import { openDecrypted } from '../store/archives/decrypt.ts';
 import type { StackFacts } from './compose/facts.ts';
 import type { Session, Stacks } from './deploy/session.ts';
 import type { BackupDrill } from './drill-file/definition.ts';
@@ -20,7 +22,10 @@ import { describeEntry } from './origins/missing-entries.ts';
 import { findNamed } from './places/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from './restore/swarm/file.ts';
 import { FETCHED, isFetched, observe } from './stored/check-store.ts';
-import { type FindOptions, findTarget } from './stored/find-stored.ts';
+import { type FindOptions, findTarget, type StoredTarget } from './stored/find-stored.ts';
+import { type Tops, topsOf } from './stored/top-folders.ts';
+import { adviseOnUnused, describeUnused, findUnused } from './stored/unused.ts';
+import { findEmptyParts } from './origins/came-back-empty.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly drill: BackupDrill;
@@ -45,10 +50,14 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   let bytes = 0;
   const volumes = targets.flatMap(({ kind, name }) => (kind === 'files' ? name : []));
   const counts: CheckedNeed[] = [];
+  const found: StoredTarget[] = [];
   const stored = targets.filter(isFromBackup).map((target) =>
     observe(`restore.${target.name}`, async () => {
       if (isFetched(target.from)) return FETCHED;
-      const { item } = await findTarget(target, options);
+      const one = await findTarget(target, options);
+      const { item } = one;
+      found.push(one);
+      await requireDump(one);
       // Data is unpacked once; a database needs about twice the size of its dump.
       bytes += item.bytes * (target.kind === 'dump' ? 3 : 1);
       counts.push(...(await checkCounts(target.name, item, volumes)));
@@ -69,6 +78,18 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   return [
     ...ofStacks,
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
+    ...targets
+      .flatMap((target) =>
+        findEmptyParts(target, listedTops(found.find((one) => one.target === target)), request),
+      )
+      .map(({ name, advice }) => unproven(`restore.${name}`, 'is empty in the backup', advice)),
+    ...(await findUnused(found, request)).map((one): CheckedNeed => {
+      const detail = `no entry restores ${describeUnused(one)}`;
+      const advice = adviseOnUnused(one);
+      return one.isNeeded
+        ? unproven('restore', detail, `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`)
+        : { subject: 'not used', state: 'ok', detail: `${detail}: ${advice}` };
+    }),
     ...(drill.expect.length === 0
       ? [unproven('expect', 'none', 'Add an expectation that only the data can meet.')]
       : []),
@@ -83,6 +104,20 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     await checkDisk(bytes),
   ];
 }
+
+/** Reads the beginning of a dump: a file that has a size may have nothing in it. @throws as `openPackedDump` */
+async function requireDump({ target, item }: StoredTarget): Promise<void> {
+  // All of an archive may come before the dump.
+  if (target.kind !== 'dump' || item.kind !== 'file' || (item.isSlow && item.bytes > SMALL_DUMP)) return;
+  const { stream } = await openPackedDump(await openDecrypted(item), item.path);
+  stream.on('error', () => undefined).destroy();
+}
+
+/** In bytes. */
+const SMALL_DUMP = 1000;
+
+const listedTops = (one: StoredTarget | undefined): Tops | undefined =>
+  one?.item.kind === 'directory' && one.target.kind !== 'dump' ? topsOf(one.item.entries) : undefined;
 
 /** Has the Docker of this machine read the files, if there is one: its schema has more rules than ours. */
 async function checkStack({ name, files, services }: StackFacts, env: Needs['env']): Promise<CheckedNeed> {

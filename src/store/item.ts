@@ -84,6 +84,13 @@ export async function itemOf(
       const [other] = await findIn(named.point, named.file.path.replaceAll(/[*?]/g, '?') + ending);
       return other && named.point.open(other);
     },
+    async near(pattern) {
+      const found = await findIn(
+        point,
+        posix.join(posix.dirname(file.path).replaceAll(/[*?]/g, '?'), pattern),
+      );
+      return found.map((one) => ({ ...one, path: pathOf({ ...match, file: one }) }));
+    },
     asFolder: isDirectory
       ? undefined
       : async () => {

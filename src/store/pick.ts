@@ -10,6 +10,7 @@ import { datePoints, missing, newestIn } from './match.ts';
 import { noBackupIn } from './unreadable.ts';
 import { findUnchanged } from './renewed.ts';
 import type { RecoveryPoint, Store, StoredItem } from './store.ts';
+import { BACK_UP_TARGET, findLinkAbove, ONLY_A_LINK } from './links.ts';
 
 export interface PickOptions {
   /** The machine whose backup it must be. */
@@ -68,6 +69,8 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
       hint: 'Name another day, or the name of a snapshot.',
     });
   if (!first) {
+    const link = await findLinkAbove(of[0], outer);
+    if (link !== undefined) throw missing(`no ${pattern} in ${name}: ${link} ${ONLY_A_LINK}`, BACK_UP_TARGET);
     const newest = of[0].takenAt ? `the newest, ${describePoint(of[0])},` : 'it';
     const has = `${newest} has ${await nearestIn(of[0], pattern, now)}`;
     throw missing(`no ${pattern}${host === undefined ? '' : ` of host ${host}`} in ${name}; ${has}`);
@@ -90,12 +93,16 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const { type, bytes } = match.file;
   const path = pathOf(match);
   const place = match.point.takenAt ? `${describePoint(match.point)} (${name})` : name;
+  if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, BACK_UP_TARGET);
   if (type !== 'file' && type !== 'directory')
     throw missing(`${path}: neither a file nor a directory in ${place}`);
   if (
     type === 'file' ? bytes === 0 : Iterator.from(item.entries).every((entry) => entry.type === 'directory')
   )
-    throw missing(`${path}: empty in ${place}`);
+    throw missing(
+      `${path}: empty in ${place}`,
+      'Look at the log of the backup job, or correct the path. If production has nothing there, write { empty: <why> } in the drill.',
+    );
   return { ...item, doubts: [...ignored, ...item.doubts, ...(unchanged ? [unchanged.reason] : [])] };
 }
 

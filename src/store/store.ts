@@ -124,6 +124,8 @@ export interface StoredItem {
   readonly asFolder?: (() => Promise<StoredItem>) | undefined;
   /** Opens the file with the same name and this at its end, if there is one. */
   beside(ending: string): Promise<Readable | undefined>;
+  /** Lists what else its recovery point has. @param pattern starts at its folder: `*`, `../uploads/*` */
+  near?(pattern: string): Promise<readonly StoredFile[]>;
   /** The same of the backups before, newest first; each is looked for when it is asked for. */
   earlier(): AsyncIterable<StoredItem>;
 }

@@ -41,7 +41,10 @@ export interface VolumeFacts {
 }
 
 /** Returns user, group and supplementary groups of the container's main process, which may have dropped those of its image. */
-export async function readProcessUser({ node, inspection }: ServiceContainer): Promise<readonly string[]> {
+export async function readProcessUser({
+  node,
+  inspection,
+}: Pick<ServiceContainer, 'node' | 'inspection'>): Promise<readonly string[]> {
   const status = await node.exec(['cat', `/proc/${inspection.State.Pid}/status`]);
   // Real, effective, saved and of the file system: what it may do depends on the second one.
   const effective = (name: string): string =>
@@ -52,7 +55,7 @@ export async function readProcessUser({ node, inspection }: ServiceContainer): P
 
 /** Looks into a volume on the container's node. @throws DrillError `command-failed` */
 export async function readVolumeFacts(
-  { node }: ServiceContainer,
+  { node }: Pick<ServiceContainer, 'node'>,
   volume: string,
   [uid, gid, ...groups]: readonly string[],
 ): Promise<VolumeFacts> {

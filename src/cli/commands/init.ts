@@ -26,7 +26,7 @@ export const initSubcommand = new Command('init')
   .option('--env <file>', 'file with what the store needs, such as RESTIC_PASSWORD, as NAME=value')
   .addHelpText('after', examples)
   .action(async (files: string[], options: Omit<InitOptions, 'project'>) => {
-    const { name, drill, file, todos, problems, isEmpty, counts } = await initDrill(files, {
+    const { name, drill, file, todos, problems, isEmpty, counts, notes } = await initDrill(files, {
       project: FILES,
       ...options,
     });
@@ -41,6 +41,7 @@ export const initSubcommand = new Command('init')
       console.error(
         `${isFatal ? 'Docker refuses the stack' : 'note'}: ${relative(process.cwd(), position.file)}, line ${position.line}: ${reason}`,
       );
+    for (const note of notes) console.error(`note: ${note}`);
     if (isEmpty)
       console.error(
         'note: no service keeps data here. If this stack makes backups, name the stack that it backs up.',

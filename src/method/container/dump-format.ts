@@ -55,7 +55,12 @@ const BYTE_ORDER_MARK = '\xef\xbb\xbf';
  * @throws DrillError `empty-dump`, `unknown-dump`, `damaged-dump`: findings; `usage` if the program that decompresses it is missing
  */
 export async function openDump(bytes: Readable, name = 'dump'): Promise<Dump> {
-  const { head, from } = await readStart(bytes, (cause) => explain(name, cause));
+  return recognise(bytes, name, false);
+}
+
+/** @param hasTerminalLines whether what was decompressed to these bytes looks as if a terminal had written it */
+async function recognise(bytes: Readable, name: string, hasTerminalLines: boolean): Promise<Dump> {
+  const { head, from } = await readStart(bytes, (cause) => explain(name, cause, hasTerminalLines));
   // One character a byte.
   const start = head.toString('latin1');
   if (start === '')
@@ -64,8 +69,12 @@ export async function openDump(bytes: Readable, name = 'dump'): Promise<Dump> {
       hint: 'Look at the log of the backup: the dump program wrote nothing.',
     });
   const decompress = decompressorFor(start);
-  if (decompress) return openDump(decompress(from(0)), name);
+  if (decompress) return recognise(decompress(from(0)), name, isFromTerminal(start));
   const kind = KINDS.find(([, magic]) => magic.test(start))?.[0];
+  if (kind === 'pg-custom' && isFromTerminal(start)) {
+    from(0).destroy();
+    throw throughTerminal(name);
+  }
   if (kind) return { kind, head, stream: from(0) };
   const refused = REFUSED.find(([magic]) => magic.test(start));
   const complaint = COMPLAINT.exec(start)?.[0];
@@ -84,12 +93,22 @@ export async function openDump(bytes: Readable, name = 'dump'): Promise<Dump> {
 }
 
 /** Returns the error of a decompression as one of the dump; any other, e.g. of the store, as it is. */
-function explain(name: string, cause: unknown): unknown {
+function explain(name: string, cause: unknown, hasTerminalLines: boolean): unknown {
   const { code = '', message } = cause as NodeJS.ErrnoException;
   if (code === 'command-missing')
     return usage(`${name}: ${message}, which decompresses it`, 'Install it on this machine.');
-  return code === 'filter-failed' || code.startsWith('Z_') ? damagedDump(name, cause) : cause;
+  if (code !== 'filter-failed' && !code.startsWith('Z_')) return cause;
+  return hasTerminalLines ? throughTerminal(name) : damagedDump(name, cause);
 }
+
+/** A terminal writes a carriage return before each line feed, also in what is no text. */
+const isFromTerminal = (bytes: string): boolean => /\r\n[^]*\r\n/.test(bytes) && !/(?<!\r)\n/.test(bytes);
+
+const throughTerminal = (name: string): DrillError =>
+  finding(`${name}: went through a terminal, which has made two bytes of each line end in it`, {
+    code: 'damaged-dump',
+    hint: 'Leave out -t in `docker exec` and `ssh` of the backup job, or add -T to `docker compose exec`, and make a new backup: the earlier ones are damaged, too.',
+  });
 
 export const damagedDump = (name: string, cause: unknown): DrillError =>
   finding(`${name}: is damaged or ends too early (${reasonOf(cause)})`, {

@@ -1,5 +1,5 @@
 // A database server in a service's container: whose user its process is, and what its image was told.
-import { finding } from '../../support/errors.ts';
+import { finding, labFailure } from '../../support/errors.ts';
 import { execInTask, type ServiceTask } from './task.ts';
 
 /**
@@ -11,6 +11,7 @@ import { execInTask, type ServiceTask } from './task.ts';
 export async function findServerProcess(task: ServiceTask, name: string, programs: readonly string[]) {
   const argv = ['sh', '-c', 'cat /proc/[0-9]*/status 2>/dev/null; true'];
   const { output } = await execInTask(task, argv, { code: 'no-server' });
+  requireAnswer(task, output);
   const servers = output
     .split(/^(?=Name:)/m)
     .map((status) => (field: string) => new RegExp(`^${field}:\\s*(\\S+)`, 'm').exec(status)?.[1] ?? '')
@@ -24,6 +25,16 @@ export async function findServerProcess(task: ServiceTask, name: string, program
   });
 }
 
+/** The program that reads `/proc` finds at least itself there. @throws DrillError `connection-broke`, of the lab */
+function requireAnswer({ service, node }: ServiceTask, output: string): void {
+  if (output.trim() !== '') return;
+  throw labFailure(`service ${service}: the connection to its container broke before it had answered`, {
+    code: 'connection-broke',
+    node: node.name,
+    hint: 'This says nothing about the backup. Look at the connection to the engine, and run the drill again.',
+  });
+}
+
 /** Returns the contents of a file, such as a secret, without the line break at its end. @throws DrillError `no-access` */
 export const readLine = async (task: ServiceTask, path: string): Promise<string> =>
   (await execInTask(task, ['cat', path], { code: 'no-access' })).output.replace(/[\r\n]+$/, '');
@@ -33,7 +44,9 @@ export const readLine = async (task: ServiceTask, path: string): Promise<string>
  * first of several names counts that has a value; there may be none. @throws DrillError `no-access`
  */
 export async function readImageSettings(task: ServiceTask) {
-  const variables = (await readLine(task, '/proc/self/environ')).split('\0');
+  const environment = await readLine(task, '/proc/self/environ');
+  requireAnswer(task, environment);
+  const variables = environment.split('\0');
   const valueOf = (name: string): string | undefined =>
     variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
   return async (...names: readonly string[]): Promise<string> => {

@@ -38,8 +38,11 @@ export async function loadPostgresDump(
       server.maintenance,
       Readable.from([Buffer.from(`CREATE DATABASE ${quoteIdentifier(service.database)};`)]),
     );
-  if (roles)
-    await step('roles', async () => loading.run(server.maintenance, (await openDump(roles, 'roles')).stream));
+  const ofRoles =
+    roles &&
+    (await step('roles', async () =>
+      loading.run(server.maintenance, (await openDump(roles, 'roles')).stream),
+    ));
   const script = await step(
     'tables and rows',
     () => loading.load(service.database, opened),
@@ -65,5 +68,9 @@ export async function loadPostgresDump(
     /** Names of another database than the service's own have it in front. */
     counted,
     warnings: loading.warnings,
+    /** As after `pg_dumpall --no-role-passwords`. */
+    hasLostPasswords:
+      [ofRoles?.roles, script.roles].includes('without passwords') &&
+      ![ofRoles?.roles, script.roles].includes('with passwords'),
   };
 }

@@ -31,6 +31,13 @@ const POSTGRES: Database = {
 
 const MYSQL_CLIENT =
   '$(command -v mariadb || command -v mysql) -N --user=root --password="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-$(cat "$MARIADB_ROOT_PASSWORD_FILE$MYSQL_ROOT_PASSWORD_FILE")}}" $MARIADB_DATABASE$MYSQL_DATABASE';
+/** A dump has routines and events only if it is told to. */
+const COUNT_PROGRAMS = Object.entries({ routines: 'routine', triggers: 'trigger', events: 'event' })
+  .map(
+    ([all, one]) =>
+      ` UNION ALL SELECT concat('SELECT ', count(*), ', ''(${all})'';') FROM information_schema.${all} WHERE ${one}_schema = database()`,
+  )
+  .join('');
 /** What MariaDB and MySQL have in common. */
 const OF_BOTH: Pick<Database, 'data' | 'dumpedBy' | 'dumps' | 'rows'> = {
   data: /^(?:\/var\/lib\/mysql|\/bitnami\/(?:mysql|mariadb))\/?$/,
@@ -43,7 +50,9 @@ const OF_BOTH: Pick<Database, 'data' | 'dumpedBy' | 'dumps' | 'rows'> = {
   },
   rows: {
     // Writes the statements that count.
-    sql: "SELECT concat('SELECT count(*), ', quote(table_name), ' FROM \\`', table_name, '\\`;') FROM information_schema.tables WHERE table_schema = database() AND table_type = 'BASE TABLE'",
+    sql:
+      "SELECT concat('SELECT count(*), ', quote(table_name), ' FROM \\`', table_name, '\\`;') FROM information_schema.tables WHERE table_schema = database() AND table_type = 'BASE TABLE'" +
+      COUNT_PROGRAMS,
     client: `${MYSQL_CLIENT} | ${MYSQL_CLIENT}`,
   },
 };

@@ -112,8 +112,11 @@ export const volumeOf = (session: Session, name: string): Volume => ({
  * Returns the volume on the node where a service uses it. That may not be the one that was filled: unless its constraints say where its data
  * is, Swarm moves a service to any node, onto an empty volume.
  */
-export async function volumeInUse(session: Session, name: string): Promise<Volume> {
-  const { swarm, nodes, stacks } = session;
+export const volumeInUse = async (session: Session, name: string): Promise<Volume> =>
+  (await volumesInUse(session, name))[0] ?? volumeOf(session, name);
+
+/** Returns the volume of each node on which a service uses it: replicas have one each. That of the node with the data comes first. */
+export async function volumesInUse({ swarm, nodes, stacks }: Session, name: string): Promise<Volume[]> {
   const source = sourceOf(name, stacks);
   const homes = usersOf(name, stacks).flatMap((service) => nodes.homes.get(service) ?? []);
   const isUsed = async (node: Node): Promise<boolean> => {
@@ -123,7 +126,8 @@ export async function volumeInUse(session: Session, name: string): Promise<Volum
     return running.length > 0;
   };
   const all = await Promise.all(swarm.nodes.map(async (node) => ((await isUsed(node)) ? [node] : [])));
-  const users = all.flat();
-  const node = users.find((one) => homes.includes(one.name)) ?? users[0];
-  return node ? { swarm, node, name: source } : volumeOf(session, name);
+  return all
+    .flat()
+    .sort((a, b) => Number(homes.includes(b.name)) - Number(homes.includes(a.name)))
+    .map((node) => ({ swarm, node, name: source }));
 }

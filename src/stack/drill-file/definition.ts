@@ -62,6 +62,15 @@ export type Source = z.infer<typeof Source>;
 
 const from = Source.optional().describe('where this part is, if it is not in the `from` of the drill');
 
+const dumps = z
+  .union([
+    texts,
+    z.record(text, text).refine((named) => Object.keys(named).length > 0, 'expected a database'),
+  ])
+  .describe(
+    'pattern of the dump; for a server with several databases, the pattern of each by its name, or a list of those that begin with their names',
+  );
+
 const dump = {
   from,
   roles: text.optional().describe('pattern of the file with the roles, if the dump lacks them'),
@@ -70,9 +79,9 @@ const dump = {
 
 /** What brings one service or volume back. */
 export const RestoreEntry = z.union([
-  z.strictObject({ postgres: text.describe('pattern of the dump'), ...dump }),
-  z.strictObject({ mariadb: text.describe('pattern of the dump'), from, database: dump.database }),
-  z.strictObject({ mysql: text.describe('pattern of the dump'), from, database: dump.database }),
+  z.strictObject({ postgres: dumps, ...dump }),
+  z.strictObject({ mariadb: dumps, from, database: dump.database }),
+  z.strictObject({ mysql: dumps, from, database: dump.database }),
   z.strictObject({
     sqlite: text.describe('pattern of the file'),
     at: text.describe('its path in the service'),
@@ -80,7 +89,14 @@ export const RestoreEntry = z.union([
   }),
   z.strictObject({ valkey: text.describe('pattern of the RDB file'), from }),
   z.strictObject({ redis: text.describe('pattern of the RDB file'), from }),
-  z.strictObject({ files: text.describe('path of the directory in the backup'), from }),
+  z.strictObject({
+    files: text.describe('path of the directory in the backup'),
+    'read-only': z
+      .boolean()
+      .optional()
+      .describe('its services only read it, though they mount it for writing'),
+    from,
+  }),
   z.strictObject({
     load: text.describe('pattern of the file or folder that a tool of the service restores'),
     with: command.describe(
@@ -190,6 +206,10 @@ const Fields = z.strictObject({
     .record(text, RestoreEntry)
     .default({})
     .describe('what brings the data back, by service, volume, or path of a bind mount'),
+  unused: z
+    .record(text, text)
+    .optional()
+    .describe('patterns of what the backup has and no entry has to restore, each with the reason'),
   runbook: RunbookEntry.optional().describe(
     'your own restore procedure: the drill follows it on the first manager of an empty swarm, and restores nothing itself',
   ),

@@ -7,6 +7,7 @@ import { dataStoreOf, familyOf, runsSql } from '../databases/recognise.ts';
 import type { KeptPlace } from '../places/kept.ts';
 import { anonymousVolume, findPath, findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { BackupDrill, RestoreEntry, Source } from './definition.ts';
+import { type DumpPatterns, listDumps } from './several-dumps.ts';
 
 const DUMPS = ['postgres', 'mariadb', 'mysql', 'sqlite', 'valkey', 'redis'] as const;
 export type DumpField = (typeof DUMPS)[number];
@@ -25,6 +26,8 @@ export interface FilesTarget extends Common {
   readonly source: string;
   /** Set if a runbook looks for it there: a file of the backup stays one, also if it is a tar. */
   readonly isForRunbook?: true;
+  /** Set if the drill says that its services only read it. */
+  readonly isReadOnly?: true;
   /** Pattern of the directory in the backup. */
   readonly path: string;
   readonly from: StoreSource;
@@ -39,6 +42,8 @@ export interface DumpTarget extends Common {
   /** Pattern of the file with its roles. */
   readonly roles: string | undefined;
   readonly databaseName: string | undefined;
+  /** Set if another dump is loaded into the same server before it. */
+  readonly isFurther?: true;
   /** Where its file goes, for a database that is filled before it starts; undefined for one that runs SQL. */
   readonly file: DatabaseFile | undefined;
   readonly from: StoreSource;
@@ -108,14 +113,19 @@ export const findTargets = (
   drill: Pick<BackupDrill, 'restore' | 'from'>,
   stacks: readonly StackFacts[],
 ): Target[] =>
-  Object.entries(drill.restore).map(([name, entry]) => findTarget(name, entry, drill.from, stacks));
+  Object.entries(drill.restore).flatMap(([name, entry]) =>
+    'empty' in entry && !name.startsWith('/') && posix.dirname(name) in drill.restore
+      ? // A folder at the top of what another entry restores.
+        { kind: 'empty', name, reason: entry.empty, services: [] }
+      : findTarget(name, entry, drill.from, stacks),
+  );
 
 function findTarget(
   name: string,
   entry: RestoreEntry,
   common: Source | undefined,
   stacks: readonly StackFacts[],
-): Target {
+): Target | Target[] {
   if ('empty' in entry) {
     const services = usersOf(name, stacks);
     if (services.length === 0) sourceOf(name, stacks);
@@ -143,7 +153,16 @@ function findTarget(
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);
-    return { kind: 'files', name, source, path: entry.files, from, services: usersOf(name, stacks) };
+    const services = usersOf(name, stacks);
+    return {
+      kind: 'files',
+      name,
+      source,
+      path: entry.files,
+      from,
+      services,
+      ...(entry['read-only'] && { isReadOnly: true }),
+    };
   }
   if ('load' in entry) {
     const service = findService(name, stacks, `restore.${name}`);
@@ -168,20 +187,24 @@ function findTarget(
   const found = service.database;
   if (found !== undefined && database !== 'sqlite' && familyOf(database) !== familyOf(found))
     throw usage(`restore.${name}: the entry says ${database}, but ${name} is ${found}`, `Write ${found}: …`);
-  return {
+  const patterns = (entry as Readonly<Record<DumpField, DumpPatterns>>)[database];
+  const dumps = listDumps(name, patterns, {
+    service,
+    database: 'database' in entry ? entry.database : undefined,
+  });
+  return dumps.map((dump, index) => ({
     kind: 'dump',
-    name,
+    ...dump,
+    ...(index > 0 && { isFurther: true }),
     database,
     service,
-    path: (entry as Readonly<Record<DumpField, string>>)[database],
     roles: 'roles' in entry ? entry.roles : undefined,
-    databaseName: 'database' in entry ? entry.database : undefined,
     file: runsSql({ database })
       ? undefined
       : findFile('at' in entry ? entry.at : '/data/dump.rdb', service, stacks),
     from,
     services: [service.fullName],
-  };
+  }));
 }
 
 /** Finds the volume with that path of the service: one that it mounts, or one that the drill adds. */
@@ -230,28 +253,44 @@ export function addedVolumes(targets: readonly Target[]): AddedVolumes {
   return added;
 }
 
-/** Whether the entry of the drill says what brings this place back. */
+/** Whether the entry of the drill says what brings all of this place back. A service and a volume may have the same name. */
 export function isAbout(target: Target, place: KeptPlace, { volumes }: StackFacts): boolean {
   const { name, service, server, path } = place;
   const volume = volumes.find((one) => one.name === name)?.fullName;
   const names = [name, volume, ...(place.kind === 'anonymous' ? [`${service.fullName}:${path}`] : [])];
-  if (
-    names.includes(target.name) ||
-    target.services.some((one) => one === target.name && one === service.fullName)
-  )
-    return true;
-  if (target.kind === 'files')
-    return target.source === volume || name.startsWith(posix.join(target.source, '/'));
-  if (target.kind === 'dump' && target.file) {
-    const { volume: own, path: file } = target.file;
-    return [volume, name].includes(own) || name === posix.join(own, file);
+  const isNamed = names.includes(target.name);
+  switch (target.kind) {
+    case 'files':
+      return isNamed || target.source === volume || name.startsWith(posix.join(target.source, '/'));
+    case 'load':
+      return isFilledByTool(target.service, place);
+    case 'dump':
+      return (
+        isOfDump(target, place, [volume, name]) ||
+        (isNamed && !target.file && isFilledByTool(target.service, place))
+      );
+    case 'project':
+      return isNamed;
+    case 'empty': {
+      // By the name of a service, it is about all that the service has.
+      const isVolume = volumes.some((one) => [one.name, one.fullName].includes(target.name));
+      const owners = [service, server].flatMap((one) => (one ? [one.name, one.fullName] : []));
+      return isNamed || (!isVolume && owners.includes(target.name));
+    }
   }
-  if (target.kind === 'load') return isFilledByTool(target.service, place);
-  // By the name of the service: a dump has the files of its database, and `empty` is about all that the service has.
-  const isOfServer = server !== undefined && target.services.includes(server.fullName);
-  if (target.kind === 'dump') return isOfServer;
-  const isVolume = volumes.some((one) => [one.name, one.fullName].includes(target.name));
-  return target.kind === 'empty' && !isVolume && [service.name, server?.name].includes(target.name);
+}
+
+/** A dump has all files of its server. An application has other files beside its SQLite database, such as uploads. @param sources of the place */
+function isOfDump(
+  { file, database, service }: DumpTarget,
+  place: KeptPlace,
+  sources: readonly (string | undefined)[],
+): boolean {
+  if (!file) return place.server?.fullName === service.fullName;
+  if (place.name === posix.join(file.volume, file.path)) return true;
+  const isAnonymous =
+    place.kind === 'anonymous' && file.volume === anonymousVolume(place.service.fullName, place.path);
+  return database !== 'sqlite' && (isAnonymous || sources.includes(file.volume));
 }
 
 /** Where a service writes to several places, only the folder of a known data store is certain to be its tool's. */

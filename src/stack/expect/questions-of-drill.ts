@@ -20,7 +20,9 @@ export function questionsOf(
 function inRestoredDatabase(one: Expectation, targets: readonly Target[]): Expectation {
   if (!('sql' in one) || one.database !== undefined) return one;
   const names = targets.flatMap((target) =>
-    target.kind === 'dump' && [undefined, target.name].includes(one.in) ? (target.databaseName ?? []) : [],
+    target.kind === 'dump' && [undefined, target.service.name, target.service.fullName].includes(one.in)
+      ? (target.databaseName ?? [])
+      : [],
   );
   return names[0] === undefined ? one : { ...one, database: names[0] };
 }

@@ -4,6 +4,7 @@ import { addressOf, mostTelling, proposeQuestion } from '../expect/proposal.ts';
 import { fullPath, usersOf } from '../places/lookup.ts';
 import { primariesOf } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
+import { DAY_MS } from '../stored/search/newest-row.ts';
 import type { Entry } from './restore-entries.ts';
 
 export function proposeExpectations(
@@ -38,8 +39,32 @@ export function proposeExpectations(
   });
   const ports = new Map(stack.services.flatMap(portOf));
   const asked = rows.length === 0 ? askForFiles(stack, restored) : [];
-  return [...rows, ...asked, ...ports.values(), ...files];
+  const ages = servers.flatMap((server) => askForAge(server, sources, servers.length > 1));
+  return [...rows, ...ages, ...asked, ...ports.values(), ...files];
 }
+
+/** A long weekend. */
+const QUIET_DAYS = 4;
+
+/** The date of a dump says nothing about its rows: it may be of a replica that has stopped. */
+function askForAge(server: ServiceFacts, sources: Sources, isOneOfSeveral: boolean): Entry[] {
+  const { times = [] } = sources.dumpOf(server) ?? {};
+  const [first] = times;
+  if (!first) return [];
+  const each = times.slice(0, ASKED_TABLES).map(({ table, column }) => `select max(${column}) from ${table}`);
+  const sql = each.length === 1 ? each[0] : `select greatest(${each.map((one) => `(${one})`).join(', ')})`;
+  const { database, lastDay, pause } = first;
+  const days = lastDay === undefined ? 2 * QUIET_DAYS : Math.max(QUIET_DAYS, 2 * pause);
+  const age = Math.floor(Date.now() / DAY_MS) - (lastDay ?? Infinity);
+  const other = database !== undefined &&
+    !Object.values(server.environment).includes(database) && { database };
+  const value = { sql, ...(isOneOfSeveral && { in: server.name }), ...other, 'not-older-than': `${days}d` };
+  const todo = `its newest row is ${age} days old: is the dump of a replica that has stopped? If nobody has written since, remove this line`;
+  return [{ value, ...(age > days && { todo }) }];
+}
+
+/** Of a dump whose rows were not read: the busiest one is probably among them. */
+const ASKED_TABLES = 8;
 
 /** Files are where the restore puts them, and a port answers without any data: only a service shows that it can use what came back. */
 function askForFiles(stack: StackFacts, restored: readonly Entry[]): Entry[] {

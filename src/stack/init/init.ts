@@ -63,7 +63,7 @@ export async function initDrill(
   const fromDrill = (path: string): string => relative(dirname(file), path);
   const source = from === undefined ? undefined : findSource(from, env, dirname(file));
   const stored = source && (await lookInto(source, dirname(file), stack));
-  const { text, todos, restored, counts } = runbook
+  const { text, todos, restored, counts, ...proposed } = runbook
     ? await proposeRunbookDrill(runbook, stack, {
         // `docker compose` gives its projects other names: the drill asks what runs.
         files: runbook.script.composes ? [] : paths.map(fromDrill),
@@ -89,6 +89,7 @@ export async function initDrill(
     /** The stack has no data to restore. */
     isEmpty: restored === 0,
     counts,
+    notes: 'notes' in proposed ? (proposed.notes as readonly string[]) : [],
   };
 }
 

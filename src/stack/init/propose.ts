@@ -8,6 +8,7 @@ import { DrillText } from './drill-text.ts';
 import { findElsewhere } from './elsewhere.ts';
 import { proposeExpectations } from './expect.ts';
 import { type Entry, proposeRestore } from './restore-entries.ts';
+import { noteGaps } from './gaps.ts';
 
 const OTHER_STACK = 'TODO-stack';
 const OTHER_VOLUME = 'TODO-volume';
@@ -89,14 +90,20 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
   add({ name: 'rto', value: '4h' });
   add({ name: 'rpo', value: '26h' });
   const volumes = restore.flatMap(({ name = '', value }) => ('files' in (value as object) ? name : []));
-  return { text: text.toString(), todos, restored, counts: countLines(stack, volumes) };
+  return {
+    text: text.toString(),
+    todos,
+    restored,
+    counts: countLines(stack, volumes),
+    notes: noteGaps(stack, found, sources),
+  };
 }
 
 /** Where each volume has an archive of its own, no common `from` is right for all. */
 function withOwnArchive(entry: Entry, sources: Sources): Entry {
-  const value = entry.value as Readonly<Record<string, string>>;
+  const value = entry.value as Readonly<Record<string, unknown>>;
   const [[kind, path] = ['', '']] = Object.entries(value);
-  const own = sources.inOwnArchive?.(path);
+  const own = typeof path === 'string' ? sources.inOwnArchive?.(path) : undefined;
   return {
     ...entry,
     ...(own && { value: { ...value, [kind]: own.path, ...(own.from && { from: own.from }) } }),

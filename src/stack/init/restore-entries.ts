@@ -10,6 +10,8 @@ import { isPerTask } from '../places/data.ts';
 import type { KeptPlace } from '../places/kept.ts';
 import { isReplica } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
+import { NOTHING_IN_BACKUP } from '../origins/came-back-empty.ts';
+import { BACK_UP_TARGET, ONLY_A_LINK } from '../../store/links.ts';
 
 /** A line of the drill file: a field, or an entry of one. */
 export interface Entry {
@@ -30,9 +32,16 @@ export function proposeRestore(
     const { name, database } = service;
     if (isReplica(service))
       return { name, value: { empty: 'a replica, which copies the data of its primary' } };
-    const { pattern, roles, from } = sources.dumpOf(service) ?? {};
+    const { pattern, databases: each, undumped = [], roles, from, damage } = sources.dumpOf(service) ?? {};
     if (pattern !== undefined)
-      return { name, value: { [database]: pattern, ...(roles && { roles }), ...(from && { from }) } };
+      return {
+        name,
+        value: { [database]: each ?? pattern, ...(roles && { roles }), ...(from && { from }) },
+        ...(damage !== undefined && { todo: `repair the backup job: ${damage}` }),
+        ...(undumped.length > 0 && {
+          todo: `the backup has no dump of ${undumped.join(', ')}, which the stack uses: add it to the backup job`,
+        }),
+      };
     // Without a dump, the backup is a copy of the database's own files: the drill shows whether it starts with them.
     const copied =
       sources.missing !== undefined &&
@@ -109,7 +118,14 @@ function proposePlace(one: PlaceWithoutEntry, sources: Sources): Entry {
     const other = isOfProject ? ', or { project: <why> } if no service keeps data there' : '';
     return { name, value: { files: 'TODO-path' }, todo: `${whyUnknown(one, stack, sources)}${other}` };
   }
-  if (sources.has?.(path) === false) return { name, value: { empty: 'the backup has nothing in it' } };
+  if (sources.has?.(path) === false)
+    return {
+      name,
+      value: { empty: place?.guess ?? NOTHING_IN_BACKUP },
+      ...(place?.guess === undefined && {
+        todo: 'it is empty in the backup: repair the job, or write why it may be',
+      }),
+    };
   const dump = posix.join(path, 'dump.rdb');
   return server?.database && familyOf(server.database) === 'redis' && sources.has?.(dump) !== false
     ? { name: server.name, value: { [server.database]: dump } }
@@ -122,9 +138,12 @@ const OF_PROJECT =
 function whyUnknown(
   { name, place, services: [user = ''] }: PlaceWithoutEntry,
   { volumes }: StackFacts,
-  { missing }: Sources,
+  sources: Sources,
 ): string {
   const where = 'its path in the backup';
+  const { missing } = sources;
+  const link = sources.linkTo?.(place ?? { kind: 'bind', name });
+  if (link !== undefined) return `${where}: ${link} ${ONLY_A_LINK}. ${BACK_UP_TARGET.slice(0, -1)}`;
   if (name.includes('TODO-'))
     return `the folder that this variable names, and ${where}: ${place?.service.name ?? user} keeps data there`;
   if (missing !== undefined) return `${where}: ${missing}`;

@@ -14,7 +14,7 @@ export async function requireFinished(file: string): Promise<void> {
   const name = relative(process.cwd(), file);
   const tree = readYaml(await readText(file), { name, hint: 'Correct the file. Nothing was started.' });
   const lineOf = (path: Path): number => tree.nearestTo(path, 'key').line;
-  const unfilled: { readonly line: number; readonly text: string }[] = [];
+  const unfilled: { readonly line: number; readonly text: string; readonly place: string | undefined }[] = [];
   for (const [path, text] of textsIn(tree.value)) {
     const field = String(path.at(-1));
     const known = fieldsAt(path);
@@ -23,16 +23,22 @@ export async function requireFinished(file: string): Promise<void> {
       throw usage(`${name}, line ${lineOf(path)}: unknown field ${field}`, `Write \`${meant}\`.`);
     const words = `${field} ${text ?? ''}`.match(/\bTODO-[a-z-]+/g) ?? [];
     for (const word of words)
-      unfilled.push({ line: lineOf(path), text: `${path.join('.')}: fill in ${word}` });
+      unfilled.push({
+        line: lineOf(path),
+        text: `${path.join('.')}: fill in ${word}`,
+        place: path[0] === 'restore' ? String(path[1]) : undefined,
+      });
   }
   const [first, ...others] = unfilled;
   if (!first) return;
   const list = unfilled.map(({ line, text }) => `line ${line}: ${text}`).join('\n');
   const lines = [...new Set(unfilled.map(({ line }) => line))].join(', ');
+  // Their data may be missing in the backup.
+  const places = [...new Set(unfilled.flatMap(({ place }) => place ?? []))];
   const reason =
     others.length === 0
       ? `line ${first.line}: ${first.text}`
-      : `lines ${lines}: ${unfilled.length} values to fill in`;
+      : `lines ${lines}: ${unfilled.length} values to fill in${places.length > 0 ? `; nothing says yet what brings back ${places.join(', ')}` : ''}`;
   throw new DrillError(`${name}, ${reason}`, {
     code: 'unfinished',
     blame: 'usage',

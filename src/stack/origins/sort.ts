@@ -112,6 +112,7 @@ async function sortKept(context: SortContext) {
         isOfProject: false,
         isNeeded: false,
         isCommitted: false,
+        why: whyOnlyDatabase(place, context),
       });
     } else if (!elsewhere.some((path) => isWithin(name, path))) {
       if (await comesAlong(place, context)) along.push(name);
@@ -123,6 +124,14 @@ async function sortKept(context: SortContext) {
   }
   const orderOf = ({ place }: PlaceWithoutEntry): number => kept.findIndex((one) => one === place);
   return { withoutEntry: withoutEntry.sort((a, b) => orderOf(a) - orderOf(b)), along, elsewhere };
+}
+
+/** An entry for a SQLite database looks like one for its volume. */
+function whyOnlyDatabase({ service, path }: KeptPlace, { targets }: SortContext): string | undefined {
+  const [file] = targets.flatMap((one) =>
+    one.kind === 'dump' && one.service === service && one.file?.mountedAt === path ? one.file.path : [],
+  );
+  return file && `its entry brings back only ${file}, and no file beside it`;
 }
 
 /** Finds what the lab gets of the project, and what a fresh clone lacks of it. */

@@ -15,6 +15,7 @@ import { streamProgram } from '../../support/program/command.ts';
 import { STACK_LABEL } from '../../swarm/service/service-spec.ts';
 import { homeOf, type Session } from '../deploy/session.ts';
 import { commonFolders } from '../stored/search/top-folder.ts';
+import { type Tops, topsCollector } from '../stored/top-folders.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
 
 /**
@@ -74,6 +75,8 @@ export interface Arrived {
   readonly counted: Counted;
   /** The folder that all files are in, as a path in the volume; empty if there is none. */
   readonly top: string;
+  /** Undefined for a single file. */
+  readonly tops?: Tops | undefined;
 }
 
 /** Prints what `compareListing` reads. */
@@ -125,10 +128,12 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
   const hasList = compared > 0;
   const others = new Map<string, StoredEntry>();
   const counter = fileCounter();
+  const collector = topsCollector();
   let folders: readonly string[] | undefined;
   for await (const line of linesOf(listing, 'utf8', '\0')) {
     const found = readEntry(line);
     counter.add(found);
+    collector.add(found);
     if (found.type !== 'directory') folders = commonFolders(folders, found.path);
     // The store has no list of what is in a tar: everything in it has arrived.
     if (!hasList) compared++;
@@ -144,5 +149,6 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     differences: differences.toArray(),
     counted: counter.counted(),
     top: (folders ?? []).join('/'),
+    tops: collector.tops(),
   };
 }

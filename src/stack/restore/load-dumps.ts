@@ -22,6 +22,7 @@ import type { Session } from '../deploy/session.ts';
 import { createDestination } from './files.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../stored/find-stored.ts';
+import { findLockedOut } from './sign-in.ts';
 
 /** What a dump brought. */
 export interface Loaded {
@@ -32,6 +33,8 @@ export interface Loaded {
   readonly warnings: readonly string[];
   /** Why it does not prove that the user's own server takes the dump. */
   readonly unproven?: string | undefined;
+  /** Whether it has roles, and none with a password. */
+  readonly hasLostPasswords?: boolean;
 }
 
 /** @throws DrillError with the server's own reason, then the service as the compose file names it: `role "reporting" does not exist (db)` */
@@ -40,7 +43,22 @@ export async function loadDump(session: Session, one: StoredTarget<DumpTarget>):
   if (database === 'postgres') await clearDatabase(session, one);
   const dump = await openPackedDump(await openDecrypted(one.item), one.item.path);
   const load = database === 'postgres' ? loadPostgres : loadMariadb;
-  return judged(session, service, dump, () => load(session, one, dump.stream));
+  const { hasLostPasswords = false, ...loaded } = await judged(session, service, dump, () =>
+    load(session, one, dump.stream).catch((error: unknown) => explainOnlyRows(error, one.item)),
+  );
+  const flaws = one.target.isFurther ? {} : await findLockedOut(session, one.target, hasLostPasswords);
+  return { ...loaded, counted: { ...loaded.counted, flaws: { ...loaded.counted.flaws, ...flaws } } };
+}
+
+/** @throws the error, or its cause if the dump creates no table */
+async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never> {
+  const lacksTable =
+    error instanceof DrillError && /relation .* does not exist|Table .* doesn't exist/.test(error.message);
+  if (!lacksTable || (await createsTables(item))) throw error;
+  throw new DrillError(`the dump has only rows, and creates no table: ${error.message}`, {
+    ...error,
+    hint: 'Let the job dump the tables, too: leave out --data-only or --no-create-info. If the application has to create them first, rehearse that with a `runbook`.',
+  });
 }
 
 /** Says where another version of the server was asked, and names the service as the compose file does. */

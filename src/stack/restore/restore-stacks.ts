@@ -13,6 +13,7 @@ import type { DumpTarget, LoadTarget } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
+import type { Unused } from '../stored/unused.ts';
 import { loadDump, putDump } from './load-dumps.ts';
 import { compareArrived, createDestination } from './files.ts';
 import { loadWithTool } from './load/load-with-tool.ts';
@@ -38,6 +39,8 @@ export interface FoundInStores {
   readonly ofProject: readonly ProjectPath[];
   /** Places that nothing brings back. */
   readonly missingEntries: readonly MissingEntry[];
+  /** What the backup has beside what is restored. */
+  readonly unused?: readonly Unused[];
   /** What comes with the project and may be another in a clone, one sentence each. */
   readonly remarks: readonly string[];
 }
@@ -141,11 +144,16 @@ export async function restoreStacks(
     all.map(({ target }) => target.service);
   await startServers(session, servicesOf(servers), limit, servicesOf(running));
   await Promise.all([
-    ...servers.map(async (one) => {
-      const { name } = one.target;
-      const loaded = await step(`load the dump of ${name}`, () => loadDump(session, one));
-      entries.set(name, { ...loaded, kind: 'dump' });
-    }),
+    // One after the other in each server: they create the same roles.
+    ...Map.groupBy(servers, ({ target }) => target.service)
+      .values()
+      .map(async (dumps) => {
+        for (const one of dumps) {
+          const { name } = one.target;
+          const loaded = await step(`load the dump of ${name}`, () => loadDump(session, one));
+          entries.set(name, { ...loaded, kind: 'dump' });
+        }
+      }),
     ...running.map(runTool),
   ]);
   await step('let the other services start', () => releaseServices(session));

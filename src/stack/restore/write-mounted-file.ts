@@ -28,5 +28,5 @@ export async function putMountedFile(
   await Promise.all([node.exec(['tar', '-x', '-C', '/'], { input: Readable.from(tar) }), filled]);
   const folder = { swarm: session.swarm, node, name: posix.dirname(source) };
   const entries = [{ ...stored, path: posix.basename(source) }];
-  return { ...(await compareArrived(folder, entries)), counted: countFiles(entries) };
+  return { ...(await compareArrived(folder, entries)), counted: countFiles(entries), tops: undefined };
 }

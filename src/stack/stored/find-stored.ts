@@ -13,6 +13,7 @@ import { DrillError, reworded, usage } from '../../support/errors.ts';
 import { databaseOfKind } from '../databases/recognise.ts';
 import { isFromBackup, type StoredKind, type Target } from '../drill-file/targets.ts';
 import { findMountedFile } from './find-mounted-file.ts';
+import { requireWhole } from './split-dump.ts';
 
 /** A target with what will be restored into it. */
 export interface StoredTarget<T extends StoredKind = StoredKind> {
@@ -68,6 +69,7 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
       `${target.name}: ${item.path} is a directory, and no dump`,
       'Name a file, as mariadb-dump, mysqldump, sqlite3 or valkey-cli write it. Only myloader can join what mydumper writes.',
     );
+  if (target.kind !== 'files') await requireWhole(target.name, item);
   const pattern = target.kind === 'dump' ? target.roles : undefined;
   const roles = pattern === undefined ? undefined : await findItem(from, pattern, options);
   const store = await options.open(from);

@@ -14,12 +14,15 @@ import { servicesOf, type Session, volumeInUse, volumeOf } from '../deploy/sessi
 import { findData } from '../places/data.ts';
 import { databaseChecks, type DatabaseContents, readDatabase } from './stack-database.ts';
 import { RECORDS_DIRECTORY } from './own-records.ts';
+import { readReplicas, type Replicas, successorOf } from './replica-volumes.ts';
 
 export interface StackContents {
   /** By the name of the service. */
   readonly databases: Readonly<Record<string, DatabaseContents>>;
   /** By the name of the volume. */
   readonly volumes: Readonly<Record<string, FileManifest>>;
+  /** The same of each node, for volumes that are used on several. */
+  readonly replicas?: Readonly<Record<string, Replicas | undefined>>;
   /** Secrets and configs as tasks see them. */
   readonly mounted: Objects;
   readonly leaveOut: LeaveOut;
@@ -49,16 +52,22 @@ export async function readStackContents(session: Session, leaveOut: LeaveOut): P
   for (const name of Object.keys(leaveOut)) volumeOf(session, name);
   const readFiles = async (name: string): Promise<FileManifest> =>
     readManifest(await volumeInUse(session, name), excludedIn(leaveOut, name));
-  const [databases, volumes, mounted] = await Promise.all([
+  const [databases, volumes, replicas, mounted] = await Promise.all([
     Promise.all(
       data.databases.map(async ([name, service]) => [name, await readDatabase(swarm, service)] as const),
     ),
     Promise.all(data.volumes.map(async (name) => [name, await readFiles(name)] as const)),
+    Promise.all(
+      data.volumes.map(
+        async (name) => [name, await readReplicas(session, name, excludedIn(leaveOut, name))] as const,
+      ),
+    ),
     readMountedFiles(swarm),
   ]);
   return {
     databases: Object.fromEntries(databases),
     volumes: Object.fromEntries(volumes),
+    replicas: Object.fromEntries(replicas),
     mounted,
     leaveOut,
   };
@@ -66,14 +75,25 @@ export async function readStackContents(session: Session, leaveOut: LeaveOut): P
 
 export function stackChecks(
   session: Session,
-  { databases, volumes, mounted, leaveOut, inventory }: StackContents & { readonly inventory: Inventory },
+  {
+    databases,
+    volumes,
+    replicas = {},
+    mounted,
+    leaveOut,
+    inventory,
+  }: StackContents & { readonly inventory: Inventory },
   { loses = [], isRebuilt = false }: ChecksOptions,
 ): Check[] {
   const { swarm, stacks } = session;
   const data = sortData(session);
   // Every volume has its root.
-  const filled = Object.entries(volumes).filter(([, { entries }]) => entries > 1);
-  const empty = Object.keys(volumes).filter((name) => (volumes[name]?.entries ?? 0) <= 1);
+  const ofReplicas = Object.entries(replicas).flatMap(([name, all = {}]) =>
+    Object.entries(all).map(([node, files]) => ({ name, all, node, files })),
+  );
+  const single = Object.entries(volumes).filter(([name]) => !ofReplicas.some((one) => one.name === name));
+  const filled = single.filter(([, { entries }]) => entries > 1);
+  const empty = single.flatMap(([name, { entries }]) => (entries > 1 ? [] : name));
   const whyEmpty = (name: string): string =>
     (leaveOut[name] ?? []).length > 0 ? 'had nothing but what is left out' : 'was empty before the backup';
   const others = [...data.others, ...empty.map((name) => `${name}: ${whyEmpty(name)}`)];
@@ -93,6 +113,13 @@ export function stackChecks(
       const excluded = excludedIn(leaveOut, name);
       const check = filesMatch(() => volumeInUse(session, name), files, { excluded, loses });
       return { ...check, name: `${name}: files match` };
+    }),
+    ...ofReplicas.map(({ name, all, node, files }, index) => {
+      const excluded = excludedIn(leaveOut, name);
+      const check = filesMatch(() => successorOf(session, name, all, node), files, { excluded, loses });
+      // The first one has the name that the only one had in earlier reports.
+      const isFirst = ofReplicas[index - 1]?.name !== name;
+      return { ...check, name: isFirst ? `${name}: files match` : `${name}: files of ${node} match` };
     }),
     ...(others.length > 0 ? [notCompared(others)] : []),
   ];

@@ -21,7 +21,7 @@ export function coverageOfStack(
   const checks = results
     .filter(({ result }) => result !== 'unproven')
     .map(({ name }) => {
-      const about = questions.find((one) => one.name === name)?.about ?? name.split(': ', 1);
+      const about = questions.find((one) => one.name === name)?.about ?? name.split(/: |(?<=^[\w.-]+)\//, 1);
       return { name, about: all.filter((one) => about.includes(one.name) || about.includes(one.fullName)) };
     });
   // What several stacks share is one thing.

@@ -7,11 +7,12 @@ import { FILE_TIME, says } from '../age.ts';
 import { matches } from '../find.ts';
 import { listedPoints } from '../listing.ts';
 import type { SourceOf } from '../source.ts';
-import type { RecoveryPoint, Store } from '../store.ts';
+import type { RecoveryPoint, Store, StoredFile } from '../store.ts';
 import { readToolEnvironment, resolvePath } from '../tool.ts';
+import { type Chain, explainChain, isIncremental } from './chain.ts';
 import { isCalledEncrypted } from './decrypt.ts';
 import { explainArchive } from './explain.ts';
-import { findLocation } from './location.ts';
+import { findLocation, isRemote } from './location.ts';
 import { listTar, packedIn, readFromTar } from './tar.ts';
 import { type Keys, unseal } from './unseal.ts';
 
@@ -32,6 +33,22 @@ export async function openArchives(source: SourceOf<'archives'>, base: string, k
   const found = listed.filter(({ name }) => TAR.test(name));
   const written = readNames(found);
   const pointOf = listedPoints();
+  const list = async (name: string): Promise<StoredFile[]> =>
+    listTar(await unseal(await location.open(name), keys));
+  const chainOf = (index: number): Chain => {
+    const dated = found.map(({ name, changedAt }, at) => ({
+      name,
+      series: written[at]?.series ?? '',
+      at: written[at]?.date?.at ?? changedAt,
+    }));
+    const own = dated[index] as (typeof dated)[number];
+    const all = dated.filter(({ series }) => series === own.series).sort((a, b) => a.at - b.at);
+    const names = all.map(({ name }) => name);
+    const isPlain =
+      !isRemote(address) && !names.some(isCalledEncrypted) && String(names) === String(names.toSorted());
+    const local = isPlain ? { directory: resolvePath(base, address), pattern: own.series } : undefined;
+    return { earlier: names.slice(0, all.indexOf(own)).reverse(), list, local };
+  };
   const points = found.map(({ name, changedAt }, index) => {
     const { series: named, date } = written[index] as DatedName;
     // The job may have begun to encrypt them.
@@ -54,7 +71,12 @@ export async function openArchives(source: SourceOf<'archives'>, base: string, k
           inWords(open().then((tar) => (file.type === 'directory' ? tar : readFromTar(tar, file)))),
         packed: async ({ path }) => packedIn(path, await point.listAll('/')),
       },
-      () => inWords(open().then(listTar)),
+      () =>
+        inWords(
+          list(name).catch(async (error: unknown) => {
+            throw isIncremental(error) ? await explainChain(error, chainOf(index)) : error;
+          }),
+        ),
     );
     return point;
   });

@@ -15,6 +15,9 @@ const LINE = new RegExp(
   String.raw`^([-Cdhlbcp]\S{9})\S* +(\d+)\/(\d+) +([\d,]+) (\S+) ([\d:.]+) ${NAME}(?: link to ${NAME})?`,
 );
 
+export const UNPACK_CHAIN =
+  'Let a `fetch` command unpack the last full archive and each one after it, the oldest first, with `tar --incremental`, and name that folder as `directory`.';
+
 /** @throws a finding if there is no file in it, or only what changed since another archive */
 export async function listTar(tar: Readable): Promise<StoredFile[]> {
   const more = ['--incremental', '--numeric-owner', '--full-time', '--quoting-style=c'];
@@ -24,7 +27,7 @@ export async function listTar(tar: Readable): Promise<StoredFile[]> {
     if (line.startsWith('N '))
       throw finding(`has only what changed: ${line.slice(2)} is in an archive before it`, {
         code: 'archive-incomplete',
-        hint: 'Unpack both, one after the other, in a `fetch` command.',
+        hint: UNPACK_CHAIN,
       });
     const [, mode, uid, gid, size, day, time, quoted = '', link] = LINE.exec(line) ?? [];
     if (mode === undefined) continue;

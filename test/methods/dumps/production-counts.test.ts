@@ -54,10 +54,10 @@ test('of Postgres', async () => {
 test.for(['mariadb', 'mysql'] as const)('of %s', async (kind) => {
   const server = undo.use(await MariadbServerLab.start(kind));
   await server.sql(
-    'USE shop; CREATE TABLE `order items` (id INT); INSERT INTO `order items` VALUES (1), (2); CREATE VIEW v AS SELECT 1;',
+    'USE shop; CREATE TABLE `order items` (id INT); INSERT INTO `order items` VALUES (1), (2); CREATE VIEW v AS SELECT 1; CREATE PROCEDURE tidy () DO 1; CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO DO 1;',
   );
   expect((await count(server.swarm, 'shop', kind))['db']).toEqual({
-    amounts: { tables: { 'order items': 2 } },
+    amounts: { tables: { 'order items': 2 }, objects: { routines: 1, triggers: 0, events: 1 } },
     flaws: {},
   });
 });

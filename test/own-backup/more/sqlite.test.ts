@@ -33,7 +33,10 @@ test.skipIf(!canRun)('rows that all backups of the week had are missed in the fi
   const drill = await shop.writeDrill('notes', {
     stack: { notes: '../deploy/notes.yml' },
     from: { directory: '../srv/notes' },
-    restore: { notes: { sqlite: '/notes-*.sqlite', at: '/data/notes.sqlite' } },
+    restore: {
+      notes: { sqlite: '/notes-*.sqlite', at: '/data/notes.sqlite' },
+      notes_notes: { empty: 'the database is all that it has' },
+    },
     expect: [{ files: 'notes/notes.sqlite', 'at-least': 1 }],
   });
   const reports = await runDrills({ notes: drill });

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { compareWithProduction } from '../../../src/contents/judge.ts';
 import type { Contents, Counted, Numbers } from '../../../src/model/contents.ts';
+import { parseCounts } from '../../../src/contents/counts-file.ts';
 
 const counted = (tables: Numbers): Counted => ({ amounts: { tables }, flaws: {} });
 const backup = (tables: Numbers, night = 20): Contents => ({
@@ -43,4 +44,18 @@ test('folders are compared together where the drill counted them so', () => {
   expect(compareWithProduction(production, restored(600))).toMatchObject([
     { name: '*', before: 1000, now: 600 },
   ]);
+});
+
+test('routines that production has, and no dump ever had, are a loss, however few they are', () => {
+  const counts = '5 orders\n2 (routines)\n1 (triggers)\n0 (events)\n';
+  const { db } = parseCounts(counts, { file: 'dump.counts', service: 'db', volumes: [] });
+  const missingWith = (...names: string[]) =>
+    compareWithProduction(db ?? { amounts: {}, flaws: {} }, {
+      ...{ takenAt: '2026-12-20T02:00:00.000Z', backup: '', release: '', flaws: {} },
+      amounts: { tables: { orders: 5 } },
+      definitions: Object.fromEntries(names.map((name) => [name, 'hash'])),
+    }).map(({ name, before, now }) => [name, before, now]);
+  expect(missingWith('trigger audit of orders', 'procedure tidy')).toEqual([['routines', 2, 1]]);
+  expect(missingWith('procedure tidy', 'function total')).toEqual([['triggers', 1, 0]]);
+  expect(missingWith('trigger audit of orders', 'procedure tidy', 'function total')).toEqual([]);
 });

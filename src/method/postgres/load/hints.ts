@@ -18,6 +18,11 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
     'The dumped database has rows that break this rule: correct them in the original, and dump it again. Everything else is restored.',
   ],
   [
+    // With its schema: the dump itself names it, and has not created it.
+    /^(?:function |type "|operator class "|text search (?:dictionary|template) ")\w+\.\w.* does not exist/,
+    'The dump uses it, and does not create it. It probably belongs to an extension: `pg_dump --schema` and `--table` leave extensions out. Dump the whole database, or add `--extension` with its name (since Postgres 14).',
+  ],
+  [
     /^(?:function|operator) .* does not exist/,
     'Rows, checks or indexes need it. A dump empties the search path: a function finds only what it names with its schema, unless it has a path of its own. Set one in the original (ALTER FUNCTION … SET search_path = public), and dump it again.',
   ],

@@ -5,7 +5,7 @@ import type { Readable } from 'node:stream';
 const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
 const SHOWN_BYTES = 12;
-const OF_INTEREST = /^(?:COPY |INSERT INTO |GRANT |SELECT pg_ca|\\|--)/;
+const OF_INTEREST = /^(?:COPY |INSERT INTO |GRANT |ALTER ROLE |SELECT pg_ca|\\|--)/;
 const COPY = /^COPY .* FROM stdin\b.*;\s*$/i;
 /** Forbids commands of psql, which this program needs. Older versions don't know it. */
 const RESTRICT = /^\\(?:un)?restrict\b/;
@@ -24,6 +24,8 @@ export class DumpScript {
   version: string | undefined;
   /** Whether it connects to databases by itself. */
   connects = false;
+  /** Whether it sets up roles as pg_dumpall does, and whether it gives one of them a password. */
+  roles: 'none' | 'without passwords' | 'with passwords' = 'none';
   readonly #script: Readable;
   readonly #leftOut: readonly RegExp[];
   readonly #begun = new Set<string>();
@@ -103,6 +105,8 @@ export class DumpScript {
     if (line.startsWith('-- ')) this.#areMembershipsNext = /^-- Role memberships\s*$/.test(line);
     if (comment) this.#isMarked ||= !this.#hasRows;
     if (/^(?:INSERT|COPY)/.test(line)) this.#hasRows = true;
+    if (/^ALTER ROLE .* WITH /.test(line) && this.roles !== 'with passwords')
+      this.roles = / PASSWORD '/.test(line) ? 'with passwords' : 'without passwords';
     if (!this.#isMarked) return;
     if (comment) this.#begun[comment[2] ? 'delete' : 'add'](comment[1] ?? '');
     else if (line.startsWith('-- Data for Name: ')) this.#isDataNext = true;

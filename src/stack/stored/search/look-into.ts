@@ -6,18 +6,21 @@ import { machinesOf, nameOfMachine } from '../../../store/machines.ts';
 import { datePoints, newestOfSeries } from '../../../store/match.ts';
 import { openStore } from '../../../store/open.ts';
 import type { StoreSource } from '../../../store/source.ts';
-import type { RecoveryPoint, Store } from '../../../store/store.ts';
+import type { RecoveryPoint, Store, StoredFile } from '../../../store/store.ts';
 import { noBackupIn } from '../../../store/unreadable.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { databaseOfKind } from '../../databases/recognise.ts';
+import { isWithin } from '../../places/project.ts';
 import { readPaths } from './dated-paths.ts';
 import { type Files, findFolder, findPlace } from './folders.ts';
 import { findInstead } from './instead.ts';
 import { findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
 import type { Sources } from './sources.ts';
-import { dumpFor } from './stored-dumps.ts';
+import { dumpFor, dumpName, type StoredDump } from './stored-dumps.ts';
 import type { Stored } from './tars.ts';
+import { findDumpsOfServer } from './dumps-of-server.ts';
+import { hostPathOf, pathsInCompanions } from './archive.ts';
 
 /** What was backed up within this time belongs to one night: dumps and volumes may have a snapshot each. */
 const ONE_NIGHT_MS = 20 * 3_600_000;
@@ -88,7 +91,8 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
       return found?.pattern;
     },
     dumpOf(server) {
-      const dump = dumpFor(server, stack, dumps);
+      const first = dumpFor(server, stack, dumps);
+      const dump = findDumpsOfServer(server, stack, dumps, first) ?? first;
       if (!dump || dump.hasRoles || !databaseOfKind(server.database)?.dumps?.ofPgDump) return dump;
       const [own, other] = ofRoles.filter((path) => posix.dirname(path) === posix.dirname(dump.pattern));
       return { ...dump, roles: other === undefined && own !== undefined ? own : roles };
@@ -106,6 +110,15 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
     },
     guess,
     inOwnArchive: (path) => inOwnArchive(path, archives),
+    linkTo(place) {
+      const paths = [hostPathOf(place, stack) ?? [], pathsInCompanions(place, stack)].flat();
+      const links = all.flatMap(({ type, path }) => (type === 'symlink' ? path : []));
+      return (
+        links.find((link) => paths.some((path) => isWithin(path, link))) ??
+        links.find((link) => posix.basename(link) === posix.basename(place.name))
+      );
+    },
+    unusedBy: (patterns) => listUnused(patterns, { dumps, files: all, stack }),
     has(path) {
       const start = inNewest(path);
       return all.some((one) => one.path.startsWith(start));
@@ -121,6 +134,32 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
       return countEndings(own.map(({ path }) => path));
     },
   };
+}
+
+/** Returns the dumps beside those that are used, without their copies, and volumes with the name of the stack that no compose file has. */
+function listUnused(
+  used: readonly string[],
+  {
+    dumps,
+    files,
+    stack,
+  }: {
+    readonly dumps: readonly StoredDump[];
+    readonly files: readonly StoredFile[];
+    readonly stack: StackFacts;
+  },
+): string[] {
+  const names = used.map(dumpName);
+  const folders = used.map((pattern) => posix.dirname(pattern));
+  const others = dumps
+    .map(({ pattern }) => pattern)
+    .filter((pattern) => !names.includes(dumpName(pattern)) && folders.includes(posix.dirname(pattern)));
+  const known = stack.volumes.map(({ fullName }) => fullName);
+  const volumes = files.flatMap(({ path }) => {
+    const [folder, name = ''] = /^.*?\/([^/]+)\/_data(?=\/.)/.exec(path) ?? [];
+    return folder !== undefined && name.startsWith(`${stack.name}_`) && !known.includes(name) ? folder : [];
+  });
+  return [...new Set([...others, ...volumes])];
 }
 
 /** Others may put their archives there, too: those with another name are none of this stack. */

@@ -5,6 +5,8 @@ import type { Dumps } from '../../databases/database.ts';
 import { DATABASES } from '../../databases/recognise.ts';
 import { linesOf } from '../../../store/tool.ts';
 import { SYSTEM_DATABASES } from '../../../support/mariadb-sql.ts';
+import { DumpTimes } from './dump-times.ts';
+import type { TimeColumn } from './newest-row.ts';
 
 export interface ReadDump {
   readonly family: Dumps['family'];
@@ -14,6 +16,12 @@ export interface ReadDump {
   /** The table with the most rows among those that an application keeps; undefined for an archive of pg_dump, whose rows are packed. */
   readonly largest: CountedTable | undefined;
   readonly tables: readonly string[];
+  /** The column that was written to last. Of an archive, those that are called so: its rows are packed. */
+  readonly times: readonly TimeColumn[];
+  /** Whether it names its databases itself, as a dump of a whole server does. */
+  readonly hasDatabases: boolean;
+  /** Options that mysqldump was not given, as its comments show: `--routines`. */
+  readonly lacksOptions: readonly string[];
 }
 
 export interface CountedTable {
@@ -51,14 +59,21 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     const key = `${database}.${table}`;
     found.set(key, { name: table, database, rows: (found.get(key)?.rows ?? 0) + count });
   };
+  const times = new DumpTimes();
+  const sections = new Set<string>();
   let bytes = 0;
   for await (const line of linesOf(stream, 'latin1')) {
     if ((bytes += line.length) > (isArchive ? MOST_BYTES_OF_CONTENTS : MOST_BYTES)) break;
     if (copied !== undefined) {
       if (/^\\\.\r?$/.test(line)) copied = undefined;
-      else add(copied, 1);
+      else {
+        add(copied, 1);
+        times.takeCopied(line);
+      }
       continue;
     }
+    times.take(line, database);
+    sections.add(/^-- (?:Dumping (\w+) for |Dump (completed))/.exec(line)?.slice(1).join('') ?? '');
     const [, before, table] = /^([^]*)COPY (?:public\.)?(\S+) \(.*FROM stdin;/.exec(line) ?? [];
     if (table !== undefined && (isArchive || before === '')) {
       add(table, 0);
@@ -75,10 +90,12 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
       /^(?:\\connect (?:-reuse-previous=on )?"?(?:dbname=')?|USE `)([\w-]+)/.exec(line)?.[1] ?? database;
   }
   const tables = [...found.values()];
-  const [largest] = tables
-    .filter((one) => one.rows > 0 && !FLUCTUATES.test(one.name))
+  const kept = tables
+    .filter((one) => !FLUCTUATES.test(one.name))
     .filter((one) => !SYSTEM_DATABASES.includes(one.database ?? ''))
     .sort((a, b) => b.rows - a.rows);
+  const largest = kept.find(({ rows }) => rows > 0);
+  const isCommented = sections.has('data') && sections.has('completed');
   return {
     ...{
       family: writer?.dumps?.family ?? 'postgres',
@@ -87,5 +104,10 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
       largest,
     },
     tables: tables.map((one) => one.name),
+    times: isArchive ? times.declaredIn(kept) : times.newestIn(kept),
+    hasDatabases: database !== undefined,
+    lacksOptions: isCommented
+      ? ['routines', 'events'].filter((one) => !sections.has(one)).map((one) => `--${one}`)
+      : [],
   };
 }

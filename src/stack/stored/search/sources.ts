@@ -22,6 +22,10 @@ export interface Sources {
   readonly guess?: string | undefined;
   /** Of a path in an archive that has one volume: how an entry names it, with a `from` of its own if there are others. */
   inOwnArchive?(path: string): { readonly path: string; readonly from?: object | undefined } | undefined;
+  /** Returns the symbolic link that the backup has in the place of this path of the host, or above it. */
+  linkTo?(place: Pick<DataPlace, 'kind' | 'name'>): string | undefined;
+  /** Returns the dumps and the volumes of the stack that none of these patterns matches. */
+  unusedBy?(patterns: readonly string[]): string[];
   has?(path: string): boolean;
   /** Returns the newest file or folder with such a name, with `*` for its date. */
   backupNamed?(name: RegExp): string | undefined;
@@ -31,9 +35,15 @@ export interface Sources {
   filesIn?(folder: string): { readonly pattern: string; readonly count: number } | undefined;
 }
 
-export interface FoundDump extends Partial<Pick<ReadDump, 'largest' | 'tables'>> {
+export interface FoundDump extends Partial<Pick<ReadDump, 'largest' | 'tables' | 'times' | 'lacksOptions'>> {
   readonly pattern: string;
   readonly roles?: string | undefined;
+  /** Why the newest one can't be read. */
+  readonly damage?: string;
+  /** Set if the server has several databases, each with a dump of its own: the pattern of each, by its name. */
+  readonly databases?: Readonly<Record<string, string>> | undefined;
+  /** Those of them that the backup lacks: their patterns are made like those of the others. */
+  readonly undumped?: readonly string[] | undefined;
   /** Where it is, if not in `from`. */
   readonly from?: object;
 }

@@ -2,12 +2,17 @@
 import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { familyOf } from '../../databases/recognise.ts';
+import { DrillError } from '../../../support/errors.ts';
 import { isOfCalendar, readPaths } from './dated-paths.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
 import type { Stored } from './tars.ts';
 
-export interface StoredDump extends ReadDump {
+export interface StoredDump extends Omit<ReadDump, 'family'> {
+  /** Undefined if it is damaged. */
+  readonly family: ReadDump['family'] | undefined;
+  /** Why it can't be read. */
+  readonly damage?: string;
   /** Its path, with `*` for the date. */
   readonly pattern: string;
 }
@@ -35,28 +40,59 @@ function mayBeDump(path: string, stack: string): boolean {
 /** `261220` and `26-12-20`, which may as well be another number: no backup is dated by them. */
 const SHORT_DATE = /(?<!\d)\d\d([-_.]?)\d\d\1\d\d(?:[\d_:T.-]*\d)?(?=[^/]*$)/;
 
+/** Returns each path with `*` for its date. */
+export const seriesOf = (paths: readonly string[]): string[] =>
+  readPaths(paths.map((path) => path.replace(CONTENTS, ''))).map(({ series }) =>
+    series.replace(SHORT_DATE, '*'),
+  );
+
 /** Of dumps that differ only in the date, the newest is read. */
 export async function findDumps(files: Iterable<Stored>, stack: string): Promise<StoredDump[]> {
   const found = [...files]
     .filter(({ file }) => file.type === 'file' && file.bytes > 0)
     .filter(({ file }) => isNamedAsDump(file.path) || mayBeDump(file.path, stack))
     .toSorted((a, b) => b.file.changedAt - a.file.changedAt || (a.file.path < b.file.path ? 1 : -1));
-  const names = readPaths(found.map(({ file }) => file.path.replace(CONTENTS, '')));
-  const series = Map.groupBy(found, (_, index) => (names[index]?.series ?? '').replace(SHORT_DATE, '*'));
+  const patterns = seriesOf(found.map(({ file }) => file.path));
+  const series = Map.groupBy(found, (_, index) => patterns[index] ?? '');
   // Those that are certain and of this stack first: a repository may have the dumps of many.
   const rank = ([pattern, [newest]]: readonly [string, readonly Stored[]]): number =>
     Number(pattern.includes(stack)) + 2 * Number(newest !== undefined && isNamedAsDump(newest.file.path));
   const sorted = [...series].sort((a, b) => rank(b) - rank(a));
   const read = sorted.slice(0, 20).map(async ([pattern, [newest]]) => {
     const open = newest && (() => newest.point.open(newest.file));
-    const dump = open && (await readDump(open, newest.file.path).catch(() => undefined));
+    const dump =
+      open &&
+      (await readDump(open, newest.file.path).catch((error: unknown) => asDamaged(newest.file.path, error)));
     return dump ? [{ ...dump, pattern }] : [];
   });
   return (await Promise.all(read)).flat();
 }
 
+/** A drill of it says what is wrong. Without it, `init` would say that there is no dump. */
+function asDamaged(path: string, error: unknown): Omit<StoredDump, 'pattern'> | undefined {
+  const isDamaged = error instanceof DrillError && ['damaged-dump', 'empty-dump'].includes(error.code);
+  if (!isDamaged || !isNamedAsDump(path)) return undefined;
+  return {
+    ...{ family: undefined, damage: error.message, isRoles: false, hasRoles: false, hasDatabases: false },
+    ...{ largest: undefined, tables: [], times: [], lacksOptions: [] },
+  };
+}
+
 /** Every stack has a service with such a name. */
 const GENERIC = /^(?:db|database|postgres(?:ql)?|mariadb|mysql|sql)$/i;
+
+const named = (name = '', start = '(?<![a-z0-9])', end = ''): RegExp[] =>
+  name === '' ? [] : [new RegExp(`${start}${name.replaceAll(/\W/g, '.')}(?![a-z0-9])${end}`, 'i')];
+
+/** Returns the database that a dump is called like: `shop_test` for `shop_test-*.sql`, also if there is a `shop`. */
+export const databaseOfDump = (path: string, databases: readonly string[]): string | undefined =>
+  databases
+    .toSorted((a, b) => b.length - a.length)
+    .find((name) =>
+      named(name, undefined, '(?![-_](?!\\d|\\*|latest|daily|backup|dump|db\\b)[a-z])')[0]?.test(
+        posix.basename(path),
+      ),
+    );
 
 /** Returns the only dump that fits: the one that is called like the server, its database or the stack. */
 export function dumpFor(
@@ -65,13 +101,12 @@ export function dumpFor(
   dumps: readonly StoredDump[],
 ): StoredDump | undefined {
   const family = database && familyOf(database);
-  const fits = dumps.filter((dump) => !dump.isRoles && dump.family === family);
+  const whole = dumps.filter((dump) => !dump.isRoles && dump.family === family);
+  const fits = whole.length > 0 ? whole : dumps.filter(({ damage }) => damage !== undefined);
   const servers = primariesOf(stack).filter((one) => familyOf(one.database) === family);
   const only = servers.length === 1 ? onlyOf(fits) : undefined;
   if (only) return only;
   const { POSTGRES_DB, MARIADB_DATABASE, MYSQL_DATABASE } = environment;
-  const named = (name = '', start = '(?<![a-z0-9])', end = ''): RegExp[] =>
-    name === '' ? [] : [new RegExp(`${start}${name.replaceAll(/\W/g, '.')}(?![a-z0-9])${end}`, 'i')];
   for (const word of [
     ...(GENERIC.test(service) ? [] : named(service)),
     ...named(POSTGRES_DB ?? MARIADB_DATABASE ?? MYSQL_DATABASE),
@@ -92,8 +127,8 @@ export function dumpFor(
 const KEPT = ['last', 'hourly', 'daily', 'weekly', 'monthly', 'yearly', 'latest'];
 
 /** Returns the newest copy, if all are copies of one dump. */
-function onlyOf(dumps: readonly StoredDump[]): StoredDump | undefined {
-  if (new Set(dumps.map(({ pattern }) => nameOf(pattern))).size !== 1) return undefined;
+export function onlyOf(dumps: readonly StoredDump[]): StoredDump | undefined {
+  if (new Set(dumps.map(({ pattern }) => dumpName(pattern))).size !== 1) return undefined;
   const rankOf = ({ pattern }: StoredDump): number =>
     KEPT.findIndex((name) => pattern.toLowerCase().split('/').includes(name));
   return dumps.toSorted((a, b) => rankOf(a) - rankOf(b))[0];
@@ -103,7 +138,7 @@ function onlyOf(dumps: readonly StoredDump[]): StoredDump | undefined {
  * Returns `shop sql` for `/daily/daily_shop_*.sql` and for `/weekly/shop_week.51.*.sql.gz`: the words that tell one dump from another. Some jobs
  * compress it from some day on.
  */
-function nameOf(pattern: string): string {
+export function dumpName(pattern: string): string {
   const words = pattern
     .replace(COMPRESSED, '')
     .toLowerCase()

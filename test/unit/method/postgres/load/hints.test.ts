@@ -10,3 +10,12 @@ test.for([
 ] as const)('gives "%s" of a dump of %s the code %s', ([reason, dumped, code]) => {
   expect(codeFor(reason, hintFor(reason, dumped, '16.4 (Debian 16.4-1)'))).toBe(code);
 });
+
+test.for([
+  ['function public.uuid_generate_v4() does not exist', 'leave extensions out'],
+  ['type "public.citext" does not exist', 'leave extensions out'],
+  ['operator class "public.gin_trgm_ops" does not exist for access method "gin"', 'leave extensions out'],
+  ['function unaccent(text) does not exist', 'search path'],
+] as const)('%s: %s', ([reason, advice]) => {
+  expect(hintFor(reason, '17.5', '17.5')).toContain(advice);
+});

@@ -1,0 +1,62 @@
+// How the services of a stack connect to a database server, as far as their variables and commands tell.
+import type { ServiceFacts } from './facts.ts';
+
+export interface Connection {
+  readonly client: ServiceFacts;
+  /** Undefined if the compose file does not say it. */
+  readonly user: string | undefined;
+  /** A job that makes dumps may name several. */
+  readonly databases: readonly string[];
+}
+
+const ADDRESS =
+  /\b(?:postgres(?:ql)?|pgsql|mysql|mariadb)[\w+]*:\/\/(?:(?<user>[^\s:@/]+)(?::[^\s/]*)?@)?(?<host>[\w.-]+)(?::\d+)?(?:\/(?<database>[\w-]+))?/g;
+const HOST = /^(?<prefix>.*?)(?:HOST(?:NAME)?|SERVER)$/i;
+/** Not what a shell or the drill's author has yet to fill in. */
+const isName = (name: string | undefined): name is string =>
+  /^[\w.-]+$/.test(name ?? '') && !name?.includes('TODO-');
+
+export function findConnections(server: ServiceFacts, services: readonly ServiceFacts[]): Connection[] {
+  const hasSameName = (client: ServiceFacts): boolean =>
+    client.fullName.slice(0, -client.name.length) === server.fullName.slice(0, -server.name.length);
+  return services
+    .filter((client) => client !== server)
+    .flatMap((client) => {
+      // In another stack, the short name is that of its own server.
+      const hosts = [server.fullName, ...(hasSameName(client) ? [server.name] : [])];
+      const isServer = (host = ''): boolean => hosts.includes(host.replace(/^tasks\.|:\d+$/g, ''));
+      return [...inAddresses(client, isServer), ...inVariables(client, isServer)];
+    });
+}
+
+type IsServer = (host: string | undefined) => boolean;
+
+function inAddresses(client: ServiceFacts, isServer: IsServer): Connection[] {
+  const text = [client.run, ...Object.values(client.environment)].join('\n');
+  return [...text.matchAll(ADDRESS)].flatMap(({ groups: { user, host, database } = {} }) =>
+    isServer(host)
+      ? { client, user: isName(user) ? user : undefined, databases: [database].filter(isName) }
+      : [],
+  );
+}
+
+/** `DB_HOST`, `DB_USER` and `DB_NAME` belong together, and so do `PGHOST`, `PGUSER` and `PGDATABASE`. */
+function inVariables(client: ServiceFacts, isServer: IsServer): Connection[] {
+  const variables = new Map(
+    Object.entries(client.environment).map(([name, value]) => [name.toUpperCase(), value]),
+  );
+  return [...variables].flatMap(([name, value]) => {
+    const prefix = HOST.exec(name)?.groups?.['prefix'];
+    if (!prefix || !isServer(value)) return [];
+    const first = (...endings: string[]): string | undefined =>
+      endings.map((ending) => variables.get(prefix + ending)).find(Boolean);
+    const user = first('USER', 'USERNAME');
+    const databases = (first('DB', 'DATABASE', 'DBNAME', 'NAME', 'DATABASES', 'NAMES') ?? '').split(/[\s,]+/);
+    return { client, user: isName(user) ? user : undefined, databases: databases.filter(isName) };
+  });
+}
+
+/** Returns the databases of the server that services use, or dump. */
+export const databasesOf = (server: ServiceFacts, services: readonly ServiceFacts[]): string[] => [
+  ...new Set(findConnections(server, services).flatMap(({ databases }) => databases)),
+];

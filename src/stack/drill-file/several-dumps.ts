@@ -1,0 +1,56 @@
+// An entry for a server with several databases: which dump goes into which of them.
+import { posix } from 'node:path';
+import { usage } from '../../support/errors.ts';
+import type { ServiceFacts } from '../compose/facts.ts';
+
+/** The value of `postgres`, `mariadb` or `mysql`. */
+export type DumpPatterns = string | readonly string[] | Readonly<Record<string, string>>;
+
+export interface NamedDump {
+  /** In reports: `db`, and `db/wiki` for another database than the service's own. */
+  readonly name: string;
+  readonly path: string;
+  readonly databaseName: string | undefined;
+}
+
+/** Returns the database that the image of the service creates, as far as the compose file tells. */
+export const ownDatabaseOf = ({ database, environment }: ServiceFacts): string | undefined =>
+  database === 'postgres'
+    ? (environment['POSTGRES_DB'] ?? environment['POSTGRES_USER'] ?? 'postgres')
+    : (environment['MARIADB_DATABASE'] ?? environment['MYSQL_DATABASE']);
+
+/** Returns `wiki` for `/dumps/wiki-*.sql.gz`. */
+const calledLike = (pattern: string): string =>
+  posix
+    .basename(pattern)
+    .replace(/[*?.].*/, '')
+    .replace(/[-_]+$/, '');
+
+/** The service's own database comes first. It keeps the name of the entry, and with it its history. @throws DrillError `usage` */
+export function listDumps(
+  entry: string,
+  patterns: DumpPatterns,
+  { service, database }: { readonly service: ServiceFacts; readonly database: string | undefined },
+): NamedDump[] {
+  if (typeof patterns === 'string') return [{ name: entry, path: patterns, databaseName: database }];
+  if (database !== undefined)
+    throw usage(
+      `restore.${entry}: has several dumps, and one \`database\``,
+      'Remove `database`: each dump names its own.',
+    );
+  const named = Array.isArray(patterns)
+    ? patterns.map((path: string) => [calledLike(path), path] as const)
+    : Object.entries(patterns as Readonly<Record<string, string>>);
+  const unclear = named.find(
+    ([name], index) => name === '' || named.findIndex(([one]) => one === name) < index,
+  );
+  if (unclear)
+    throw usage(
+      `restore.${entry}: the name of ${unclear[1]} does not say which database it is of`,
+      'Name the database of each dump: { shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }.',
+    );
+  const own = ownDatabaseOf(service);
+  return named
+    .toSorted(([one], [other]) => Number(other === own) - Number(one === own))
+    .map(([name, path]) => ({ name: name === own ? entry : `${entry}/${name}`, path, databaseName: name }));
+}

@@ -1,0 +1,93 @@
+// Finds in the rows of a dump the column whose times show until when the application has written. A dump of a replica that has stopped is new,
+// and its rows are not.
+
+/** A column with times, to ask the restored database for. */
+export interface TimeColumn {
+  readonly table: string;
+  readonly database: string | undefined;
+  readonly column: string;
+  /** The last day with a row, in days since 1970; undefined if the rows were not read. */
+  readonly lastDay: number | undefined;
+  /** The most days between two of the last days with rows. */
+  readonly pause: number;
+}
+
+export interface TableRef {
+  readonly name: string;
+  readonly database: string | undefined;
+}
+
+export const DAY_MS = 86_400_000;
+/** So many of the last days with rows show how long the application usually rests. */
+const USUAL_DAYS = 30;
+/** Times that say nothing about the last write. */
+const OTHER_TIMES = /expir|until|due|valid|birth|born|delet|next|sched|publish|release|taken|start|end/i;
+/** Numbers are times only in a column that is called so. */
+const OF_WRITING = /creat|updat|modif|insert|changed|(?:^|_)(?:at|ts|[mc]?time|timestamp)"?$/i;
+
+/** Returns the day of a time in ISO form, or of seconds or milliseconds since 1970. */
+function dayOf(value: string, column: string): string | number | undefined {
+  if (value.charAt(4) === '-')
+    return /^\d{4}-\d\d-\d\d[ T]\d\d:/.test(value) ? value.slice(0, 10) : undefined;
+  if (!/^1[3-9]\d{8}(?:\d{3})?$/.test(value) || !OF_WRITING.test(column)) return undefined;
+  return Math.floor(Number(value.slice(0, 10)) / 86_400);
+}
+
+/** A column that has had no time in so many rows has none. */
+const PATIENCE = 1000;
+
+/** Takes the rows of one table. */
+export class TableTimes {
+  readonly #table: TableRef;
+  readonly #columns: readonly string[];
+  /** By the number of a column, the days that it has; only of those that may still be times. */
+  readonly #days: Map<number, Set<string | number>>;
+  #rows = 0;
+
+  constructor(table: TableRef, columns: readonly string[]) {
+    this.#table = table;
+    this.#columns = columns;
+    const usable = [...columns.entries()].filter(
+      ([, name]) => /^[\w"]+$/.test(name) && !OTHER_TIMES.test(name),
+    );
+    this.#days = new Map(usable.map(([index]) => [index, new Set()]));
+  }
+
+  /** Whether further rows can tell anything. */
+  get isOpen(): boolean {
+    return this.#days.size > 0;
+  }
+
+  add(values: readonly string[]): void {
+    const isDecided = ++this.#rows === PATIENCE;
+    for (const [index, days] of this.#days) {
+      const day = dayOf(values[index] ?? '', this.#columns[index] ?? '');
+      if (day !== undefined) days.add(day);
+      else if (isDecided && days.size === 0) this.#days.delete(index);
+    }
+  }
+
+  /** Without those that have times in the future: they are no times of writing. */
+  columns(today = Date.now() / DAY_MS): TimeColumn[] {
+    return [...this.#days].flatMap(([index, found]) => {
+      const numbers = [...found].map((day) => (typeof day === 'number' ? day : Date.parse(day) / DAY_MS));
+      const days = numbers
+        .filter(Number.isFinite)
+        .sort((a, b) => b - a)
+        .slice(0, USUAL_DAYS);
+      const [lastDay] = days;
+      if (lastDay === undefined || lastDay > today + 1) return [];
+      const pause = Math.max(0, ...days.slice(1).map((day, before) => (days[before] ?? day) - day));
+      const { name: table, database } = this.#table;
+      return { table, database, column: this.#columns[index] ?? '', lastDay, pause };
+    });
+  }
+}
+
+/** Of the columns that were written to last, returns the one with the shortest pauses. @param columns those of the largest table first */
+export function newestColumn(columns: readonly TimeColumn[]): TimeColumn | undefined {
+  const last = Math.max(...columns.map(({ lastDay = 0 }) => lastDay));
+  return columns
+    .filter(({ lastDay = 0 }) => lastDay >= last - 1)
+    .sort((a, b) => Math.max(1, a.pause) - Math.max(1, b.pause))[0];
+}

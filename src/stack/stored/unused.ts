@@ -1,0 +1,170 @@
+// What the newest backup has of the stacks, and no entry uses. It is looked for beside what the entries do use: listing a whole store takes long.
+import { posix } from 'node:path';
+import { isCalledEncrypted } from '../../store/archives/decrypt.ts';
+import { matches, partsOf } from '../../store/find.ts';
+import type { StoredFile, StoredItem } from '../../store/store.ts';
+import { HOUR } from '../../support/dates-in-names.ts';
+import { yamlLine } from '../../support/yaml.ts';
+import { databasesOf } from '../compose/connections.ts';
+import type { StackFacts } from '../compose/facts.ts';
+import type { BackupDrill } from '../drill-file/definition.ts';
+import { type DumpTarget, type FilesTarget, isFromBackup, type Target } from '../drill-file/targets.ts';
+import { ownDatabaseOf } from '../drill-file/several-dumps.ts';
+import type { StoredTarget } from './find-stored.ts';
+import { databaseOfDump, dumpName, isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
+
+export interface Unused {
+  /** With `*` for its date. */
+  readonly pattern: string;
+  /** `the dump of the database wiki`. */
+  readonly what: string;
+  /** How an entry would use it. */
+  readonly advice: string;
+  /** Whether the compose files show that the stacks need it. Otherwise it may be that of another stack. */
+  readonly isNeeded: boolean;
+}
+
+interface Drill {
+  readonly drill: Pick<BackupDrill, 'unused' | 'runbook'>;
+  readonly stacks: readonly StackFacts[];
+  readonly targets: readonly Target[];
+}
+
+/** What is that much older than a dump is left from another backup. */
+const SAME_NIGHT = 20 * HOUR;
+
+export const describeUnused = ({ pattern, what }: Unused): string => `${what} (${pattern})`;
+
+export const adviseOnUnused = ({ pattern, advice }: Unused): string =>
+  `${advice}, or say why no entry needs it: \`${yamlLine({ unused: { [pattern]: '<why>' } })}\``;
+
+/** Those that are needed first. What can't be listed is not named: the entries that use the store say what is wrong with it. */
+export async function findUnused(stored: readonly StoredTarget[], read: Drill): Promise<Unused[]> {
+  // Nobody knows which files a runbook reads.
+  if (read.drill.runbook) return [];
+  const dumps = stored.filter(
+    (one): one is StoredTarget<DumpTarget> => one.target.kind === 'dump' && !one.target.file,
+  );
+  const beside = [
+    ...dumps.map((one) => dumpsBeside(one, dumps, read)),
+    ...stored.flatMap(({ target, item }) =>
+      target.kind === 'files' ? volumesBeside(target, item, read) : [],
+    ),
+  ];
+  const found = (await Promise.all(beside.map((one) => one.catch(() => [])))).flat();
+  const used = [
+    ...Object.keys(read.drill.unused ?? {}),
+    ...stored.flatMap(({ target, item, roles }) => [target.path, item.path, roles?.path ?? target.path]),
+    ...read.targets.filter(isFromBackup).map(({ path }) => path),
+  ];
+  const unused = found.filter(({ path }) => !used.some((pattern) => overlaps(pattern, path)));
+  const sorted = unused.toSorted((a, b) => Number(b.isNeeded) - Number(a.isNeeded));
+  return [...Map.groupBy(sorted, ({ pattern }) => pattern).values()].flatMap(([first]) => first ?? []);
+}
+
+type Beside = Unused & Pick<StoredFile, 'path'>;
+
+/** Whether the pattern matches the path, a folder that has it, or something in it. */
+function overlaps(pattern: string, path: string): boolean {
+  const parts = partsOf(path);
+  return partsOf(pattern).every((part, index) => index >= parts.length || matches(part, parts[index] ?? ''));
+}
+
+const withoutKey = (path: string): string => (isCalledEncrypted(path) ? path.replace(/\.\w+$/, '') : path);
+
+/** Returns what was written in the same night as this dump, and looks like one. */
+async function listDumpsNear(item: StoredItem): Promise<string[]> {
+  const folder = posix.basename(posix.dirname(item.path));
+  // Some jobs have a folder for each database.
+  const hasOwnFolder = /[a-z]/i.test(folder) && databaseOfDump(item.path, [folder]) !== undefined;
+  const files = (await item.near?.(hasOwnFolder ? '../*/*' : '*')) ?? [];
+  const writtenAt = files.find(({ path }) => path === item.path)?.changedAt ?? Number(item.changedAt);
+  const ending = posix.extname(item.path);
+  const isDump = (path: string): boolean =>
+    isNamedAsDump(withoutKey(path)) ||
+    (ending !== '' && path.endsWith(ending) && !/\.t(?:ar|gz)\b/.test(path));
+  return files
+    .filter(({ type, bytes }) => type === item.kind && (type === 'directory' || bytes > 0))
+    .filter(({ path, changedAt }) => changedAt > writtenAt - SAME_NIGHT && isDump(path))
+    .map(({ path }) => path);
+}
+
+/** @param restored all dumps that the drill restores */
+async function dumpsBeside(
+  { target, item }: StoredTarget<DumpTarget>,
+  restored: readonly StoredTarget<DumpTarget>[],
+  { stacks }: Drill,
+): Promise<Beside[]> {
+  const { service, name, database, roles } = target;
+  const paths = await listDumpsNear(item);
+  const patterns = seriesOf([...paths, ...restored.map((one) => one.item.path)]);
+  const names = patterns.map((pattern) => dumpName(withoutKey(pattern)));
+  const needed = databasesOf(
+    service,
+    stacks.flatMap(({ services }) => services),
+  );
+  const own = ownDatabaseOf(service);
+  // A dump that is called like no database may have all of them.
+  const ofItem = target.databaseName ?? databaseOfDump(item.path, [needed, own ?? []].flat());
+  const entries = restored
+    .filter((one) => one.target.service === service)
+    .map(({ target: one }) => [one.databaseName ?? ofItem ?? own ?? '<database>', one.path] as const);
+  const [entry] = name.split('/');
+  return paths.flatMap((path, index): Beside[] => {
+    const pattern = patterns[index] ?? path;
+    // A copy of one that is restored.
+    if (names.includes(names[index] ?? '', paths.length)) return [];
+    if (/roles|globals/i.test(posix.basename(path))) {
+      const advice = `add \`roles: ${pattern}\` to the entry ${entry} if they are of its server`;
+      const isOfUse = database === 'postgres' && roles === undefined;
+      return isOfUse ? [{ path, pattern, what: 'a file with roles', advice, isNeeded: false }] : [];
+    }
+    const named = databaseOfDump(path, needed);
+    const isNeeded = named !== undefined && ofItem !== undefined && !entries.some(([one]) => one === named);
+    const all = Object.fromEntries([...entries, [isNeeded ? named : '<its database>', pattern] as const]);
+    const advice = `name the dump of each database in the entry ${entry}: \`${yamlLine({ [database]: all })}\``;
+    return [
+      {
+        path,
+        pattern,
+        what: isNeeded ? `the dump of the database ${named}` : 'another dump',
+        advice,
+        isNeeded,
+      },
+    ];
+  });
+}
+
+/** Finds volumes that the drill leaves empty, and those that no compose file has, such as one that only an image declares. */
+async function volumesBeside(
+  { source }: FilesTarget,
+  item: StoredItem,
+  { stacks, targets }: Drill,
+): Promise<Beside[]> {
+  const stack = stacks.find(({ volumes }) => volumes.some(({ fullName }) => fullName === source));
+  const inner = item.path.endsWith('/_data') ? '/_data' : '';
+  const own = posix.basename(item.path.slice(0, item.path.length - inner.length));
+  if (!stack || item.kind !== 'directory' || ![own, `${stack.name}_${own}`].includes(source)) return [];
+  const up = inner === '' ? '' : '../';
+  const found: Beside[] = [];
+  for (const { path, type } of (await item.near?.(`${up}*`)) ?? []) {
+    const folder = posix.basename(path);
+    const fullName = own === source ? folder : `${stack.name}_${folder}`;
+    const volume = stacks.flatMap(({ volumes }) => volumes).find((one) => one.fullName === fullName);
+    const isLeftEmpty = targets.some(
+      ({ kind, name }) => kind === 'empty' && [volume?.name, fullName].includes(name),
+    );
+    const isUnknown = !volume && folder.startsWith(`${stack.name}_`);
+    if (type !== 'directory' || !(isLeftEmpty || isUnknown)) continue;
+    if (((await item.near?.(`${up}${folder}${inner}/*`)) ?? []).length === 0) continue;
+    const [pattern = ''] = seriesOf([path + inner]);
+    const what = volume
+      ? `files of ${volume.name}, which the drill leaves empty`
+      : `a volume ${folder}, which no compose file has`;
+    const advice = volume
+      ? `write \`${yamlLine({ [volume.name]: { files: pattern } })}\``
+      : 'add its compose file to `stack`';
+    found.push({ path: path + inner, pattern, what, advice, isNeeded: false });
+  }
+  return found;
+}

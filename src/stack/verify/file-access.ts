@@ -1,0 +1,138 @@
+// Whether the services can use the files that came back. The drill looks as root, who may do anything; a job that copies without owners
+// leaves files of root.
+import type { ServiceContainer } from '../../check/volumes/service-containers.ts';
+import { readProcessUser, readVolumeFacts, type VolumeFacts } from '../../check/volumes/volume-facts.ts';
+import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import type { Check, Observation } from '../../model/check.ts';
+import { count } from '../../support/count.ts';
+import type { ServiceFacts } from '../compose/facts.ts';
+import { asWritten } from '../compose/names.ts';
+import { runsSql } from '../databases/recognise.ts';
+import { servicesOf, type Session } from '../deploy/session.ts';
+import type { RestoredStacks } from './restored.ts';
+
+/** A service with a volume or a folder of the node. */
+interface Use {
+  readonly service: ServiceFacts;
+  readonly container: Pick<ServiceContainer, 'node' | 'inspection'>;
+  /** Full name of the volume, or the path. */
+  readonly source: string;
+  readonly mayWrite: boolean;
+  /** User, group and further groups; undefined for root, and if it is not known. */
+  readonly user: readonly string[] | undefined;
+}
+
+export function filesCanBeUsed(restored: RestoredStacks): Check[] {
+  const { session, targets, runbook } = restored;
+  const filled = targets.flatMap((one) => (one.kind === 'files' && !one.isForRunbook ? one : []));
+  // A database that can't use its files does not start. It may mount those of an application for other reasons.
+  const services = servicesOf(session).filter(
+    (one) =>
+      !runsSql(one) &&
+      (runbook
+        ? one.mounts.some(({ kind }) => kind === 'volume')
+        : filled.some((target) => target.services.includes(one.fullName))),
+  );
+  if (services.length === 0) return [];
+  const isRestored = ({ source }: Use): boolean =>
+    runbook ? !source.startsWith('/') : filled.some((one) => one.source === source);
+  return [
+    {
+      name: 'the services can use their files',
+      required: true,
+      doesNotProve: 'that they can use each file, or that a service can whose first process is root',
+      covers: [],
+      async observe() {
+        const uses = (await Promise.all(services.map((one) => listUses(session, one))))
+          .flat()
+          .filter(isRestored);
+        const places = [...Map.groupBy(uses, ({ source }) => source)];
+        const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
+        return summarise(seen.flat(), uses.length);
+      },
+    },
+  ];
+}
+
+async function listUses({ swarm }: Session, service: ServiceFacts): Promise<Use[]> {
+  const filters = { label: [`com.docker.swarm.service.name=${service.fullName}`] };
+  for (const node of swarm.nodes) {
+    // One that can't write may have ended for that reason.
+    const all = await node.engine.containers.list({ all: true, filters });
+    const newest = all.find(({ State }) => State === 'running') ?? all[0];
+    const inspection = newest && (await ignoreNotFound(node.engine.containers.inspect(newest.Id)));
+    if (!inspection) continue;
+    const container = { node, inspection };
+    const [uid = '', gid = '0'] = (inspection.Config.User ?? '').split(':');
+    const configured = /^\d+:\d+$/.test(`${uid}:${gid}`) ? [uid, gid] : undefined;
+    const user = inspection.State.Running
+      ? await readProcessUser(container).catch(() => configured)
+      : configured;
+    return inspection.Mounts.map(({ Name, Source, RW }) => ({
+      ...{ service, container, source: Name || Source, mayWrite: RW },
+      user: user?.[0] === '0' ? undefined : user,
+    }));
+  }
+  return [];
+}
+
+interface Objection {
+  readonly text: string;
+  /** `remark`: only some of the files. `doubt`: the service may only read them. */
+  readonly is: 'fault' | 'doubt' | 'remark';
+}
+
+/** Where one service writes and another one reads, it is enough that one can. */
+async function judgePlace(
+  { session, targets }: RestoredStacks,
+  source: string,
+  uses: readonly Use[],
+): Promise<Objection[]> {
+  const seen = await Promise.all(
+    uses.map(async (use) => ({
+      ...use,
+      facts: use.user && (await readVolumeFacts(use.container, source, use.user)),
+    })),
+  );
+  const name = asWritten(source, session.stacks);
+  const say = ({ service, user = [] }: Use, what: string, { owner }: VolumeFacts): string =>
+    `${service.name} runs as ${user.slice(0, 2).join(':')}, and can ${what} of ${name}, which came back as ${owner}'s`;
+  const all = (facts: VolumeFacts): string =>
+    `none of the ${count(facts.entries, 'file or folder', 'files and folders')}`;
+  const [first] = seen;
+  if (
+    first?.facts &&
+    seen.every(({ facts }) => facts && facts.entries > 0 && facts.unreadable === facts.entries)
+  )
+    return [{ text: say(first, `read ${all(first.facts)}`, first.facts), is: 'fault' }];
+  if (targets.some((one) => one.kind === 'files' && one.source === source && one.isReadOnly)) return [];
+  const writers = seen.filter(({ mayWrite }) => mayWrite);
+  const [writer] = writers;
+  if (!writer?.facts || writers.some(({ facts }) => !facts || facts.unwritable === 0)) return [];
+  const { facts } = writer;
+  if (writers.some((one) => one.facts?.unwritable !== one.facts?.entries))
+    return [
+      {
+        text: `${writer.service.name} can't write ${facts.unwritable} of ${facts.entries} files and folders of ${name}`,
+        is: 'remark',
+      },
+    ];
+  const hasDatabase = targets.some((one) => one.kind === 'dump' && one.file?.volume === source);
+  return [{ text: say(writer, `write to ${all(facts)}`, facts), is: hasDatabase ? 'fault' : 'doubt' }];
+}
+
+function summarise(objections: readonly Objection[], uses: number): Observation {
+  const textsOf = (kind: Objection['is']): string[] =>
+    objections.flatMap(({ text, is }) => (is === kind ? text : []));
+  const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
+  if (uses === 0) return { unproven: 'no service has started with them', isOpen: true };
+  if (faults.length === 0 && doubts.length > 0)
+    return {
+      unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If it only reads them, mount them with :ro, or add \`read-only: true\` to their entry`,
+    };
+  return {
+    compared: uses,
+    differences: faults.map((text) => `${text}: keep the owners in the backup (cp -a, rsync -a)`),
+    excluded: textsOf('remark').map((what) => ({ what, count: 1 })),
+  };
+}

@@ -1,0 +1,45 @@
+// Archives of `tar --listed-incremental`: each has only what changed since the one before, back to a full one.
+import { DrillError, finding } from '../../support/errors.ts';
+import { commandLine } from '../../support/program/shell.ts';
+import { UNPACK_CHAIN } from './tar.ts';
+
+export const isIncremental = (error: unknown): error is DrillError =>
+  error instanceof DrillError && error.code === 'archive-incomplete';
+
+export interface Chain {
+  /** Names of the archives of the same job before it, the newest first. */
+  readonly earlier: readonly string[];
+  /** Lists one of them. */
+  readonly list: (name: string) => Promise<unknown>;
+  /** Where a shell of this machine finds them, in their order; undefined if it can't. */
+  readonly local: { readonly directory: string; readonly pattern: string } | undefined;
+}
+
+/** Looks for the beginning of the chain before it says what to do: without it, nothing can be unpacked. */
+export async function explainChain(error: DrillError, { earlier, list, local }: Chain): Promise<DrillError> {
+  for (const [index, name] of earlier.entries()) {
+    const refusal = await list(name).then(
+      () => undefined,
+      (cause: unknown) => cause,
+    );
+    if (isIncremental(refusal)) continue;
+    if (refusal !== undefined) return error;
+    return finding(`${error.message}; it is the last of ${index + 2}, which begin with ${name}`, {
+      code: error.code,
+      hint: local ? adviseFor(local) : UNPACK_CHAIN,
+    });
+  }
+  return finding(`${error.message}, and no full archive before it is left`, {
+    code: error.code,
+    hint: 'Make a full backup now: what has not changed since the last one is in no archive. Let the job keep a full archive as long as any after it.',
+  });
+}
+
+function adviseFor({ directory, pattern }: NonNullable<Chain['local']>): string {
+  const all = `${directory}/${pattern}`
+    .split('*')
+    .map((part) => (part === '' ? '' : commandLine([part])))
+    .join('*');
+  const command = `(mkdir -p unpacked && for one in ${all}; do tar --incremental -xpf "$one" -C unpacked || exit; done)`;
+  return `Unpack all of them, the oldest first: \`${command}\`. In the drill, write that command as \`fetch\`, and \`directory: unpacked\` in place of \`archives\`.`;
+}

@@ -1,0 +1,18 @@
+// Symbolic links on the way to data: Docker follows them, and a backup tool stores only the link.
+import { partsOf, pathOf, startOf } from './find.ts';
+import type { RecoveryPoint } from './store.ts';
+
+export const ONLY_A_LINK = 'is a symbolic link, and the backup has only the link, not what it leads to';
+export const BACK_UP_TARGET =
+  'Let the job back up the path that `realpath` prints for it in production, and name that path in the drill.';
+
+/** Returns the link that the path of the pattern goes through; undefined if there is none. */
+export async function findLinkAbove(point: RecoveryPoint, pattern: string): Promise<string | undefined> {
+  const parts = partsOf(startOf(pattern).start);
+  // As `describeNearest` asks, so that the tool starts once for both.
+  const folders = partsOf(pattern).map((_, index, all) => pathOf(all.slice(0, index)));
+  const above = parts.map((_, index) => pathOf(parts.slice(0, index + 1)));
+  return Iterator.from(await point.list(folders)).find(
+    ({ path, type }) => type === 'symlink' && above.includes(path),
+  )?.path;
+}
