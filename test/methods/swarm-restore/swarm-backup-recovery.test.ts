@@ -170,7 +170,7 @@ const PUT_BACK = expect.stringContaining('back in its place') as string;
 test.each([
   ['check the whole file', undefined],
   ['probe the swarm', undefined],
-  ['look for other managers', PUT_BACK],
+  ['look for other managers', undefined],
   ['unpack the copy', PUT_BACK],
   ['stop the engine', PUT_BACK],
   ['set the old swarm directory aside', PUT_BACK],
@@ -198,6 +198,18 @@ test('recovers a killed restore first, and then restores the file', async () => 
   expect(await seenInside(node)).toEqual([value, 'config of keeper']);
 });
 
+test('keeps the restored swarm for backups once a person has typed what the error says', async () => {
+  await killedAfter('force a new cluster', restoring());
+  const refused = await stage.backup(name, 'next.age', '--overwrite');
+  expect(refused).toMatchObject({ exitCode: 1, json: { error: { code: 'restore-in-use' } } });
+  const { hint } = refused.json['error'] as { readonly hint: string };
+  await node.exec(['rm', /remove (\S+)\. /.exec(hint)?.[1] ?? '']);
+  const { exitCode, json, stderr } = await stage.backup(name, 'next.age', '--overwrite');
+  expect(exitCode, stderr).toBe(0);
+  expect(json).toMatchObject({ ok: true, recovered: null });
+  expect(await servicesOf(node)).toEqual(['keeper']);
+});
+
 /** Fills the disk of the engine's data root until only `bytes` are free. */
 async function leave(on: Node, bytes: number): Promise<void> {
   const free = async (): Promise<number> => {
@@ -209,6 +221,7 @@ async function leave(on: Node, bytes: number): Promise<void> {
   expect(await free()).toBeLessThanOrEqual(bytes);
 }
 
+// The last one: it destroys the node.
 test('does not stop the swarm when the disk is too small for the copy', async () => {
   const size = 60_000_000;
   await forge(stage, 'good.age', 'large.age', {
@@ -244,16 +257,4 @@ test('does not stop the swarm when the disk is too small for the copy', async ()
   } finally {
     await small.destroy();
   }
-});
-
-test('keeps the restored swarm for backups once a person has typed what the error says', async () => {
-  await killedAfter('force a new cluster', restoring());
-  const refused = await stage.backup(name, 'next.age', '--overwrite');
-  expect(refused).toMatchObject({ exitCode: 1, json: { error: { code: 'restore-in-use' } } });
-  const { hint } = refused.json['error'] as { readonly hint: string };
-  await node.exec(['rm', /remove (\S+)\. /.exec(hint)?.[1] ?? '']);
-  const { exitCode, json, stderr } = await stage.backup(name, 'next.age', '--overwrite');
-  expect(exitCode, stderr).toBe(0);
-  expect(json).toMatchObject({ ok: true, recovered: null });
-  expect(await servicesOf(node)).toEqual(['keeper']);
 });
