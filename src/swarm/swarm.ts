@@ -317,11 +317,14 @@ export class Swarm {
     return findMissingTasks((await this.manager()).engine, this.nodes);
   }
 
-  /** Finds a running task of `service`. The first node that has one answers for all, so a frozen node blocks nothing. */
-  async taskContainer(service: string): Promise<{ node: Node; id: string }> {
+  /**
+   * Finds a running task of `service`. The first node that has one answers for all, so a frozen node blocks nothing.
+   * @param on the only node to ask
+   */
+  async taskContainer(service: string, on?: Node): Promise<{ node: Node; id: string }> {
     const filters = { label: [`com.docker.swarm.service.name=${service}`], status: ['running'] };
     const silent: string[] = [];
-    const found = this.nodes.map(async (node) => {
+    const found = (on ? [on] : this.nodes).map(async (node) => {
       const engine = node.engine.withLimit(TASK_ANSWER_LIMIT);
       const [first] = await engine.containers.list({ filters }).catch((error: unknown) => {
         // A node that is down runs no task, but others may.

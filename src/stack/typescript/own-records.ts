@@ -7,6 +7,7 @@ import { connectionTo, findServer as findPostgres } from '../../method/postgres/
 import { quoteLiteral } from '../../support/sql.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ObjectFacts, ServiceFacts } from '../compose/facts.ts';
+import { type Session, volumesInUse } from '../deploy/session.ts';
 import { type Client, Connection } from './connection.ts';
 import { databaseTarget, OWN_SCHEMA } from './stack-database.ts';
 
@@ -28,9 +29,10 @@ interface Requests {
   readonly list: (ids: readonly string[]) => string;
 }
 
-export function ownRecords(swarm: Swarm, storage: OwnStorage): Application {
+export function ownRecords(session: Session, storage: OwnStorage): Application {
+  const { swarm } = session;
   const requestsOf = storage.service.database === 'postgres' ? inPostgres : inMariadb;
-  const requests = storage.kind === 'files' ? inFiles(swarm, storage) : requestsOf(swarm, storage.service);
+  const requests = storage.kind === 'files' ? inFiles(session, storage) : requestsOf(swarm, storage.service);
   const connection = new Connection(requests.open);
   return {
     async write(id) {
@@ -86,7 +88,7 @@ export const RECORDS_DIRECTORY = '.swarm-drill';
 
 /** Each file is on the disk when its write returns. */
 const inFiles = (
-  swarm: Swarm,
+  session: Session,
   { volume, service, path }: Extract<OwnStorage, { kind: 'files' }>,
 ): Requests => ({
   write(id) {
@@ -95,8 +97,11 @@ const inFiles = (
   },
   list: () => `ls -A ${RECORDS_DIRECTORY} 2>/dev/null || :`,
   async open() {
+    // Replicas have a volume each: the records are always in the same one.
+    const hasReplicas = service.mode === 'global' || service.replicas > 1;
+    const [first] = hasReplicas ? await volumesInUse(session, volume.fullName) : [];
     // In the service's container, so that a write is acknowledged only while the service runs. Its image may have no shell.
-    const { node, id } = await swarm.taskContainer(service.fullName);
+    const { node, id } = await session.swarm.taskContainer(service.fullName, first?.node);
     const { containers } = node.engine;
     const needed = ['sh', '-c', 'command -v mkdir sync ls'];
     const { exitCode } = await outputOf(await containers.startProcess(id, needed));

@@ -76,7 +76,7 @@ export function findRecordStorage(
 }
 
 export function recordsOf(session: Session, storage: RecordStorage): Application {
-  if (storage.kind !== 'commands') return ownRecords(session.swarm, storage);
+  if (storage.kind !== 'commands') return ownRecords(session, storage);
   const { write, read } = storage.commands;
   return {
     async write(id) {

@@ -16,7 +16,12 @@ const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());
 
 const linesFor = (name: string, database: DatabaseKind, volumes: readonly string[] = []): string[] => {
-  const stack = { name, services: [{ name: 'db', database } as ServiceFacts], volumes: [] };
+  const stack = {
+    name,
+    files: [],
+    services: [{ name: 'db', fullName: `${name}_db`, database } as ServiceFacts],
+    volumes: [],
+  };
   return countLines(stack as Partial<StackFacts> as StackFacts, volumes);
 };
 const file = '/run/shop.dump.counts';

@@ -46,7 +46,7 @@ test('refuses also when somebody has given the spare machine that address alread
   await spare.ok(`ip address add ${old.address}/24 dev eth0`);
   const { code, hint } = await refusal();
   expect(code).toBe('address-taken');
-  await followAdvice(hint, spare.ok);
+  await followAdvice(hint, (command) => spare.ok(command));
   expect((await refusal()).code).toBe('others-alive');
 });
 
