@@ -38,10 +38,11 @@ test('of folders, on the host', async () => {
   await mkdir(join(folder, '2026/a b'), { recursive: true });
   for (const name of ['one', '2026/a b/two', '2026/three']) await writeFile(join(folder, name), '');
   const [, line = ''] = linesFor('pg', 'postgres', [folder]);
-  await execa('sh', ['-ec', `dump='${folder}/dump'\n${line}`]);
-  const text = await readFile(join(folder, 'dump.counts'), 'utf8');
+  undo.defer(() => rm(`${folder}.counts`));
+  await execa('sh', ['-ec', `dump='${folder}'\n${line}`]);
+  const text = await readFile(`${folder}.counts`, 'utf8');
   expect(parseCounts(text, { file, service: 'db', volumes: [folder] })).toEqual({
-    [folder]: { amounts: { folders: { '.': 2, 2026: 2 } }, flaws: {} },
+    [folder]: { amounts: { folders: { '.': 1, 2026: 2 } }, flaws: {} },
   });
 });
 

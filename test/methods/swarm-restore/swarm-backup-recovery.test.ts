@@ -199,7 +199,7 @@ test('recovers a killed restore first, and then restores the file', async () => 
 });
 
 test('keeps the restored swarm for backups once a person has typed what the error says', async () => {
-  await killedAfter('force a new cluster', restoring());
+  await killedAfter('force a new cluster', [...restoring(), '--force']);
   const refused = await stage.backup(name, 'next.age', '--overwrite');
   expect(refused).toMatchObject({ exitCode: 1, json: { error: { code: 'restore-in-use' } } });
   const { hint } = refused.json['error'] as { readonly hint: string };
