@@ -12,6 +12,8 @@ export const RARELY: Readonly<Record<string, string>> = {
     'replays nights with git; `ledger-branch.test.ts` covers the branch',
   'test/programs/dumps/kinds.test.ts':
     'starts database servers to see what their tools write, which changes with their versions',
+  'test/programs/dumps/newest-row.test.ts':
+    'starts database servers for their dumps; `gaps-in-backups.test.ts` reads written ones',
   'test/programs/dumps/postgres-method.test.ts':
     'starts a server for the method that the drills of CI use, too',
   'test/programs/git-advice.test.ts': 'follows advice whose texts seldom change',

@@ -32,8 +32,10 @@ import { restartSwarm, swapDirectories, unpackToStaging } from './replace.ts';
 interface RestoreRequest extends OpenableFile {
   /** Replace an existing swarm. */
   readonly yes: boolean;
-  /** Restore a file again that is already restored, and lose what has changed since; also where the network says that the address is taken. */
+  /** Restore a file again that is already restored, and lose what has changed since. */
   readonly force: boolean;
+  /** Believe that no other machine has the address of the manager, whatever the network says. */
+  readonly addressIsFree?: boolean | undefined;
   readonly unlockKey?: string | undefined;
   /**
    * Takes the new unlock key that a swarm of several autolocked managers gets. Called once, before the restore counts as done. Left

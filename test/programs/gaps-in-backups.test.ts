@@ -189,7 +189,7 @@ describe('the newest row', () => {
   test('is found among the values of an INSERT, with the pauses of its table, and no time of the future', async () => {
     await compose({ db: { image: 'mariadb:11' } });
     const columns = ['`text` text', '`paid` datetime', '`written` datetime'];
-    const rows = [15, 8, 1].map((ago) => `('it\\'s (a), b','${time(-ago - 9)}','${time(ago)}')`);
+    const rows = [900, 15, 8, 1].map((ago) => `('it\\'s (a), b','${time(-ago - 9)}','${time(ago)}')`);
     const lines = [
       ...['-- MariaDB dump', 'CREATE TABLE `posts` (', ...columns.map((one) => `  ${one},`), ');'],
       ...['-- Dumping data for table `posts`', `INSERT INTO \`posts\` VALUES ${rows.join(',')};`],

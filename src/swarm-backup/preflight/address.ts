@@ -8,18 +8,18 @@ interface AddressOptions {
   /** Whether another machine has answered there. */
   readonly isTaken: boolean;
   /** Believes that no other machine has it, whatever the network says. */
-  readonly force: boolean;
+  readonly addressIsFree: boolean | undefined;
 }
 
 /** @throws DrillError `moved-address`, `address-taken` */
 export async function requireAddress(
   manager: Manager,
   { address, addressIsOwn, name }: Manifest['node'],
-  { isTaken, force }: AddressOptions,
+  { isTaken, addressIsFree }: AddressOptions,
 ): Promise<void> {
   if (!addressIsOwn) return;
   const own = await manager.addresses();
-  if (own.includes(address)) return force ? undefined : requireOnlyHere(manager, address, name);
+  if (own.includes(address)) return addressIsFree ? undefined : requireOnlyHere(manager, address, name);
   const first = isTaken
     ? `A machine still answers at ${address}, though not as a manager of this swarm. If that is ${name}, restore there, or start its engine. Otherwise shut it down, or give it another address.`
     : `No manager answers at ${address}. Make sure that ${name} is off for good, and not only out of reach.`;
@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (${twin.hardware}) has the address ${address}, as ${name} does: if ${backedUp} runs there, a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `Give the address up (\`${twin.release}\`), and run the restore again: it then asks who is there. If your network answers in the place of machines that are gone, pass --force.`,
+      hint: `Give the address up (\`${twin.release}\`), and run the restore again: it then asks who is there. If your network answers in the place of machines that are gone, pass --address-is-free.`,
     },
   );
 }

@@ -100,7 +100,7 @@ interface PreflightOptions {
   /** The `state.json` of the file. */
   readonly knownManagers?: string | undefined;
   readonly yes: boolean;
-  readonly force: boolean;
+  readonly addressIsFree?: boolean | undefined;
 }
 
 /**
@@ -110,13 +110,13 @@ interface PreflightOptions {
 export async function preflightRestore(
   manager: Manager,
   probe: SwarmProbe,
-  { manifest, knownManagers, yes, force }: PreflightOptions,
+  { manifest, knownManagers, yes, addressIsFree }: PreflightOptions,
 ): Promise<Cleared> {
   requireAlone(manager, probe, manifest.cluster.id);
   const { warnings, isAddressTaken } = await step('look for other managers', () =>
     requireOtherManagersGone(manager, manifest, knownManagers),
   );
-  await requireAddress(manager, manifest.node, { isTaken: isAddressTaken, force });
+  await requireAddress(manager, manifest.node, { isTaken: isAddressTaken, addressIsFree });
   const replaced = await requireConsent(manager, probe, { manifest, yes });
   if (probe.state === 'none') await requireSwarmMode(manager);
   return { containers: probe.state === 'silent' ? [] : await listStoppable(manager), replaced, warnings };

@@ -26,7 +26,8 @@ beforeAll(async () => {
 });
 afterAll(() => spare[Symbol.asyncDispose]());
 
-const restore = () => spare.swarm('restore --input /root/swarm.age --passphrase-file /root/phrase');
+const restore = () =>
+  spare.swarm('restore --input /root/swarm.age --passphrase-file /root/phrase --yes --force');
 
 async function refusal() {
   const { exitCode, json, stderr } = await restore();

@@ -22,6 +22,7 @@ interface RestoreOptions extends CommonOptions, OpeningOptions {
   readonly input: string;
   readonly yes?: boolean;
   readonly force?: boolean;
+  readonly addressIsFree?: boolean;
   readonly newUnlockKeyFile?: string;
 }
 
@@ -93,7 +94,8 @@ const restoreCommand = new Command('restore')
   .description('restore a file of `swarm backup` on this host; if that fails, the old state is put back')
   .requiredOption('--input <file>', 'the file to restore')
   .option('--yes', 'replace an existing swarm (its directory is preserved)')
-  .option('--force', 'restore a file again (changes since then are lost), or though the address seems taken')
+  .option('--force', 'restore a file that is already restored; changes since then are lost')
+  .option('--address-is-free', "no other machine has the manager's address, though the network says so")
   .option('--identity-file <file>', 'decrypt it with an age identity in this file')
   .option('--passphrase-file <file>', 'decrypt it with the passphrase in this file')
   .addOption(passphraseFdOption())
@@ -122,6 +124,7 @@ const restoreCommand = new Command('restore')
           openWith,
           yes,
           force,
+          addressIsFree: options.addressIsFree,
           unlockKey,
           keepUnlockKey,
           awaitsServices: true,

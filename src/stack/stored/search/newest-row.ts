@@ -8,7 +8,7 @@ export interface TimeColumn {
   readonly column: string;
   /** The last day with a row, in days since 1970; undefined if the rows were not read. */
   readonly lastDay: number | undefined;
-  /** The most days between two of the last days with rows. */
+  /** How many days there may be between two days with rows. */
   readonly pause: number;
 }
 
@@ -31,6 +31,13 @@ function dayOf(value: string, column: string): string | number | undefined {
     return /^\d{4}-\d\d-\d\d[ T]\d\d:/.test(value) ? value.slice(0, 10) : undefined;
   if (!/^1[3-9]\d{8}(?:\d{3})?$/.test(value) || !OF_WRITING.test(column)) return undefined;
   return Math.floor(Number(value.slice(0, 10)) / 86_400);
+}
+
+/** Without the longest one, which may be that after the first rows were put in. @param days the newest first */
+function usualPause(days: readonly number[]): number {
+  const pauses = days.slice(1).map((day, before) => (days[before] ?? day) - day);
+  const [longest = 0, second = longest] = pauses.sort((a, b) => b - a);
+  return second;
 }
 
 /** A column that has had no time in so many rows has none. */
@@ -77,7 +84,7 @@ export class TableTimes {
         .slice(0, USUAL_DAYS);
       const [lastDay] = days;
       if (lastDay === undefined || lastDay > today + 1) return [];
-      const pause = Math.max(0, ...days.slice(1).map((day, before) => (days[before] ?? day) - day));
+      const pause = usualPause(days);
       const { name: table, database } = this.#table;
       return { table, database, column: this.#columns[index] ?? '', lastDay, pause };
     });

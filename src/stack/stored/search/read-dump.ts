@@ -86,6 +86,8 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     inserted = into ?? (line.startsWith('(') ? inserted : undefined);
     if (inserted && !into) add(inserted, 1);
     hasRoles ||= line.startsWith('CREATE ROLE ');
+    // The tar of pg_dump has a script, too, which nothing runs.
+    if (isArchive) continue;
     database =
       /^(?:\\connect (?:-reuse-previous=on )?"?(?:dbname=')?|USE `)([\w-]+)/.exec(line)?.[1] ?? database;
   }

@@ -86,11 +86,7 @@ test('refuses an engine with nftables, which would be stopped in vain', async ()
       },
     }) as unknown as Manager;
   const preflight = (driver: string) =>
-    preflightRestore(
-      machine(driver),
-      { state: 'none' },
-      { manifest: sampleManifest, yes: false, force: false },
-    );
+    preflightRestore(machine(driver), { state: 'none' }, { manifest: sampleManifest, yes: false });
   await expect(preflight('nftables')).rejects.toMatchObject({ code: 'no-swarm-mode' });
   expect(await preflight('iptables')).toMatchObject({ containers: [] });
 });
@@ -114,7 +110,7 @@ test.for([
   const members = ['m1', 'm2'].map(member);
   const probe = { state: 'manager', engine: '', nodeId: 'm2', clusterId, caDigest: '', members } as const;
   await expect(
-    preflightRestore(manager, probe, { manifest: sampleManifest, yes: true, force: false }),
+    preflightRestore(manager, probe, { manifest: sampleManifest, yes: true }),
   ).rejects.toMatchObject({
     code: 'others-alive',
     message: expect.stringContaining('(m1)'),
