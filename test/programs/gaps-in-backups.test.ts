@@ -236,7 +236,12 @@ describe('a file that is no dump', () => {
       throughTerminal(Buffer.from('PGDMP\0a\nb\n')),
       /terminal.*-t/s,
     ],
-    ['a gzip from a terminal', 'shop.sql.gz', throughTerminal(gzipSync(dumpOfShop())), /terminal.*-t/s],
+    [
+      'a gzip from a terminal',
+      'shop.sql.gz',
+      throughTerminal(gzipSync(dumpOfShop({ until: new Date(0) }).repeat(3), { level: 1 })),
+      /terminal.*-t/s,
+    ],
   ])('is named: %s', async ([, name, bytes, reason]) => {
     await write(`bk/${name}`, bytes);
     const { restore, said } = await init();

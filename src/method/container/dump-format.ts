@@ -102,7 +102,7 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
 }
 
 /** A terminal writes a carriage return before each line feed, also in what is no text. */
-const isFromTerminal = (bytes: string): boolean => /\r\n[^]*\r\n/.test(bytes) && !/(?<!\r)\n/.test(bytes);
+const isFromTerminal = (bytes: string): boolean => bytes.includes('\r\n') && !/(?<!\r)\n/.test(bytes);
 
 const throughTerminal = (name: string): DrillError =>
   finding(`${name}: went through a terminal, which has made two bytes of each line end in it`, {
