@@ -12,7 +12,9 @@ export async function findLinkAbove(point: RecoveryPoint, pattern: string): Prom
   // As `describeNearest` asks, so that the tool starts once for both.
   const folders = partsOf(pattern).map((_, index, all) => pathOf(all.slice(0, index)));
   const above = parts.map((_, index) => pathOf(parts.slice(0, index + 1)));
-  return Iterator.from(await point.list(folders)).find(
-    ({ path, type }) => type === 'symlink' && above.includes(path),
-  )?.path;
+  const listed = [...(await point.list(folders))];
+  // A directory follows its links, such as `latest`.
+  const leadsNowhere = (link: string): boolean => !listed.some(({ path }) => path.startsWith(`${link}/`));
+  return listed.find(({ path, type }) => type === 'symlink' && above.includes(path) && leadsNowhere(path))
+    ?.path;
 }
