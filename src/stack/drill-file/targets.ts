@@ -3,8 +3,7 @@ import { posix } from 'node:path';
 import type { StoreSource } from '../../store/source.ts';
 import { usage } from '../../support/errors.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { dataStoreOf, familyOf, runsSql } from '../databases/recognise.ts';
-import type { KeptPlace } from '../places/kept.ts';
+import { familyOf, runsSql } from '../databases/recognise.ts';
 import { anonymousVolume, findPath, findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { BackupDrill, RestoreEntry, Source } from './definition.ts';
 import { type DumpPatterns, listDumps } from './several-dumps.ts';
@@ -251,55 +250,6 @@ export function addedVolumes(targets: readonly Target[]): AddedVolumes {
     if (!isMounted && !volume.startsWith('/')) add(owner, volume, mountedAt);
   }
   return added;
-}
-
-/** Whether the entry of the drill says what brings all of this place back. A service and a volume may have the same name. */
-export function isAbout(target: Target, place: KeptPlace, { volumes }: StackFacts): boolean {
-  const { name, service, server, path } = place;
-  const volume = volumes.find((one) => one.name === name)?.fullName;
-  const names = [name, volume, ...(place.kind === 'anonymous' ? [`${service.fullName}:${path}`] : [])];
-  const isNamed = names.includes(target.name);
-  switch (target.kind) {
-    case 'files':
-      return isNamed || target.source === volume || name.startsWith(posix.join(target.source, '/'));
-    case 'load':
-      return isFilledByTool(target.service, place);
-    case 'dump':
-      return (
-        isOfDump(target, place, [volume, name]) ||
-        (isNamed && !target.file && isFilledByTool(target.service, place))
-      );
-    case 'project':
-      return isNamed;
-    case 'empty': {
-      // By the name of a service, it is about all that the service has.
-      const isVolume = volumes.some((one) => [one.name, one.fullName].includes(target.name));
-      const owners = [service, server].flatMap((one) => (one ? [one.name, one.fullName] : []));
-      return isNamed || (!isVolume && owners.includes(target.name));
-    }
-  }
-}
-
-/** A dump has all files of its server. An application has other files beside its SQLite database, such as uploads. @param sources of the place */
-function isOfDump(
-  { file, database, service }: DumpTarget,
-  place: KeptPlace,
-  sources: readonly (string | undefined)[],
-): boolean {
-  if (!file) return place.server?.fullName === service.fullName;
-  if (place.name === posix.join(file.volume, file.path)) return true;
-  const isAnonymous =
-    place.kind === 'anonymous' && file.volume === anonymousVolume(place.service.fullName, place.path);
-  return database !== 'sqlite' && (isAnonymous || sources.includes(file.volume));
-}
-
-/** Where a service writes to several places, only the folder of a known data store is certain to be its tool's. */
-export function isFilledByTool(service: ServiceFacts, { name, path }: KeptPlace): boolean {
-  const own = service.mounts.filter(
-    ({ kind, readOnly }) => !readOnly && ['volume', 'bind', 'anonymous'].includes(kind),
-  );
-  const isOwn = own.some(({ source, target }) => (source || `${service.name}:${target}`) === name);
-  return isOwn && (own.length === 1 || dataStoreOf(service)?.data.test(path) === true);
 }
 
 /** Returns the volume or directory into which the target's files are copied. A dump that a running server loads has none. */

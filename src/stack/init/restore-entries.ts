@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import type { DataStore } from '../databases/data-stores.ts';
 import { dataStoreOf, familyOf, runsSql } from '../databases/recognise.ts';
-import { isFilledByTool } from '../drill-file/targets.ts';
+import { isFilledByTool } from '../drill-file/is-about.ts';
 import { nameInDrill } from '../origins/missing-entries.ts';
 import type { PlaceWithoutEntry } from '../origins/sort.ts';
 import { isPerTask } from '../places/data.ts';

@@ -5,7 +5,8 @@
 // Of the project, the lab gets what a fresh clone has. What git lacks needs an entry of its own.
 import { join, relative } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { isAbout, type Target } from '../drill-file/targets.ts';
+import { isAbout } from '../drill-file/is-about.ts';
+import type { Target } from '../drill-file/targets.ts';
 import { findKept, isWritten, type KeptPlace } from '../places/kept.ts';
 import { whyLocked } from '../places/locked.ts';
 import {

@@ -4,7 +4,7 @@ import type { Check } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
 import { runsSql } from '../databases/recognise.ts';
 import { servicesOf } from '../deploy/session.ts';
-import { isAbout } from '../drill-file/targets.ts';
+import { isAbout } from '../drill-file/is-about.ts';
 import { findKept } from '../places/kept.ts';
 import { type CountedService, countedServices } from './counted-services.ts';
 import type { RestoredStacks } from './restored.ts';
