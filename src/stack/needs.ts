@@ -69,27 +69,10 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     Promise.all(drill.runbook ? [] : stacks.map((stack) => checkStack(stack, request.env))),
   ]);
   const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
-  const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
-    subject,
-    state: 'unproven',
-    detail: `${detail}: the drill would be inconclusive`,
-    fix,
-  });
   return [
     ...ofStacks,
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
-    ...targets
-      .flatMap((target) =>
-        findEmptyParts(target, listedTops(found.find((one) => one.target === target)), request),
-      )
-      .map(({ name, advice }) => unproven(`restore.${name}`, 'is empty in the backup', advice)),
-    ...(await findUnused(found, request)).map((one): CheckedNeed => {
-      const detail = `no entry restores ${describeUnused(one)}`;
-      const advice = adviseOnUnused(one);
-      return one.isNeeded
-        ? unproven('restore', detail, `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`)
-        : { subject: 'not used', state: 'ok', detail: `${detail}: ${advice}` };
-    }),
+    ...(await checkGaps(found, request)),
     ...(drill.expect.length === 0
       ? [unproven('expect', 'none', 'Add an expectation that only the data can meet.')]
       : []),
@@ -102,6 +85,31 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...needs.flat(),
     ...counts,
     await checkDisk(bytes),
+  ];
+}
+
+const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
+  subject,
+  state: 'unproven',
+  detail: `${detail}: the drill would be inconclusive`,
+  fix,
+});
+
+/** Names what is empty in the backup, and what it has that no entry restores. */
+async function checkGaps(found: readonly StoredTarget[], request: Needs): Promise<CheckedNeed[]> {
+  return [
+    ...request.targets
+      .flatMap((target) =>
+        findEmptyParts(target, listedTops(found.find((one) => one.target === target)), request),
+      )
+      .map(({ name, advice }) => unproven(`restore.${name}`, 'is empty in the backup', advice)),
+    ...(await findUnused(found, request)).map((one): CheckedNeed => {
+      const detail = `no entry restores ${describeUnused(one)}`;
+      const advice = adviseOnUnused(one);
+      return one.isNeeded
+        ? unproven('restore', detail, `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`)
+        : { subject: 'not used', state: 'ok', detail: `${detail}: ${advice}` };
+    }),
   ];
 }
 

@@ -6,7 +6,7 @@ import { machinesOf, nameOfMachine } from '../../../store/machines.ts';
 import { datePoints, newestOfSeries } from '../../../store/match.ts';
 import { openStore } from '../../../store/open.ts';
 import type { StoreSource } from '../../../store/source.ts';
-import type { RecoveryPoint, Store, StoredFile } from '../../../store/store.ts';
+import type { RecoveryPoint, Store } from '../../../store/store.ts';
 import { noBackupIn } from '../../../store/unreadable.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { databaseOfKind } from '../../databases/recognise.ts';
@@ -17,10 +17,11 @@ import { findInstead } from './instead.ts';
 import { findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
 import type { Sources } from './sources.ts';
-import { dumpFor, dumpName, type StoredDump } from './stored-dumps.ts';
+import { dumpFor } from './stored-dumps.ts';
 import type { Stored } from './tars.ts';
 import { findDumpsOfServer } from './dumps-of-server.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
+import { listUnused } from './left-over.ts';
 
 /** What was backed up within this time belongs to one night: dumps and volumes may have a snapshot each. */
 const ONE_NIGHT_MS = 20 * 3_600_000;
@@ -134,32 +135,6 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
       return countEndings(own.map(({ path }) => path));
     },
   };
-}
-
-/** Returns the dumps beside those that are used, without their copies, and volumes with the name of the stack that no compose file has. */
-function listUnused(
-  used: readonly string[],
-  {
-    dumps,
-    files,
-    stack,
-  }: {
-    readonly dumps: readonly StoredDump[];
-    readonly files: readonly StoredFile[];
-    readonly stack: StackFacts;
-  },
-): string[] {
-  const names = used.map(dumpName);
-  const folders = used.map((pattern) => posix.dirname(pattern));
-  const others = dumps
-    .map(({ pattern }) => pattern)
-    .filter((pattern) => !names.includes(dumpName(pattern)) && folders.includes(posix.dirname(pattern)));
-  const known = stack.volumes.map(({ fullName }) => fullName);
-  const volumes = files.flatMap(({ path }) => {
-    const [folder, name = ''] = /^.*?\/([^/]+)\/_data(?=\/.)/.exec(path) ?? [];
-    return folder !== undefined && name.startsWith(`${stack.name}_`) && !known.includes(name) ? folder : [];
-  });
-  return [...new Set([...others, ...volumes])];
 }
 
 /** Others may put their archives there, too: those with another name are none of this stack. */
