@@ -29,7 +29,7 @@ export async function findLockedOut(
   const accounts = await listAccounts({ kind, swarm: session.swarm, service: service.fullName });
   const ofClients = clients.flatMap(({ client, user }) => {
     const state = accounts.get(user) ?? 'missing';
-    return state === 'ready' ? [] : `${client} can't sign in as ${user}: ${BECAUSE[state]}`;
+    return state === 'ready' ? [] : `${client} cannot sign in as ${user}: ${BECAUSE[state]}`;
   });
   const others = [...(hasLostPasswords ? accounts : [])]
     .filter(([name, state]) => state === 'no password' && !clients.some(({ user }) => user === name))

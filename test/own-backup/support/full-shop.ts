@@ -22,6 +22,9 @@ const PARTS = {
   grant: 'GRANT SELECT ON TABLE public.orders TO reporting;',
 } as const;
 
+/** `init` proposes that the newest order is no older than some days. */
+const ORDERED_AT = `${new Date().toISOString().slice(0, 10)} 00:00:00+00`;
+
 export const ROLES = 'CREATE ROLE reporting;\n';
 
 export function dumpOfFullShop({
@@ -42,7 +45,7 @@ CREATE SEQUENCE public.orders_id_seq AS integer OWNED BY public.orders.id;
 ALTER TABLE ONLY public.orders ALTER COLUMN id SET DEFAULT nextval('public.orders_id_seq'::regclass);
 `,
     `COPY public.customers (id, email) FROM stdin;\n${rows(300, (id) => [id, `customer-${id}@shop.example`])}\\.\n`,
-    `COPY public.orders (id, customer_id, at) FROM stdin;\n${rows(orders, (id) => [id, 1 + (id % 300), '2026-12-01 12:00:00+00'])}\\.\n`,
+    `COPY public.orders (id, customer_id, at) FROM stdin;\n${rows(orders, (id) => [id, 1 + (id % 300), ORDERED_AT])}\\.\n`,
     `COPY public.order_items (id, order_id, amount) FROM stdin;\n${rows(items, (id) => [id, 1 + (id % orders), 1])}\\.\n`,
     `SELECT pg_catalog.setval('public.orders_id_seq', ${nextOrder}, true);
 ALTER TABLE ONLY public.customers ADD CONSTRAINT customers_pkey PRIMARY KEY (id);
