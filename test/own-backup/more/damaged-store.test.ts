@@ -63,7 +63,7 @@ describe.skipIf(!canRun)('a night after a store was damaged', () => {
   afterAll(() => undo.disposeAsync());
 
   test.for([
-    ['restic', /^load <snapshot\/\w+>: invalid data returned \(restic repository /],
+    ['restic', /^load <snapshot\/(?:\w+>|…): invalid data returned \(restic repository /],
     ['borg', /integrity/i],
     ['removed', /^the newest backup is older than snapshot \w{8} of .* UTC, which came back before \(/],
   ] as const)('%s', ([name, reason]) => {
