@@ -122,7 +122,12 @@ const LAYOUTS: readonly Layout[] = [
       ...below('mnt/source/shop/uploads'),
     }),
     restore: {
-      db: { mariadb: '/root/.borgmatic/mariadb_databases/db/shop' },
+      db: {
+        mariadb: {
+          shop: '/root/.borgmatic/mariadb_databases/db/shop',
+          wiki: '/root/.borgmatic/mariadb_databases/db/wiki',
+        },
+      },
       uploads: { files: '/mnt/source/shop/uploads' },
     },
   },

@@ -11,8 +11,9 @@ const run = (tar: Readable, ...args: string[]): Readable =>
   streamProgram(gnuTar(), ['--file=-', ...args], { input: tar, env: { LC_ALL: 'C', TZ: 'UTC' } });
 
 const NAME = String.raw`"((?:[^"\\]|\\.)*)"`;
+/** tar leaves out the zeros at the end of a time, and fills up with spaces. */
 const LINE = new RegExp(
-  String.raw`^([-Cdhlbcp]\S{9})\S* +(\d+)\/(\d+) +([\d,]+) (\S+) ([\d:.]+) ${NAME}(?: link to ${NAME})?`,
+  String.raw`^([-Cdhlbcp]\S{9})\S* +(\d+)\/(\d+) +([\d,]+) (\S+) ([\d:.]+) +${NAME}(?: link to ${NAME})?`,
 );
 
 export const UNPACK_CHAIN =
