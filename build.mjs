@@ -1,11 +1,12 @@
-// Makes dist/ for an installed package: JavaScript and declarations of src/, its other files as they are, and the commit that it comes
-// from. npm runs this as `prepare`, also when it installs from git. A clone runs src/, never what is in dist/.
+// Makes dist/ for an installed package: what a clone runs, and also declarations, the file for managers, and the commit that it comes from.
+// npm runs this as `prepare`, also when it installs from git.
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, extname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installDependencies } from './src/cli/install.mjs';
+import { updateDist } from './src/build/dist.mjs';
 
 const root = fileURLToPath(new URL('.', import.meta.url));
 const source = join(root, 'src');
@@ -18,11 +19,10 @@ const { options: settings } = ts.parseJsonConfigFileContent(
   ts.sys,
   root,
 );
-rmSync(target, { recursive: true, force: true });
-cpSync(source, target, { recursive: true, filter: (path) => extname(path) !== '.ts' });
-writePrograms(
-  readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((file) => extname(file) === '.ts'),
-);
+await updateDist();
+// Those of sources that are gone would stay.
+for (const file of readdirSync(target, { recursive: true, encoding: 'utf8' }))
+  if (/\.d\.m?ts$/.test(file)) rmSync(join(target, file));
 writeDeclarations();
 writeFileSync(join(target, 'commit'), `${readCommit()}\n`);
 // Loaded late: it needs what loadCompiler may have installed.
@@ -37,28 +37,6 @@ async function loadCompiler() {
   } catch {
     await installDependencies(root, () => undefined);
     return require('typescript');
-  }
-}
-
-/** @param {readonly string[]} files relative to src/ */
-function writePrograms(files) {
-  const compilerOptions = { ...settings, module: ts.ModuleKind.ESNext };
-  const withEndings = {
-    ...compilerOptions,
-    rewriteRelativeImportExtensions: true,
-    target: ts.ScriptTarget.ESNext,
-  };
-  for (const file of files) {
-    const fileName = join(source, file);
-    const modern = ts.transpileModule(readFileSync(fileName, 'utf8'), {
-      fileName,
-      compilerOptions: withEndings,
-    });
-    // Node.js 22 has no `await using`. In one step, TypeScript forgets the endings of `import()` next to one.
-    const { outputText } = ts.transpileModule(modern.outputText, { compilerOptions });
-    const written = join(target, file.replace(/ts$/, 'js'));
-    mkdirSync(dirname(written), { recursive: true });
-    writeFileSync(written, outputText);
   }
 }
 

@@ -67,6 +67,8 @@ const ROOMS = [
  */
 const LAYERS = {
   support: { at: 'src/support', may: [] },
+  loader: { at: 'src/loader', may: [] },
+  build: { at: 'src/build', may: ['support', 'loader'] },
   lab: { at: 'src/lab', may: ['support'] },
   swarm: { at: 'src/swarm', may: ['support', 'lab'] },
   model: { at: 'src/model', may: [], types: ['support', 'lab', 'swarm'] },
@@ -108,7 +110,7 @@ const LAYERS = {
     may: ['support', 'model', 'drill', 'report', 'evidence', 'evidenceFormat', 'history', 'nights', 'verify'],
   },
   vitest: { at: 'src/vitest', may: ['support', 'model', 'drill', 'report'] },
-  cli: { at: 'src/cli', may: [...ROOMS, 'entry'] },
+  cli: { at: 'src/cli', may: [...ROOMS, 'loader', 'build', 'entry'] },
   // Both import the package by its name, `swarm-drill` and `swarm-drill/workload`, as another project would.
   fixtures: { at: 'fixtures', may: [] },
   drills: { at: 'drills', may: ['fixtures'] },
@@ -179,10 +181,7 @@ const guardRule = (names) => [
   },
 ];
 const guarded = Object.keys(GUARDED_LIBRARIES);
-const guardsByPlace = Object.groupBy(
-  Object.entries(GUARDED_LIBRARIES).flatMap(([name, places]) => places.map((place) => ({ name, place }))),
-  ({ place }) => place,
-);
+const guardedPlaces = new Set(Object.values(GUARDED_LIBRARIES).flat());
 
 export default tseslint.config(
   { ignores: ['node_modules/', 'dist/', '.install-*/', 'reports/', 'docs/'] },
@@ -223,14 +222,25 @@ export default tseslint.config(
     files: ['**/*.{ts,js,mjs}'],
     rules: { 'no-restricted-imports': guardRule(guarded) },
   },
-  ...Object.entries(guardsByPlace).map(([place, here]) => ({
+  ...[...guardedPlaces].map((place) => ({
     files: [place],
     rules: {
-      'no-restricted-imports': guardRule(
-        guarded.filter((name) => !here.some((guard) => guard.name === name)),
-      ),
+      'no-restricted-imports': guardRule(guarded.filter((name) => !GUARDED_LIBRARIES[name].includes(place))),
     },
   })),
+  {
+    // Node.js 20 lacks these. `npm run types` finds the rest of what it lacks.
+    files: ['**/*.ts'],
+    rules: {
+      'no-restricted-globals': [
+        'error',
+        ...['AsyncDisposableStack', 'DisposableStack', 'SuppressedError'].map((name) => ({
+          name,
+          message: 'see src/support/backports/backports.ts',
+        })),
+      ],
+    },
+  },
   {
     files: ['src/**/*.{ts,mjs}'],
     plugins: { 'import-x': importX },

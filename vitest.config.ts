@@ -2,9 +2,13 @@
 // that a seed draws), cli (the program), pages (in a browser), nights (runs that no one watches: killed, overlapping, without a disk), lab
 // (needs a lab), docker (an ordinary user's engine), methods (each backup method), jobs (drills side by side and on several engines),
 // rarely (what takes long and seldom breaks), controls, scenarios (the traps of the drills of single failures), facts (about Swarm, on each engine version), drills.
-// Node.js loads the modules itself, as in the program.
+// Node.js loads the modules itself, as in the program: a test that imports a source gets its file in dist/.
 import { defineConfig } from 'vitest/config';
 import { RARELY } from './test/rarely.ts';
+
+const LOADER = new URL('src/build/register.mjs', import.meta.url).href;
+// This process runs what `globalSetup` names.
+await import(LOADER);
 
 /** Returns the files of a folder of `test/` that each change has to pass. */
 const usualIn = (folder: string) => ({
@@ -25,6 +29,7 @@ const oneAtATime = { fileParallelism: false, maxWorkers: 1 };
 export default defineConfig({
   test: {
     pool: 'threads',
+    execArgv: ['--import', LOADER],
     retry: 0,
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [

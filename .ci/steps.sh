@@ -57,7 +57,14 @@ install_packages() {
     (apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@" >/dev/null) || true
   fi
 }
-install_packages shellcheck prometheus systemd mariadb-server-core mariadb-client sqlite3 restic borgbackup busybox gpg gpg-agent
+install_packages shellcheck prometheus systemd mariadb-server-core mariadb-client sqlite3 restic borgbackup busybox gpg gpg-agent zstd
+
+# Debian 12 has no actionlint.
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/swarm-drill/conda-forge/actionlint
+if ! command -v actionlint >/dev/null && command -v micromamba >/dev/null; then
+  [ -x "$tools/bin/actionlint" ] || micromamba create --yes --quiet --prefix "$tools" --override-channels --channel conda-forge actionlint || true
+  PATH=$PATH:$tools/bin
+fi
 
 # NIST publishes this schema apart from the package: without it, tests that need it are skipped as unproven.
 oscal=../shared/schemas/oscal-1.0.6-assessment-results.json

@@ -1,13 +1,15 @@
 // Makes the one file that `swarm bundle` writes: bundle/main.ts with everything that it imports.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { leaveOut, UNUSED } from '../src/build/libraries.mjs';
+import { licensesOf } from '../src/build/licenses.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Loaded with dockerode, and used only for engines behind ssh, BuildKit, and registries with a login. */
-const UNUSED = /^(?:ssh2|@grpc\/grpc-js|@grpc\/proto-loader|testcontainers\/.*)$/;
+/** Only for drills, and for registries with a login. */
+const NOT_ON_MANAGERS = /^(?:testcontainers\/.*|glob|undici)$/;
 
 /**
  * Node.js 20.9 is the first of version 20 with long-term support. What the program uses is complete since 20.4.
@@ -47,39 +49,12 @@ export async function buildBundle(entry = 'bundle/main.ts') {
     banner: { js: opening(version) },
     footer: { js: '});' },
     logLevel: 'silent',
-    plugins: [
-      {
-        name: 'unused',
-        setup(building) {
-          building.onResolve({ filter: UNUSED }, ({ path }) => ({ path, namespace: 'unused' }));
-          building.onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents: '' }));
-        },
-      },
-    ],
+    plugins: [leaveOut(UNUSED), leaveOut(NOT_ON_MANAGERS)],
   });
   const problems = warnings.filter(({ location }) => location?.file !== 'src/support/project.ts');
   if (problems.length > 0)
     throw new Error(
       `the bundle would not work:\n${problems.map(({ text, location }) => `${location?.file}:${location?.line}: ${text}`).join('\n')}`,
     );
-  return `${outputFiles[0]?.text}${licensesOf(Object.keys(metafile.inputs))}`;
-}
-
-/**
- * Returns the licenses as comments: most ask for being passed on.
- * @param {readonly string[]} files
- */
-function licensesOf(files) {
-  const packages = new Set(
-    files.flatMap((file) => /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file) ?? []),
-  );
-  return ['.', ...[...packages].sort()].map(licenseOf).join('');
-}
-
-/** @param {string} directory of a package */
-function licenseOf(directory) {
-  const { name, version, license } = JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
-  const files = readdirSync(join(root, directory)).filter((file) => /^(?:licen[sc]e|notice)/i.test(file));
-  const texts = files.map((file) => readFileSync(join(root, directory, file), 'utf8').trim());
-  return `\n${[`${name} ${version}: ${license}`, ...texts].join('\n\n')}\n`.replaceAll(/^/gm, '// ');
+  return `${outputFiles[0]?.text}${licensesOf(root, Object.keys(metafile.inputs)).replaceAll(/^/gm, '// ')}`;
 }

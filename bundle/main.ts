@@ -1,12 +1,12 @@
 // The program that bundle/build.mjs makes one file of: the `swarm` commands, for managers where nothing else is installed.
 import { completeSearchPath } from '../src/support/program/search-path.mjs';
+import { hideCryptoWarning } from '../src/cli/quiet-node.ts';
 
 void start();
 
 async function start(): Promise<void> {
   completeSearchPath();
-  // Before anything is loaded that uses it.
-  if (Number.parseInt(process.versions.node) < 24) await import('./older-node.ts');
+  hideCryptoWarning();
   const { runCommandLine } = await import('../src/cli/command-line.ts');
   const { programFrom } = await import('../src/support/project.ts');
   const program = programFrom(process.cwd());

@@ -1,26 +1,26 @@
-// An installed package runs what build.mjs made in dist/, since Node.js runs no TypeScript in node_modules. A clone has src/, and runs
-// that: `npm link` gives the command to people who then update with `git pull`.
+// Everything runs from dist/. A clone brings it up to date first: `npm link` gives the command and the library to people who then update
+// with `git pull`.
 import { existsSync } from 'node:fs';
 
 const sources = new URL('../src/', import.meta.url);
+const dist = new URL('../dist/', import.meta.url);
 const isClone = existsSync(sources);
+
+/** @param {string} path of a file in plain JavaScript, which is in both folders */
+const importPlain = (path) => import(new URL(path, isClone ? sources : dist).href);
 
 /**
  * Starts the program with the arguments of this process.
  * @returns {Promise<unknown>}
  */
-export const startProgram = () =>
-  import(new URL('cli/start.mjs', isClone ? sources : new URL('../dist/', import.meta.url)).href);
+export const startProgram = () => importPlain('cli/start.mjs');
 
 /**
  * Loads an entry of the library.
  * @param {string} name
  */
 export async function loadLibrary(name) {
-  const version = process.versions.node;
-  if (Number.parseInt(version) < 22)
-    throw new Error(
-      `importing swarm-drill needs Node.js 22 or newer, this is ${version}. \`npx swarm-drill run\` brings its own Node.js for drills.`,
-    );
-  return await import(isClone ? new URL(`${name}.ts`, sources).href : `../dist/${name}.js`);
+  (await importPlain('cli/start-error.mjs')).requireNode();
+  const compiled = isClone ? await (await importPlain('build/dist.mjs')).updateDist() : dist;
+  return await import(new URL(`${name}.js`, compiled).href);
 }

@@ -1,6 +1,6 @@
 // Installs the dependencies once per lock file. npm runs in a separate directory, and the complete result is moved into place,
 // so that a start that is killed during the installation, or runs in parallel with another, leaves no broken node_modules.
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   copyFileSync,
@@ -12,55 +12,25 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { createRequire } from 'node:module';
 import { constants, setPriority } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { withLock } from '../support/lock.mjs';
+import { StartError } from './start-error.mjs';
 
 const runFile = promisify(execFile);
 const STAMP = '.swarm-drill';
 const STAGING = '.install-';
 const MANIFESTS = ['package.json', 'package-lock.json'];
 
-/** An error that the user can fix: its message is printed without a stack. */
-export class StartError extends Error {
-  /**
-   * @param {string} message
-   * @param {number} exitCode
-   */
-  constructor(message, exitCode = 2) {
-    super(message);
-    this.exitCode = exitCode;
-  }
-}
-
-/**
- * Returns the path of the Node.js that the dependencies of a package include on Linux, if they are installed: npm puts them into its
- * node_modules, or into one above.
- * @param {string} root the directory of the package
- */
-export function includedNode(root) {
-  try {
-    const manifest = createRequire(join(root, 'package.json')).resolve(
-      `node-linux-${process.arch}/package.json`,
-    );
-    const node = join(dirname(manifest), 'bin', 'node');
-    return existsSync(node) ? node : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /**
  * @param {string} root
  * @param {() => unknown} alongside is called when an installation begins
- * @returns {Promise<boolean>} whether they had to be installed
  * @throws {StartError} when npm fails
  */
 export async function installDependencies(root, alongside) {
   const key = keyOf(root);
-  if (isInstalled(root, key)) return false;
+  if (isInstalled(root, key)) return;
   await withLock(
     join(root, 'node_modules'),
     async () => {
@@ -68,7 +38,6 @@ export async function installDependencies(root, alongside) {
     },
     { waiting: () => print('waiting for another process that is installing the dependencies') },
   );
-  return true;
 }
 
 /** @param {string} root */
@@ -104,9 +73,6 @@ async function install(root, key, alongside) {
       if (existsSync(join(root, file))) copyFileSync(join(root, file), join(staging, file));
     await npmCi(staging);
     const modules = join(staging, 'node_modules');
-    // It needs glibc, which Alpine does not have. It would be the first `node` in PATH for everything in node_modules/.bin.
-    const node = join(modules, `node-linux-${process.arch}`, 'bin', 'node');
-    if (spawnSync(node, ['--version']).status !== 0) remove(node);
     writeFileSync(join(modules, STAMP), key);
     if (existsSync(join(root, 'node_modules'))) renameSync(join(root, 'node_modules'), join(staging, 'old'));
     renameSync(modules, join(root, 'node_modules'));
@@ -155,7 +121,7 @@ async function npmCi(directory) {
         `command: npm ${args.join(' ')}`,
         'output:',
         ...lines.slice(-15).map((line) => `  ${line}`),
-        'what to do: Check that `npm ping` works and that 600 MB of disk are free, then start again.',
+        'what to do: Check that `npm ping` works and that 400 MB of disk are free, then start again.',
       ].join('\n'),
     );
   }

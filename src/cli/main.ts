@@ -2,6 +2,7 @@
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
 import { tolerateDrillFiles } from './jobs/unhandled.ts';
+import { hideCryptoWarning } from './quiet-node.ts';
 
 const COMMANDS: Commands = {
   run: async () => (await import('./commands/run.ts')).runSubcommand,
@@ -41,6 +42,7 @@ Examples:
 Exit codes of \`run\`: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage error. docs/reference/commands.md lists the exit codes of all commands.`;
 
 exitWithParent();
+hideCryptoWarning();
 tolerateDrillFiles();
 await runCommandLine(process.argv.slice(2), {
   description:
@@ -54,7 +56,7 @@ await runCommandLine(process.argv.slice(2), {
   },
 });
 
-/** Exits when start.mjs, at the other end of the channel, is killed: the embedded lab must end with it. */
+/** Exits when the process at the other end of the channel, such as vitest's, is killed: the embedded lab must end with it. */
 function exitWithParent(): void {
   if (!process.channel) return;
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));

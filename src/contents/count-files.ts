@@ -1,5 +1,6 @@
 // Counts the files of a volume: by folder, owner and permissions.
 import type { Contents, Counted, Numbers } from '../model/contents.ts';
+import { iterate } from '../support/backports/backports.ts';
 
 /** One in a volume, or in the listing of a backup. */
 export interface CountedFile {
@@ -92,11 +93,12 @@ export function countSmaller(before: Iterable<CountedFile>, now: Iterable<Counte
     growth.delete(path);
     if (other + bytes < 0 && ++number <= NAMED) some.push(path);
   };
-  const older = Iterator.from(before).map(({ path, type, bytes }) => add(path, type === 'file' ? -bytes : 0));
+  const added = iterate(before).map(({ path, type, bytes }) => add(path, type === 'file' ? -bytes : 0));
+  const older = added[Symbol.iterator]();
   for (const { path, type, bytes } of now) {
     add(path, type === 'file' ? bytes : Infinity);
     older.next();
   }
-  older.forEach(() => undefined);
+  while (!older.next().done);
   return { number, some };
 }

@@ -1,5 +1,6 @@
 // Ordinary reasons why something is gone: the application has changed its database, or somebody has archived old folders.
 import type { Accepted, Change, Contents } from '../model/contents.ts';
+import { groupBy } from '../support/backports/backports.ts';
 import type { Known, Series } from './series.ts';
 
 /** The tables in which Rails, Django, Flyway, Liquibase, Prisma and others list what has changed the schema. */
@@ -34,13 +35,13 @@ export function findArchived(
   accepted: readonly Accepted[],
 ): ReadonlySet<string> {
   const before = accepted.filter(({ kind, now }) => kind === 'folders' && now === null);
-  const bySeries = Map.groupBy(
+  const bySeries = groupBy(
     gone.map(({ name }) => name),
     seriesOf,
   );
   const archived = [...bySeries].filter(([series, names]) => {
     const same = before.filter(({ name }) => seriesOf(name) === series && name !== series);
-    const nights = [...Map.groupBy(same, ({ takenAt }) => takenAt).values()];
+    const nights = [...groupBy(same, ({ takenAt }) => takenAt).values()];
     const oldest = known
       .filter((name) => seriesOf(name) === series)
       .toSorted()

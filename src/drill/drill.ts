@@ -1,8 +1,8 @@
 // Declares a drill: validates its plan, names it after its file and registers it for runners.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { getCallSites } from 'node:util';
 import { usage } from '../support/errors.ts';
+import { callingFiles } from '../support/backports/backports.ts';
 import type { Backups } from './backups.ts';
 import type { Conditions, Drill, Plan, Rehearsal, Restored, Seeded } from './plan.ts';
 import { TAGS } from './tags.ts';
@@ -44,7 +44,7 @@ const nameOf = (file: string, variant: string | undefined): string =>
 
 /** Returns the file that called the function that calls this: a path in plain Node.js, a path or URL under vitest. */
 export function callingFile(): string {
-  const caller = getCallSites(3)[2]?.scriptName ?? '';
+  const caller = callingFiles(3)[2] ?? '';
   return caller.startsWith('file:') ? fileURLToPath(caller) : caller;
 }
 

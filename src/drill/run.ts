@@ -6,6 +6,7 @@ import { seconds, utcNow } from '../support/clock.ts';
 import { describeError, hintOf } from '../support/errors.ts';
 import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
+import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { explainFailure } from './verdict/blame.ts';
 import { Journal } from './journal.ts';
 import { Parts } from './parts.ts';

@@ -33,7 +33,7 @@ export function collectDrills(
   for (const run of history.runs().filter(counts)) {
     const isKnown = ({ last, recoveries, starts }: DrillHistory): boolean =>
       last !== undefined && recoveries.length >= samples && (samples === 0 || starts.length >= STARTS);
-    if (drills.values().every(isKnown)) break;
+    if ([...drills.values()].every(isKnown)) break;
     for (const name of run.state === 'did not end' ? run.planned : []) {
       const drill = drills.get(name);
       if (drill && !drill.last) drill.unended ??= run;

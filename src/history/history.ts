@@ -6,6 +6,7 @@ import { listClosed } from '../evidence/format/closings.ts';
 import { NOTHING_STARTED } from '../evidence/format/files.ts';
 import type { EndEntry, LedgerEntry, MergeEntry, StartEntry } from '../evidence/format/ledger.ts';
 import { laterName, listRenames } from '../evidence/format/renames.ts';
+import { groupBy, iterate } from '../support/backports/backports.ts';
 import { findBreaks, parseEntry, parseLedger, readLedgerText, wholeLines } from './ledger.ts';
 import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../report/unreported.ts';
@@ -26,7 +27,7 @@ export async function readHistory(reports: string, ledger?: string) {
     reports,
     ledger: () => parseLedger(text),
     /** Newest first. A run is parsed when the caller comes to it: a status needs the newest of a thousand. */
-    runs: () => all.values().map(({ describe }) => describe()),
+    runs: () => iterate(all).map(({ describe }) => describe()),
     /** Names of all drills that a run was ever started with, or has a result of. */
     drillNames: new Set(all.flatMap(({ planned }) => planned)),
     /** Numbers of lines of the ledger that were changed, or can't be read. */
@@ -62,7 +63,7 @@ function listRuns(ledger: string, damaged: Set<number>, reports: string, shown: 
     entries.filter((entry) => entry.event === 'removed').map((removal) => [removal.directory, removal]),
   );
   const renames = listRenames(entries);
-  const attestations = Map.groupBy(
+  const attestations = groupBy(
     entries.filter((entry) => entry.event === 'attest'),
     ({ of }) => of,
   );

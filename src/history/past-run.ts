@@ -6,6 +6,7 @@ import type { Verdict } from '../drill/verdict/verdict.ts';
 import type { AttestationRole } from '../model/approval.ts';
 import type { DrillResult, EndEntry } from '../evidence/format/ledger.ts';
 import type { Report } from '../report/schema.ts';
+import { groupBy } from '../support/backports/backports.ts';
 
 /** `running`: on this machine, now. `withdrawn`: the request was wrong, so that nothing was started. */
 export type RunState = 'ended' | 'running' | 'did not end' | 'withdrawn';
@@ -87,7 +88,7 @@ export const counts = ({ mergedInto, state }: PastRun): boolean =>
 
 /** Returns the results of each drill, by its name, in the order of the runs. */
 export const resultsByDrill = (runs: readonly PastRun[]): ReadonlyMap<string, readonly Occurrence[]> =>
-  Map.groupBy(
+  groupBy(
     runs.filter(counts).flatMap((run) => run.drills.map((result) => ({ run, result }))),
     ({ result }) => result.drill,
   );

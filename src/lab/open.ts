@@ -1,4 +1,5 @@
 // Opens the engine for drills: the named one, else one that answers on this machine, else an embedded lab.
+import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import type { Engine } from './engine/engine.ts';
 import { DrillError } from '../support/errors.ts';
 import { sweepPrivateFolders } from '../support/private-folder.ts';

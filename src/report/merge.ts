@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Approval } from '../model/approval.ts';
 import { recordUnstarted, type Cause } from '../drill/verdict/unstarted.ts';
 import { usage } from '../support/errors.ts';
+import { groupBy } from '../support/backports/backports.ts';
 import type { Report, Run } from './schema.ts';
 import { JOURNAL_FILE, readDrillReport, requireDrills, writeRunReport } from './write.ts';
 
@@ -69,7 +70,7 @@ function requireOneSplit(shards: readonly Shard[]): void {
 }
 
 function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
-  for (const [name, [first, second]] of Map.groupBy(drills, (drill) => drill.name))
+  for (const [name, [first, second]] of groupBy(drills, (drill) => drill.name))
     if (first && second)
       throw usage(
         `the drill ${name} is in ${first.directory} and in ${second.directory}`,

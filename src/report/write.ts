@@ -1,5 +1,5 @@
 // Writes reports to disk, each file whole.
-import { existsSync, globSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { JOURNAL_VERSION, type JournalEvent } from '../drill/events.ts';
@@ -7,6 +7,7 @@ import type { Approval } from '../model/approval.ts';
 import { runNameAt } from '../support/clock.ts';
 import { reasonOf, usage } from '../support/errors.ts';
 import { replaceLink, writeAtomically } from '../support/write-file.ts';
+import { globSync } from '../support/backports/backports.ts';
 import { FAILURE_PAGES } from './failures.ts';
 import { renderFailure, renderIndex, renderReport } from './html.ts';
 import { parseJournal, selectEvents } from './journal-reader.ts';

@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream';
 import { dateOfDump } from '../support/date-of-dump.ts';
 import { HOUR, type WrittenDate } from '../support/dates-in-names.ts';
+import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
 
@@ -96,6 +97,6 @@ const dateInside = (stored: Readable, file: StoredFile, point: RecoveryPoint) =>
 /** rsnapshot sets the time of `daily.0` with each copy. */
 async function timeOfCopy(point: RecoveryPoint, { path }: StoredFile): Promise<Evidence[]> {
   const [copy = ''] = /^.*?\/[a-z]+\.\d+(?=\/|$)/i.exec(path) ?? [];
-  const self = copy && Iterator.from(await point.list([copy])).find((one) => one.path === copy);
+  const self = copy && iterate(await point.list([copy])).find((one) => one.path === copy);
   return self ? says(`the time of ${copy}`, new Date(self.changedAt)) : [];
 }

@@ -1,12 +1,13 @@
 // Finds what matches a pattern in one recovery point, or what was probably meant.
 import { posix } from 'node:path';
 import { nearestName } from '../support/nearest-name.ts';
+import { iterate } from '../support/backports/backports.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
 
 /** Returns the files and directories that match, newest first, then by name from the last. */
 export async function findIn(point: RecoveryPoint, pattern: string): Promise<readonly StoredFile[]> {
   const { start, rest, isNamed } = startOf(pattern);
-  const listed = Iterator.from(await point.list([start], isNamed));
+  const listed = iterate(await point.list([start], isNamed));
   let found = listed.filter(({ path }) => !isNamed || path === start).toArray();
   for (const [index, part] of rest.entries()) {
     const depth = partsOf(start).length + index;

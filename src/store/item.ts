@@ -1,7 +1,7 @@
 // What a drill gets of a match: its files, its bytes, and the same of the backups before.
 import { posix } from 'node:path';
+import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
-import { each } from './file-list.ts';
 import { findIn } from './find.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import type { RecoveryPoint, StoredItem } from './store.ts';
@@ -55,8 +55,7 @@ export async function itemOf(
   if (damaged[0]) throw missing(`${damaged[0].path}: ${damaged[0].damage}${more}`);
   // borg has files below a link if another path of its job went through it: it would write where that leads on this machine.
   const isSafe =
-    isDirectory &&
-    (links.size === 0 || !Iterator.from(below).some(({ path }) => links.has(posix.dirname(path))));
+    isDirectory && (links.size === 0 || !iterate(below).some(({ path }) => links.has(posix.dirname(path))));
   return {
     pointName: point.name,
     path: pathOf(match),
@@ -65,13 +64,11 @@ export async function itemOf(
     datedBy: age.by,
     doubts: age.doubts,
     bytes,
-    entries: each(() =>
-      Iterator.from(below)
-        .filter(({ isImplied }) => !isImplied)
-        .map(({ path, type, bytes, uid, gid, mode }) => ({
-          ...{ path: posix.relative(file.path, path), type, bytes, uid, gid, mode },
-        })),
-    ),
+    entries: iterate(below)
+      .filter(({ isImplied }) => !isImplied)
+      .map(({ path, type, bytes, uid, gid, mode }) => ({
+        ...{ path: posix.relative(file.path, path), type, bytes, uid, gid, mode },
+      })),
     open: () => point.open(file),
     ...(!isDirectory && { decrypt: (stored) => decrypt(stored, { path: pathOf(match) }, point) }),
     packed: async () => (await point.packed?.(file)) ?? { root: file.path.slice(1) || '.', members: [] },

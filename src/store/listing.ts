@@ -1,6 +1,7 @@
 // Recovery points of borg and tar, which can only list a whole archive: it is listed once, and searched in memory.
 import { posix } from 'node:path';
-import { each, FileList } from './file-list.ts';
+import { iterate } from '../support/backports/backports.ts';
+import { FileList } from './file-list.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
 
 /** Keeps only the listing that was used last. */
@@ -13,7 +14,7 @@ export function listedPoints() {
     const select = async (isWanted: (path: string) => boolean): Promise<Iterable<StoredFile>> => {
       if (last?.id !== point.id) last = { id: point.id, files: read().then(withParents) };
       const files = await last.files;
-      return each(() => Iterator.from(files).filter(({ path }) => isWanted(path)));
+      return iterate(files).filter(({ path }) => isWanted(path));
     };
     return {
       ...point,

@@ -1,6 +1,7 @@
 // The recovery points of a store by their age, and the newest of what a pattern matches in one of them.
 import { readNames } from '../support/dates-in-names.ts';
 import { finding } from '../support/errors.ts';
+import { groupBy } from '../support/backports/backports.ts';
 import { type Age, DAY, decideAge, evidenceOf, formatDate } from './age.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
 import { findIn, openPart } from './find.ts';
@@ -105,4 +106,4 @@ export function datePoints(listed: readonly RecoveryPoint[], now: Date) {
 
 /** An older one would hide that something is missing since. @param points newest first */
 export const newestOfSeries = (points: readonly RecoveryPoint[]): RecoveryPoint[] =>
-  [...Map.groupBy(points, ({ series }) => series).values()].flatMap(([newest]) => newest ?? []);
+  [...groupBy(points, ({ series }) => series).values()].flatMap(([newest]) => newest ?? []);

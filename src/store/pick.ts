@@ -1,6 +1,7 @@
 // Picks what a drill restores: the newest match in the newest recovery point, of the right machine.
 import type { Seconds } from '../support/clock.ts';
 import { DrillError, usage } from '../support/errors.ts';
+import { iterate } from '../support/backports/backports.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
 import { describeNearest, startOf } from './find.ts';
 import { itemOf, newestUntil, pathOf } from './item.ts';
@@ -96,9 +97,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, BACK_UP_TARGET);
   if (type !== 'file' && type !== 'directory')
     throw missing(`${path}: neither a file nor a directory in ${place}`);
-  if (
-    type === 'file' ? bytes === 0 : Iterator.from(item.entries).every((entry) => entry.type === 'directory')
-  )
+  if (type === 'file' ? bytes === 0 : iterate(item.entries).every((entry) => entry.type === 'directory'))
     throw missing(
       `${path}: empty in ${place}`,
       'Look at the log of the backup job, or correct the path. If production has nothing there, write { empty: <why> } in the drill.',

@@ -3,9 +3,10 @@ import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { readNames } from '../support/dates-in-names.ts';
 import { redactPasswords } from '../support/redact-passwords.ts';
+import { iterate } from '../support/backports/backports.ts';
 import { says } from './age.ts';
 import { cacheOf } from './cache.ts';
-import { each, FileList } from './file-list.ts';
+import { FileList } from './file-list.ts';
 import type { SourceOf } from './source.ts';
 import type { RecoveryPoint, Sought, Store, StoredFile } from './store.ts';
 import { askTool, linesOf, readFromTool, readToolEnvironment, resolvePath, type Tool } from './tool.ts';
@@ -126,7 +127,7 @@ function pointOf(
     list: (paths, areNamed = false) => list(id, ...argsOf(paths, areNamed)),
     async listAll(directory) {
       const all = await list(id, ...argsOf([directory], true));
-      return each(() => Iterator.from(all).filter(({ path }) => path !== directory));
+      return iterate(all).filter(({ path }) => path !== directory);
     },
     open: async ({ path }) => read('dump', id, path),
     packed: async (self) => ({ root: self.path.slice(1), members: [], self }),

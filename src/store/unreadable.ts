@@ -1,6 +1,7 @@
 // Backups that only the program reads that wrote them. They are named as what they are: "no backup" would lead nowhere.
 import { count } from '../support/count.ts';
 import { type DrillError, finding } from '../support/errors.ts';
+import { groupBy } from '../support/backports/backports.ts';
 import type { Store } from './store.ts';
 
 /** By the names of their files. */
@@ -28,9 +29,9 @@ export function describeUnreadable(paths: readonly string[]): string | undefined
   const isKnown = encrypted.some((path) => !/\.enc$/i.test(path));
   if (encrypted.length > 0)
     return `${count(encrypted.length, 'encrypted dump')}${isKnown ? ': name one here, and its `key` in `from`' : ', which can not be read'}`;
-  const [[kind, files] = []] = Map.groupBy(paths, (path) => PACKED.exec(path)?.[1]?.toLowerCase())
-    .entries()
-    .filter(([ending]) => ending !== undefined);
+  const [[kind, files] = []] = [...groupBy(paths, (path) => PACKED.exec(path)?.[1]?.toLowerCase())].filter(
+    ([ending]) => ending !== undefined,
+  );
   return files && `${count(files.length, `${kind} file`)}, which can not be read`;
 }
 

@@ -35,8 +35,7 @@ export async function waitUntil<T>(
   let pause = FIRST_PAUSE_MS;
   let last = 'it was not asked yet';
   let reported: string | undefined;
-  using over = new DisposableStack();
-  over.defer(() => reported !== undefined && reportWaitEnd(reported));
+  using _reporting = { [Symbol.dispose]: () => reported !== undefined && reportWaitEnd(reported) };
   for (;;) {
     signal.throwIfAborted();
     let cause: unknown;

@@ -1,6 +1,6 @@
 // Where this program is, whose drills it runs, and how a person reaches its commands and pages from the working directory.
-import { existsSync } from 'node:fs';
-import { basename, delimiter, dirname, extname, join, relative } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { commandLine } from './program/shell.ts';
 
 declare const BUNDLED_VERSION: string;
@@ -12,9 +12,14 @@ export const bundledVersion = typeof BUNDLED_VERSION === 'string' ? BUNDLED_VERS
 export const STARTED = process.argv[1] ?? '';
 
 /** The directory of this program: it has package.json and docs/, unless the program is one file. */
-export const PACKAGE = bundledVersion === undefined ? join(import.meta.dirname, '../..') : dirname(STARTED);
+export const PACKAGE = bundledVersion === undefined ? findPackage() : dirname(STARTED);
 
-/** A clone of the repository runs its sources, and has drills and tests. An installed package has only what build.mjs made of them. */
+/** A clone that can't be written runs from the cache, where package.json is a link to its own. */
+function findPackage(): string {
+  return dirname(realpathSync(join(import.meta.dirname, '../../package.json')));
+}
+
+/** A clone of the repository has sources, drills and tests. An installed package has only dist/. */
 export const isClone = bundledVersion === undefined && existsSync(join(PACKAGE, 'src'));
 
 /** The project whose drills run: see `findProject`. */
@@ -70,6 +75,6 @@ export function asReachedHere(text: string): string {
   );
 }
 
-/** Returns the file of a module next to the calling one, for a process of its own: TypeScript in a clone, JavaScript in a package. */
-export const siblingModule = ({ dirname: directory, filename }: ImportMeta, name: string): string =>
-  join(directory, `${name}${extname(filename)}`);
+/** Returns the compiled file of a module next to the calling one, for a process of its own. */
+export const siblingModule = ({ dirname: directory }: ImportMeta, name: string): string =>
+  join(directory, `${name}.js`);

@@ -3,6 +3,7 @@ import { orTimedOut } from './abort.ts';
 import { type Seconds, formatSeconds, seconds } from './clock.ts';
 import { DrillError } from './errors.ts';
 import { step, withSignal } from './trace.ts';
+import { AsyncDisposableStack } from './backports/backports.ts';
 
 const DEFAULT_LIMIT = seconds(60);
 

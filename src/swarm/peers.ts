@@ -4,6 +4,7 @@ import { connect, type PeerCertificate } from 'node:tls';
 import { z } from 'zod';
 import { type Seconds, seconds } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
+import { withResolvers } from '../support/backports/backports.ts';
 import type { Node } from './node/node.ts';
 
 export interface Prober {
@@ -88,7 +89,7 @@ export async function findLostNodes(nodes: readonly Node[], addresses: readonly 
 async function readCertificate(prober: Prober, address: string, limit: Seconds): Promise<PeerCertificate> {
   const port = Number(address.slice(address.lastIndexOf(':') + 1));
   const connection = await prober.dial(hostOf(address), port);
-  const { promise, resolve, reject } = Promise.withResolvers<undefined>();
+  const { promise, resolve, reject } = withResolvers<undefined>();
   const late = setTimeout(() => reject(new Error(`no answer within ${limit} s`)), limit * 1000);
   const secured = connect({ socket: connection, rejectUnauthorized: false }, () => resolve(undefined));
   secured.once('error', reject).once('close', () => reject(new Error('the connection was closed')));

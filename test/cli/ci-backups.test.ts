@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { createLinter } from 'actionlint';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { CiKind } from '../../src/nights/ci/kinds.ts';
 import { MAIN } from '../support/program.ts';
+import { lintWorkflow } from '../support/actionlint.ts';
 
 const DRILL = `stack: { shop: ../shop.yml }
 env: ../versions.env
@@ -65,11 +65,13 @@ async function inClone(shell: string, script: string, env: Readonly<Record<strin
   };
 }
 
+test('a night on GitHub with a backup passes actionlint', async (context) => {
+  const { text } = await init('github', '.github/workflows/swarm-drill.yml');
+  expect(lintWorkflow(context, text)).toEqual([]);
+});
+
 test('a night on GitHub has the program and the files that open the backup', async () => {
   const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
-  expect(
-    (await createLinter())(text, 'swarm-drill.yml').filter(({ kind }) => kind !== 'runner-label'),
-  ).toEqual([]);
   type Steps = {
     readonly name?: string;
     readonly run?: string;

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createLinter } from 'actionlint';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -12,6 +11,7 @@ import { renderTemplates, writeTemplates } from '../../src/nights/ci/init.ts';
 import { CI_KINDS, type CiKind } from '../../src/nights/ci/kinds.ts';
 import { MAIN, ROOT } from '../support/program.ts';
 import { runTool, toolOrUnproven } from '../support/tools.ts';
+import { lintWorkflow } from '../support/actionlint.ts';
 
 let project: string;
 beforeEach(async () => {
@@ -102,18 +102,14 @@ describe('swarm-drill ci init', () => {
 describe('the workflow of GitHub', () => {
   const PATH = '.github/workflows/swarm-drill.yml';
 
-  /** The linter's list of runners is older than the runners. */
-  const lint = async (text: string) =>
-    (await createLinter())(text, PATH).filter(({ kind }) => kind !== 'runner-label');
-
-  test('passes actionlint, which finds a mistake in it', async () => {
+  test('passes actionlint, which finds a mistake in it', async (context) => {
     await prepare('github');
     const text = await read(PATH);
-    expect(await lint(text)).toEqual([]);
-    expect(await lint(text.replace('steps.week.outputs.key', 'steps.wek.outputs.key'))).toMatchObject([
-      { message: expect.stringContaining('property "wek" is not defined') as string },
-    ]);
-    expect(await lint(text.replace("'17 1 * * *'", "'17 25 * * *'"))).not.toHaveLength(0);
+    expect(lintWorkflow(context, text)).toEqual([]);
+    expect(
+      lintWorkflow(context, text.replace('steps.week.outputs.key', 'steps.wek.outputs.key')),
+    ).toMatchObject([{ message: expect.stringContaining('property "wek" is not defined') as string }]);
+    expect(lintWorkflow(context, text.replace("'17 1 * * *'", "'17 25 * * *'"))).not.toHaveLength(0);
   });
 
   test('gives the key and the right to write only to jobs that no pull request starts, and pins every action', async () => {
@@ -254,27 +250,16 @@ describe('the pipeline of GitLab', () => {
 });
 
 describe('the pipeline of Jenkins', () => {
-  test(
-    'is Groovy without errors, in which npm-groovy-lint finds a mistake',
-    { timeout: 300_000 },
-    async (context) => {
-      await prepare('jenkins');
-      await write('Wrong.groovy', (await read('Jenkinsfile.swarm-drill')).replace('stages {', 'stages {{'));
-      const files = ['Jenkinsfile.swarm-drill', 'Wrong.groovy'];
-      const flags = ['--noserver', '--no-insight', '--output', 'json'];
-      const { output } = toolOrUnproven(context, 'npm-groovy-lint', [...flags, ...files], { cwd: project });
-      const { files: linted } = JSON.parse(output.slice(output.indexOf('{'))) as {
-        files: Record<string, { errors: { severity: string }[] }>;
-      };
-      const errorsIn = (name: string) =>
-        Object.entries(linted)
-          .filter(([path]) => path.endsWith(name))
-          .flatMap(([, { errors }]) => errors.filter(({ severity }) => severity === 'error'));
-      expect(Object.keys(linted)).toHaveLength(2);
-      expect(errorsIn('Jenkinsfile.swarm-drill')).toEqual([]);
-      expect(errorsIn('Wrong.groovy')).not.toHaveLength(0);
-    },
-  );
+  test('is Groovy, whose compiler finds a mistake in it', async (context) => {
+    await prepare('jenkins');
+    const text = await read('Jenkinsfile.swarm-drill');
+    await write('Right.groovy', text);
+    await write('Wrong.groovy', text.replace('stages {', 'stages {{'));
+    const compile = (file: string) => toolOrUnproven(context, 'groovyc', [file], { cwd: project });
+    const right = compile('Right.groovy');
+    expect(right.exitCode, right.output).toBe(0);
+    expect(compile('Wrong.groovy').output).toMatch(/^Wrong\.groovy: \d+: /m);
+  });
 
   test('runs without a signing key: a credential that Jenkins lacks is left out', async () => {
     await prepare('jenkins');

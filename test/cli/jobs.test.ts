@@ -15,7 +15,8 @@ import type { Lab } from '../../src/lab/lab.ts';
 import { writeDrillReport, writeRunReport } from '../../src/report/write.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { asText, notRecoveredSample } from '../support/report/samples.ts';
-import { ROOT } from '../support/program.ts';
+import { ROOT, WITH_SOURCES } from '../support/program.ts';
+import { withResolvers } from '../../src/support/backports/backports.ts';
 
 const LAB: Lab = {
   host: 'unix:///nowhere/docker.sock',
@@ -174,7 +175,7 @@ test('a drill writes down which others run on its machine', async () => {
 });
 
 test('kills a drill whose code never yields', async () => {
-  const printed = Promise.withResolvers<string>();
+  const printed = withResolvers<string>();
   const hung = startDrillProcess({
     drill: await drill('hung', "console.log('hung'); for (;;);"),
     lab: LAB,
@@ -200,7 +201,7 @@ test('a drill that hangs is killed after its limit, and the run goes on', async 
 });
 
 test('what a drill started ends with it', async () => {
-  const printed = Promise.withResolvers<string>();
+  const printed = withResolvers<string>();
   const orphaning = `import { spawn } from 'node:child_process';
     const child = spawn('sleep', ['1000'], { stdio: 'inherit' });
     child.once('spawn', () => { console.log(child.pid); process.kill(process.pid, 'SIGKILL'); });`;
@@ -220,7 +221,7 @@ test('a drill whose code never yields dies with the program', async () => {
   const options = JSON.stringify({ drill: { name: 'orphan', file }, lab: LAB, run: settings() });
   const starter = `import { startDrillProcess } from '${ROOT}/src/cli/jobs/drill-process.ts';
     startDrillProcess({ ...${options}, print: (line) => console.log(line) });`;
-  const program = spawn(process.execPath, ['--input-type=module', '--eval', starter], {
+  const program = spawn(process.execPath, [...WITH_SOURCES, '--input-type=module', '--eval', starter], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const pid = await new Promise<number>((done) =>

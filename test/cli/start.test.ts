@@ -2,16 +2,16 @@
 import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ROOT } from '../support/program.ts';
 
-/** Logs each call, waits for the file of NPM_WAITS_FOR, and installs a Node.js and one program. */
+/** Logs each call, waits for the file of NPM_WAITS_FOR, and installs one program. */
 const NPM = `
-import { appendFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 const parent = process.ppid;
 appendFileSync(process.env.NPM_LOG, process.argv.slice(2).join(' ') + '\\n');
 if (process.env.NPM_FAILS) { console.error('npm error code ENOTFOUND\\nnpm error no such host'); process.exit(1); }
@@ -20,30 +20,24 @@ const file = process.env.NPM_WAITS_FOR;
 while (file && !existsSync(file) && process.ppid === parent) await new Promise((done) => setTimeout(done, 20));
 // Orphaned by a killed start, and with its directory removed, Node.js would spin while it reports the error.
 if (process.ppid !== parent) process.kill(process.pid, 'SIGKILL');
-const bundled = 'node_modules/node-' + process.platform + '-' + process.arch + '/bin';
-mkdirSync(bundled, { recursive: true });
-if (process.env.NPM_NODE) writeFileSync(bundled + '/node', process.env.NPM_NODE, { mode: 0o755 });
-else symlinkSync(process.execPath, bundled + '/node');
-symlinkSync('../../' + bundled + '/node', 'node_modules/.bin/node');
 writeFileSync('node_modules/.bin/hello', '#!/bin/sh\\necho "hello $*"; exit 7\\n', { mode: 0o755 });
 `;
 const MAIN = `
-const args: string[] = process.argv.slice(2);
+const args = process.argv.slice(2);
 if (args[0] === 'wait') {
   process.on('SIGTERM', () => process.exit(5));
-  process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
   console.log('ready');
   setInterval(() => {}, 1000);
 } else {
-  console.log(JSON.stringify(args));
+  console.log(args[0] === 'node' ? process.execPath : JSON.stringify(args));
   process.exitCode = 3;
-  process.channel?.unref();
 }
 `;
 
 /** What runs before there are dependencies. */
 const PLAIN_JAVASCRIPT = [
   ...['src/cli/start.mjs', 'src/cli/install.mjs', 'src/cli/head-start.mjs'],
+  ...['src/cli/start-error.mjs', 'src/cli/prepare-clone.mjs'],
   ...[
     'src/support/lock.mjs',
     'src/support/cache-directory.mjs',
@@ -57,12 +51,15 @@ const PLAIN_JAVASCRIPT = [
 let project: string;
 beforeEach(async () => {
   project = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
-  for (const folder of ['src/cli', 'src/support/program', 'src/lab/image', 'npm'])
+  for (const folder of ['src/cli', 'src/support/program', 'src/lab/image', 'src/build', 'dist/cli', 'npm'])
     await mkdir(join(project, folder), { recursive: true });
   for (const file of PLAIN_JAVASCRIPT) await copyFile(join(ROOT, file), join(project, file));
   await writeFile(join(project, 'package.json'), '{"type":"module"}');
   await writeFile(join(project, 'package-lock.json'), '{}');
-  await writeFile(join(project, 'src/cli/main.ts'), MAIN);
+  // dist.test.ts has the real one, which needs the dependencies.
+  const compiled = `export const updateDist = async () => new URL('../../dist/', import.meta.url);`;
+  await writeFile(join(project, 'src/build/dist.mjs'), compiled);
+  await writeFile(join(project, 'dist/cli/main.js'), MAIN);
   await writeFile(join(project, 'npm/npm-cli.js'), NPM);
 });
 afterEach(() => rm(project, { recursive: true, force: true }));
@@ -183,27 +180,22 @@ test('runs a program in node_modules/.bin with exec, and passes on its exit code
   expect(await start(['exec', 'hello', 'you'])).toMatchObject({ exitCode: 7, stdout: 'hello you' });
 });
 
-// What a program that is linked against glibc does on Alpine: its loader is missing.
-const WITHOUT_LOADER = '#!/lib/no-such-loader.so\n';
-
-test('uses the running Node.js where the included one can’t start, also for programs in node_modules/.bin', async () => {
-  const env = { NPM_NODE: WITHOUT_LOADER, PATH: `${dirname(process.execPath)}:${process.env['PATH']}` };
-  expect(await start(['list'], env)).toMatchObject({ exitCode: 3, stdout: '["list"]' });
-  await writeFile(join(project, 'node_modules/.bin/print'), '#!/usr/bin/env node\nconsole.log("ran")\n', {
-    mode: 0o755,
-  });
-  expect(await start(['exec', 'print'], env)).toMatchObject({ exitCode: 0, stdout: 'ran' });
+test('runs in the Node.js that started it, also at the first start', async () => {
+  expect((await start(['node'])).stdout).toBe(process.execPath);
 });
 
-test('refuses a Node.js without `await using` where none is included', async () => {
-  const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '22.24.0' } })`;
-  const { exitCode, stderr } = await start(['list'], {
-    NPM_NODE: WITHOUT_LOADER,
-    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(older)}`,
-  });
-  expect(exitCode).toBe(2);
-  expect(stderr).toContain('expected Node.js 24 or newer, got 22.24.0');
-});
+test.each(['18.20.4', '20.18.3', '21.7.3', '22.11.0'])(
+  'refuses Node.js %s before it installs anything',
+  async (node) => {
+    const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${node}' } })`;
+    const { exitCode, stderr } = await start(['list'], {
+      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(older)}`,
+    });
+    expect(exitCode).toBe(2);
+    expect(stderr).toContain(`expected Node.js 20.19, 22.12 or newer, got ${node}`);
+    expect(await installs()).toBe(0);
+  },
+);
 
 test('npm link changes no file of the repository: its programs are executable already', async () => {
   const { bin } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as {
@@ -219,17 +211,9 @@ test('exits with 64 for exec of a missing program', async () => {
   expect(stderr).toContain('expected a program in node_modules/.bin, got "nope"');
 });
 
-test('passes on a signal, and exits with the exit code of the program', async () => {
+test('leaves a signal to the program, and exits with its exit code', async () => {
   const waiting = start(['wait']);
   await once(waiting.stdout, 'data');
   waiting.kill('SIGTERM');
   expect(await waiting).toMatchObject({ exitCode: 5 });
-});
-
-test('ends the program when start.mjs is killed', async () => {
-  const waiting = start(['wait']);
-  await once(waiting.stdout, 'data');
-  waiting.kill('SIGKILL');
-  // Resolves only when standard output is closed, which the program inherited.
-  expect(await waiting).toMatchObject({ signal: 'SIGKILL' });
 });

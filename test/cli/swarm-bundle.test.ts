@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildBundle } from '../../bundle/build.mjs';
 import { type Bundle, writeBundle } from '../support/bundle.ts';
 import { swarmDrill } from '../support/program.ts';
+import { folderOfNode } from '../support/conda-forge.ts';
 
 let bundle: Bundle;
 beforeAll(async () => (bundle = await writeBundle()), 240_000);
@@ -26,10 +27,11 @@ test('it is one file of less than 10 MB, with the licenses of what it contains',
   for (const name of packages) expect(text).toMatch(new RegExp(`^// ${name} \\d[^:]*: \\S`, 'm'));
 });
 
-test.each(['oldest', 'current'] as const)(
+test.for(['oldest', 'current'])(
   'prints help and refuses wrong usage, with the %s Node.js',
-  async (age) => {
-    const node = bundle.nodes[age];
+  { timeout: 240_000 },
+  async (age, context) => {
+    const node = age === 'oldest' ? `${await folderOfNode(context, '20.9')}/node` : process.execPath;
     const help = await run(node, [bundle.file, 'swarm', 'backup', '--help']);
     expect(help).toMatchObject({ exitCode: 0, stderr: '' });
     const original = await swarmDrill('swarm', 'backup', '--help');
@@ -54,13 +56,7 @@ test.each(['oldest', 'current'] as const)(
 );
 
 test('it is a command where it has that name in a directory of PATH, and can write itself', async () => {
-  const written = await run(bundle.nodes.current, [
-    bundle.file,
-    'swarm',
-    'bundle',
-    '--output',
-    'swarm-drill',
-  ]);
+  const written = await run(process.execPath, [bundle.file, 'swarm', 'bundle', '--output', 'swarm-drill']);
   expect(written).toMatchObject({ exitCode: 0, stderr: '' });
   const command = join(bundle.directory, 'swarm-drill');
   expect(await readFile(command)).toEqual(await readFile(bundle.file));
@@ -77,7 +73,7 @@ test('it is a command where it has that name in a directory of PATH, and can wri
 test('refuses an older Node.js in words', async () => {
   const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.8.1' } })`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(older)}`;
-  const { exitCode, stderr } = await run(bundle.nodes.current, [preload, bundle.file, '--version']);
+  const { exitCode, stderr } = await run(process.execPath, [preload, bundle.file, '--version']);
   expect({ exitCode, stderr }).toEqual({
     exitCode: 2,
     stderr: 'swarm-drill: expected Node.js 20.9 or newer, got 20.8.1',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../src/report/schema.ts';
-import { ROOT, swarmDrill } from '../support/program.ts';
+import { ROOT, swarmDrill, WITH_SOURCES } from '../support/program.ts';
 
 interface Outcome extends Pick<Report, 'verdict' | 'reason' | 'failure' | 'checks'> {
   /** The line of the statement. */
@@ -119,7 +119,9 @@ beforeAll(async () => {
       join(home, names[index] ?? ''),
       `export const work = async () => { ${statement} ${pause} };\nexport const phase = '${phase}';\n${OWN}`,
     );
-  const { stdout } = await execa(process.execPath, [join(home, 'runner.ts'), ...names], { cwd: home });
+  const { stdout } = await execa(process.execPath, [...WITH_SOURCES, join(home, 'runner.ts'), ...names], {
+    cwd: home,
+  });
   const results = JSON.parse(stdout) as Outcome[];
   outcomes = new Map(all.map(({ statement }, index) => [statement, results[index] as Outcome]));
   await rm(home, { recursive: true });

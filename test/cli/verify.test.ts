@@ -63,7 +63,7 @@ test('refuses an archive of the reports, and says to unpack it', async () => {
 });
 
 test('verifies twenty drills in about a second of processor time', async () => {
-  const main = path.join(ROOT, 'src/cli/main.ts');
+  const main = path.join(ROOT, 'dist/cli/main.js');
   // The shell's `times` prints the processor time of the shell, then of its children: user and system.
   const { stdout } = await execa('bash', [
     '-c',

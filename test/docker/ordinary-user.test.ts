@@ -15,6 +15,7 @@ import { findLabelled } from '../../src/lab/sweep.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { canHostDocker, DockerHost } from '../support/docker/docker-host.ts';
+import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 
 /** The only image of the user's application, which needs a login. */
 const PRIVATE = 'registry.example/shop/db:1';

@@ -93,14 +93,14 @@ test(
 
 test('the library can be imported, and refuses a Node.js that is too old in words', async () => {
   const program = `import('swarm-drill').then(({ drill }) => console.log(typeof drill), ({ message }) => console.log(message))`;
-  expect((await project.run('npx', 'node', '-e', program)).stdout).toBe('function');
+  expect((await project.run('node', '-e', program)).stdout).toBe('function');
   // Vitest is not installed there.
   const tests = `import('swarm-drill/vitest').then(({ drills }) => console.log(drills().test.name))`;
-  expect((await project.run('npx', 'node', '-e', tests)).stdout).toBe('drills');
-  const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.20.2' } })`;
+  expect((await project.run('node', '-e', tests)).stdout).toBe('drills');
+  const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.18.3' } })`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(older)}`;
-  expect((await project.run('npx', 'node', preload, '-e', program)).stdout).toContain(
-    'importing swarm-drill needs Node.js 22 or newer, this is 20.20.2',
+  expect((await project.run('node', preload, '-e', program)).stdout).toContain(
+    'expected Node.js 20.19, 22.12 or newer, got 20.18.3',
   );
 });
 

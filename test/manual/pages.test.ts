@@ -1,5 +1,4 @@
 // Somebody follows the pages of the manual, one after the other, in the project of their sample: each file and command as it is printed.
-import { globSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -8,6 +7,7 @@ import { hasPrograms } from '../programs/store/tools.ts';
 import { ROOT } from '../support/program.ts';
 import { SampleProject } from '../support/manual/sample-project.ts';
 import { blocksOf, walk } from '../support/manual/walk.ts';
+import { globSync } from '../../src/support/backports/backports.ts';
 
 /** Pages with a test of their own, which sets up what their commands need. */
 const ELSEWHERE = ['docs/reference/verify-by-hand.md'];

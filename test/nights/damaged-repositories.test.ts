@@ -8,6 +8,7 @@ import { findGone } from '../../src/contents/gone.ts';
 import { createStage, hasPrograms } from '../programs/store/tools.ts';
 import type { Night } from '../support/read-night.ts';
 import { initRestic } from '../support/restic.ts';
+import { WITH_SOURCES } from '../support/program.ts';
 
 const READ_NIGHT = fileURLToPath(new URL('../support/read-night.ts', import.meta.url));
 
@@ -64,7 +65,9 @@ test.concurrent.for(['restic', 'borg'] as const)(
     const read = async (repository: string): Promise<Night> => {
       const source = JSON.stringify({ [name]: repository, env: join(path, 'backup.env') });
       const cache = { SWARM_DRILL_CACHE: join(path, 'cache') };
-      return JSON.parse(await stage.run(cache, process.execPath, READ_NIGHT, source, shop)) as Night;
+      return JSON.parse(
+        await stage.run(cache, process.execPath, ...WITH_SOURCES, READ_NIGHT, source, shop),
+      ) as Night;
     };
 
     await writeFile(join(path, 'backup.env'), 'RESTIC_PASSWORD=secret\nBORG_PASSPHRASE=secret\n');

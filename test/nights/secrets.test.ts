@@ -21,6 +21,7 @@ import { HttpServer } from '../support/http-server.ts';
 import { swarmDrillWith } from '../support/program.ts';
 import { SecretListener } from '../support/secret-listener.ts';
 import { initRestic } from '../support/restic.ts';
+import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 
 const PLACES = [
   ...['password of the store', 'token of fetch', 'password of the database', 'variable', 'external secret'],

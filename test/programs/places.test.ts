@@ -12,6 +12,7 @@ import type { BackupDrillInput } from '../../src/stack/drill-file/definition.ts'
 import { listFiles } from '../../src/stack/deploy/host-files.ts';
 import { findTargets, withFullPaths } from '../../src/stack/drill-file/targets.ts';
 import { storesOf } from '../../src/stack/stored/find-stored.ts';
+import { groupBy } from '../../src/support/backports/backports.ts';
 
 let home = '';
 /** The project; its name is no problem either. */
@@ -53,9 +54,9 @@ async function look(
     from,
   }: Partial<Pick<BackupDrillInput, 'restore'>> & { folder?: string; from?: string } = {},
 ) {
-  const services = Object.groupBy(mounts, (mount) => /^(\w+): /.exec(mount)?.[1] ?? 'web');
+  const services = groupBy(mounts, (mount) => /^(\w+): /.exec(mount)?.[1] ?? 'web');
   const file = join(project, folder, 'shop.yml');
-  const compose = Object.entries(services).map(([name, own = []]) => [
+  const compose = [...services].map(([name, own]) => [
     name,
     { image: name, volumes: own.map((mount) => mount.replace(/^\w+: /, '')) },
   ]);

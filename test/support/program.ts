@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 
 export const ROOT = join(import.meta.dirname, '../..');
-export const MAIN = join(ROOT, 'src/cli/main.ts');
+export const MAIN = join(ROOT, 'dist/cli/main.js');
+/** Arguments of Node.js for a script that is in TypeScript, or imports sources. */
+export const WITH_SOURCES = ['--import', join(ROOT, 'src/build/register.mjs')];
 
 export interface ProgramResult {
   readonly exitCode: number | undefined;

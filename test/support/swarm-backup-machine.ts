@@ -80,7 +80,7 @@ export async function openMachine(drill: string): Promise<Machine> {
     sh,
     ok,
     async swarm(args) {
-      const output = await sh(`/opt/node /opt/src/cli/main.ts swarm ${args} --json`);
+      const output = await sh(`/opt/node /opt/dist/cli/main.js swarm ${args} --json`);
       return {
         ...output,
         json: output.stdout === '' ? {} : (JSON.parse(output.stdout) as Record<string, unknown>),
@@ -94,13 +94,14 @@ export async function openMachine(drill: string): Promise<Machine> {
 function projectAsTar(): Readable {
   const node = process.execPath.slice(1);
   const args = [
-    ...['--create', '--dereference', '--anchored', '--exclude=node_modules/node-linux-*'],
+    ...['--create', '--dereference'],
     ...[
       `--transform=s,^${node}$,node,`,
       '--directory',
       ROOT,
       'package.json',
       'src',
+      'dist',
       'fixtures',
       'node_modules',
     ],

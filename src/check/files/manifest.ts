@@ -2,10 +2,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { Exclusion } from '../../model/check.ts';
 import { DrillError } from '../../support/errors.ts';
 import type { Node } from '../../swarm/node/node.ts';
+import { compressInMemory, decompressInMemory } from '../../support/compress-in-memory.ts';
+import { iterate } from '../../support/backports/backports.ts';
 import type { Entry } from './entry.ts';
 import { areNamesHidden } from './without-names.ts';
 
@@ -79,14 +80,14 @@ export async function keepManifest(
     hash.update(chunk);
     waiting.push(chunk);
     size += chunk.length;
-    if (size % PART < chunk.length) parts.push(zstdCompressSync(Buffer.concat(waiting.splice(0))));
+    if (size % PART < chunk.length) parts.push(compressInMemory(Buffer.concat(waiting.splice(0))));
     for (let at = -1; (at = chunk.indexOf('\n', at + 1)) >= 0;) entries++;
   }
-  parts.push(zstdCompressSync(Buffer.concat(waiting)));
+  parts.push(compressInMemory(Buffer.concat(waiting)));
   const facts = { entries, sha256: hash.digest('hex'), excluded: await end() };
   // Not enumerable: manifests with the same facts are equal, also for a test runner.
   return Object.defineProperty(facts, Symbol.asyncIterator, {
-    value: () => entriesOf(parts.values().map((part) => zstdDecompressSync(part))),
+    value: () => entriesOf(iterate(parts).map((part) => decompressInMemory(part))),
   }) as unknown as FileManifest;
 }
 

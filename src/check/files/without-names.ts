@@ -1,4 +1,5 @@
 // How files of production differ, in numbers: reports name folders at the top of such a volume, and nothing below them.
+import { groupBy } from '../../support/backports/backports.ts';
 import { nameOf } from './entry.ts';
 
 /** Full names of the volumes with such files. A drill runs in a process of its own, and they are forgotten with it. */
@@ -28,7 +29,7 @@ export const countByFolder = (
   differences: Readonly<Record<keyof typeof WORDS, readonly NamedDifference[]>>,
 ): string[] =>
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
-    [...Map.groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
+    [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
       return `${folder}: ${all} ${WORDS[kind]}`;
     }),

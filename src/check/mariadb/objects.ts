@@ -5,6 +5,7 @@ import { secretDigest } from '../../support/sha256.ts';
 import type { Objects } from '../../swarm/inventory.ts';
 import { differencesBetween } from '../inventory.ts';
 import { compareDatabases, type DatabaseDifferences, type DatabaseObjects } from '../postgres/catalog.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 
 /** Runs SQL and returns a line for each row, with tabs between its columns. `mariadbQuery` gives one. */
 export type MariadbQuery = (sql: string) => Promise<readonly string[]>;
@@ -89,7 +90,7 @@ async function readRows(
   const columns = await query(
     `SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = ${quoteText(database)} ORDER BY table_name, ordinal_position`,
   );
-  const values = Map.groupBy(
+  const values = groupBy(
     columns.map((line) => line.split('\t') as [table: string, column: string]),
     ([table]) => table,
   );

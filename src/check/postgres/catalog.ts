@@ -2,6 +2,7 @@
 // catalogs themselves: everything is compared that not-compared.ts does not list, in every version of Postgres.
 import type { Objects } from '../../swarm/inventory.ts';
 import { differencesBetween } from '../inventory.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { NAME_TYPES, type Catalog } from './catalog-columns.ts';
 import { FIRST_USER_OBJECT } from '../../support/sql.ts';
 import { selectRows } from './catalog-rows.ts';
@@ -37,7 +38,7 @@ const OWN_SCHEMAS = /^(pg_(toast|temp_\d+|toast_temp_\d+)\b|information_schema\.
 
 /** Rows without a name that is unique, such as the triggers of foreign keys, are compared as a list. */
 function objectsIn(rows: readonly CatalogRow[], part: 'definition' | 'access'): Objects {
-  const byName = Map.groupBy(
+  const byName = groupBy(
     rows.filter((row) => Object.keys(row[part]).length > 0),
     ({ catalog, key }) => [catalog, ...key.filter((one) => one !== null)].join(' '),
   );

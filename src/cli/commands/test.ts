@@ -31,7 +31,7 @@ export const testSubcommand = new Command('test')
   .action(async (args: string[]) => {
     const { parseCLI, startVitest } = await import('vitest/node');
     const { filter, options } = parseCLI(['vitest', ...args]);
-    const vitest = await startVitest(filter, {
+    const vitest = await startVitest('test', filter, {
       root: PACKAGE,
       watch: false,
       project: ['!drills', ...SEPARATE.map((name) => `!${name}`)],

@@ -4,6 +4,7 @@ import type { OtherDrills } from '../../drill/runtime.ts';
 import { writeDrillReport } from '../../report/write.ts';
 import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
+import { hideCryptoWarning } from '../quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
 import { askForBackup } from '../../stack/typescript/declared-stores.ts';
 import { createRuntime } from './runtime.ts';
@@ -13,6 +14,7 @@ import { diedOf, type DrillEnd, type Start, type ToDrill } from './messages.ts';
 import { watchUnhandled } from './unhandled.ts';
 
 endWithProgram();
+hideCryptoWarning();
 const unhandled = watchUnhandled();
 process.once('message', (message) => void serve(message as Start));
 

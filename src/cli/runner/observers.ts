@@ -14,6 +14,7 @@ import { toJson } from '../../report/write.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { createPalette } from '../terminal/palette.ts';
 import { formatSummary } from '../terminal/summary.ts';
+import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { type EvidenceOptions, loadEvidenceTools, type Print, recordEvidence } from './evidence.ts';
 import type { RunSettings } from '../jobs/settings.ts';
 

@@ -1,5 +1,4 @@
 // Finds the drills of the project: each file is drills/<name>.drill.ts, or any other in the project that is named by its path.
-import './library.ts';
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -11,6 +10,8 @@ import { describeError, DrillError, hintOf, reasonOf, usage } from '../../suppor
 import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import { loadOwnCode } from '../jobs/unhandled.ts';
+import { groupBy } from '../../support/backports/backports.ts';
+import { loadTypeScript } from '../../loader/loader.mjs';
 
 const SUFFIXES = '*.drill.ts or *.drill.yml';
 
@@ -46,7 +47,7 @@ export async function findDrills(names: readonly string[]): Promise<Drill[]> {
       );
     found.push(...meant);
   }
-  return [...Map.groupBy(found, ({ name }) => name).values()].flatMap(requireOneFile);
+  return [...groupBy(found, ({ name }) => name).values()].flatMap(requireOneFile);
 }
 
 interface Startable extends Pick<Drill, 'name'> {
@@ -136,10 +137,18 @@ async function importDrill(file: string): Promise<void> {
     await loadDrillFile(file);
     return;
   }
+  await prepareForTypeScript();
   const { default: declared } = (await loadOwnCode(() => import(pathToFileURL(file).href))) as {
     readonly default?: unknown;
   };
   await declared;
+}
+
+async function prepareForTypeScript(): Promise<void> {
+  // First, because each import takes several times as long afterwards in Node.js 20.
+  await Promise.all([import('../../index.ts'), import('../../workload.ts')]);
+  if (!('AsyncDisposableStack' in globalThis)) await import('../../loader/newer-globals.mjs');
+  loadTypeScript();
 }
 
 /** Drills are known by name, also in the directory of a run: of two with one name, only one would run. */
@@ -160,7 +169,7 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
 const withoutLoader = (trace: string): string =>
   trace
     .split('\n')
-    .filter((line) => !/^ +at .*(node:internal|\/(src|dist)\/cli\/)/.test(line))
+    .filter((line) => !/^ +at .*(node:internal|\/dist\/(cli|loader)\/)/.test(line))
     .join('\n');
 
 const noDrills = (project = PROJECT): Error =>

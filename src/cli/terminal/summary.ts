@@ -5,13 +5,14 @@ import { describeGain } from '../../report/concurrency.ts';
 import type { Report, Run } from '../../report/schema.ts';
 import { buildChanges } from '../../report/view/drill/changes-view.ts';
 import { formatLongDate, formatObjective, formatTime, NOT_MEASURED } from '../../report/view/format.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import type { Palette } from './palette.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(run: Run, directory: string | null, colours: Palette): string {
   const isStarted = ({ failure }: Report): boolean => failure?.phase !== 'plan';
   const drills = run.drills.filter(isStarted).flatMap((report) => ['', ...formatDrill(report, colours)]);
-  const byReason = Map.groupBy(
+  const byReason = groupBy(
     run.drills.filter((report) => !isStarted(report)),
     ({ reason }) => reason,
   );

@@ -1,10 +1,8 @@
-// Loads a drill anew after each change: Node.js keeps a module for as long as the process runs, unless its address is another one.
-import { registerHooks } from 'node:module';
-import { fileURLToPath } from 'node:url';
+// Loads a drill anew after each change.
 import { declaredDrills } from '../../drill/drill.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import type { Drill } from '../../drill/plan.ts';
-import { isOwnCode } from '../../drill/verdict/own-code.ts';
+import { forgetProjectFiles, takeImportedFiles } from '../../loader/loader.mjs';
 import { usage } from '../../support/errors.ts';
 import { onTextRead } from '../../support/read-text.ts';
 import { loadDrills } from '../select/drill-files.ts';
@@ -15,26 +13,17 @@ export interface Loaded {
   readonly files: readonly string[];
 }
 
-let generation = 0;
 let files = new Set<string>();
 
-registerHooks({
-  resolve(specifier, context, next) {
-    const resolved = next(specifier, context);
-    if (!resolved.url.startsWith('file:')) return resolved;
-    const path = fileURLToPath(resolved.url);
-    if (!isOwnCode({ path, line: '' })) return resolved;
-    files.add(path);
-    return { ...resolved, url: `${resolved.url}?save=${generation}` };
-  },
-});
-
 /** Returns the files that the last attempt has read, also if it failed. */
-export const filesOfDrill = (): readonly string[] => [...files];
+export function filesOfDrill(): readonly string[] {
+  for (const file of takeImportedFiles()) files.add(file);
+  return [...files];
+}
 
 /** @throws DrillError `usage` with the line of a mistake */
 export async function loadAnew({ name, file }: DrillFile): Promise<Loaded> {
-  generation += 1;
+  forgetProjectFiles();
   files = new Set([file]);
   const before = declaredDrills().length;
   using _reading = onTextRead((path) => files.add(path));

@@ -31,8 +31,8 @@ export function followChain({ certificate, embedded, pinned, at }: Link): void {
     throw new Unreadable('token: its certificate is not for time-stamps', TIME_STAMPING, usages.join(', '));
   const trusted = pinned.map((der) => new X509Certificate(der));
   const known = [signer, ...embedded.map((der) => new X509Certificate(der))];
-  const isValid = ({ validFromDate, validToDate }: X509Certificate): boolean =>
-    validFromDate <= at && at <= validToDate;
+  const isValid = ({ validFrom, validTo }: X509Certificate): boolean =>
+    new Date(validFrom) <= at && at <= new Date(validTo);
   if (has(addIssued(trusted.filter(isValid), known.filter(isValid)), signer)) return;
   const all = addIssued(trusted, known);
   if (!has(all, signer))
@@ -41,10 +41,10 @@ export function followChain({ certificate, embedded, pinned, at }: Link): void {
       'an issuer in the pinned chain',
       signer.issuer.replaceAll('\n', ', '),
     );
-  const { subject, validFromDate, validToDate } = [signer, ...all].find((one) => !isValid(one)) ?? signer;
+  const { subject, validFrom, validTo } = [signer, ...all].find((one) => !isValid(one)) ?? signer;
   throw new Unreadable(
     `token: the certificate of ${subject.replaceAll('\n', ', ')} was not valid at its time`,
-    `${validFromDate.toISOString()} to ${validToDate.toISOString()}`,
+    `${new Date(validFrom).toISOString()} to ${new Date(validTo).toISOString()}`,
     at.toISOString(),
   );
 }

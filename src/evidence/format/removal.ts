@@ -1,4 +1,5 @@
 // The removal of a run's files has its own signature. The signed head of the ledger is not enough: the next run signs whatever was added by then.
+import { groupBy } from '../../support/backports/backports.ts';
 import { type Bundle, signPayload, verifySignature } from './bundle.ts';
 import { parseDuration } from './duration.ts';
 import { NOTHING_STARTED } from './files.ts';
@@ -37,7 +38,7 @@ export function listRemovals(entries: readonly LedgerEntry[]) {
   const removals = entries.filter((entry) => entry.event === 'removed');
   const starts = new Map(entries.flatMap((entry) => (entry.event === 'start' ? [[entry.run, entry]] : [])));
   const ends = new Map(entries.filter(isEnd).map((end) => [end.run, end]));
-  return [...Map.groupBy(removals, ({ run }) => run)].flatMap(([run, own]) => {
+  return [...groupBy(removals, ({ run }) => run)].flatMap(([run, own]) => {
     // Later entries only add a signature.
     const [first] = own;
     if (!first || first.reason.startsWith(NOTHING_STARTED)) return [];

@@ -10,7 +10,7 @@ const FaultRecord = z.object({
   faults: z.array(Fault.omit({ caught: true })),
 });
 
-export const FAULTS_FILE = join(import.meta.dirname, 'faults.json');
+const FAULTS_FILE = join(import.meta.dirname, 'faults.json');
 
 /** Returns the record; an empty one if the file is missing or damaged, since evidence never stops a run. */
 export async function readFaults(file = FAULTS_FILE): Promise<readonly Fault[]> {

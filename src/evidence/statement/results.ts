@@ -3,6 +3,7 @@ import type { Report, Run } from '../../report/schema.ts';
 import type { Exclusion } from '../format/facts.ts';
 import type { Fault, TestResult } from '../format/predicate.ts';
 import type { Subject } from '../format/statement.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { findCaught } from './faults.ts';
 
 /** The check that the vault shares nothing with the swarm, and is the one from before the disaster. */
@@ -88,7 +89,7 @@ export function buildScope(run: Run, stated: readonly Exclusion[]) {
     coverage.map(({ excluded: leftOut, ...row }) => ({ drill, leftOut, ...row })),
   );
   // What at least one drill had, or could not count, and no drill compared.
-  const uncovered = [...Map.groupBy(objects, ({ object }) => object)].filter(
+  const uncovered = [...groupBy(objects, ({ object }) => object)].filter(
     ([, of]) => of.every(({ checkedBy }) => checkedBy.length === 0) && of.some(({ count }) => count !== 0),
   );
   return {

@@ -3,6 +3,7 @@ import { failedIn } from '../format/closings.ts';
 import { FILES_HERE } from '../format/files.ts';
 import { isEnd, type LedgerEntry, type StartEntry } from '../format/ledger.ts';
 import type { StoredRun } from '../format/run.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import type { Reports } from './reports.ts';
 
 export type AbsentRun = ReturnType<typeof listAbsent>[number];
@@ -18,7 +19,7 @@ export function listAbsent(reports: Reports) {
   const entries = ledger?.entries ?? [];
   const places = new Set(entries.filter(isStart).filter(isHere).map(placeOf));
   const merged = listMerged(reports);
-  const runs = [...Map.groupBy(entries, ({ run }) => run).values()].filter((all) => !all.some(isHere));
+  const runs = [...groupBy(entries, ({ run }) => run).values()].filter((all) => !all.some(isHere));
   return runs
     .flatMap((all) => {
       const start = all.find(isStart);

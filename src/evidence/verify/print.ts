@@ -4,6 +4,7 @@ import { count } from '../../support/count.ts';
 import { NOTHING_STARTED } from '../format/files.ts';
 import type { Problem } from '../format/json.ts';
 import { shortId } from '../format/keys.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { type Outcome, type PointResult, POINTS } from './result.ts';
 import type { Verification } from './verify.ts';
 
@@ -99,7 +100,7 @@ function renderPoint(number: string, title: string, results: readonly PointResul
   const lines = (pick: (result: PointResult) => readonly string[]): string[] => {
     const all = results.flatMap((result) => pick(result).map((line) => ({ line, run: result.run })));
     // A line that is the same for many nights is printed once.
-    return [...Map.groupBy(all, ({ line }) => line)].map(([line, same]) => {
+    return [...groupBy(all, ({ line }) => line)].map(([line, same]) => {
       const [first, last] = [same[0]?.run, same.at(-1)?.run];
       const place = same.length > 1 ? `${same.length} runs, ${first} to ${last}` : first;
       return several ? `${place}: ${line}` : line;

@@ -7,6 +7,7 @@ import { namedEngine } from '../engine/contexts.ts';
 import { findEngine, openEndpoint } from '../engine/endpoint.ts';
 import { ignoreNotFound } from '../engine/errors.ts';
 import type { ImageFact } from '../lab.ts';
+import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import type { ImageLoad, ImageSource } from './find.ts';
 import { askFor } from '../image/availability.ts';
 import { requireEmulation } from '../image/emulation.ts';

@@ -1,6 +1,7 @@
 // Characters that a dump lost: `utf8` of MariaDB and MySQL has no emoji, and the dump program writes a question mark for each.
 import { count } from '../../support/count.ts';
 import { quoteName, quoteText, unescapePrinted } from '../../support/mariadb-sql.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { query, type MariadbServer } from './server.ts';
 
 /** More would take too long, and a table that loses one loses many. */
@@ -21,7 +22,7 @@ export async function warnOfLostCharacters(
     `SELECT table_schema, table_name, column_name FROM information_schema.columns JOIN information_schema.tables USING (table_schema, table_name)
       WHERE table_type = 'BASE TABLE' AND character_set_name = 'utf8mb4' AND table_schema IN (${databases.map(quoteText).join(', ')})`,
   );
-  const tables = Map.groupBy(
+  const tables = groupBy(
     columns.map((line) => line.split('\t').map(unescapePrinted)),
     ([database = '', table = '']) => `${database}.${table}`,
   );

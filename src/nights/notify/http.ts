@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatSeconds, monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { causesOf, DrillError } from '../../support/errors.ts';
+import { fetchWithProxy } from '../../support/backports/backports.ts';
 import type { Message } from './message.ts';
 import { loginOf, type Secrets, withoutLogin } from './secret.ts';
 
@@ -90,7 +91,7 @@ export async function request(
   let response: Response;
   let text: string;
   try {
-    response = await fetch(withoutLogin(address), {
+    response = await fetchWithProxy(withoutLogin(address), {
       method,
       headers: { 'user-agent': 'swarm-drill', ...(authorization && { authorization }), ...headers },
       ...(body !== undefined && { body }),

@@ -1,5 +1,5 @@
 // Finds the runs of older releases that may show passwords and rows, and what keeps each from being changed. Nothing is written here.
-import { existsSync, globSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
@@ -15,6 +15,7 @@ import type { PastRun } from '../../history/past-run.ts';
 import { JOURNAL_FILE } from '../../report/write.ts';
 import { parseJournal } from '../../report/journal-reader.ts';
 import { buildReadableReport } from '../../report/readable-report.ts';
+import { globSync } from '../../support/backports/backports.ts';
 import { type CleanedJournal, cleanJournal } from './journal.ts';
 import { knowNamesIn, type Replacements, shownAgain } from './texts.ts';
 

@@ -1,6 +1,6 @@
 // Writes runs that nothing covers again, without what they should not show. Plans, statements and the ledger name files and each other by their
 // hashes, so these follow. Only the hash of what is changed here is replaced: what somebody else has changed still fails `verify`.
-import { existsSync, globSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { cp, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { LEDGER_FILE, PLAN_FILE, STATEMENT_FILE } from '../../evidence/format/files.ts';
@@ -13,6 +13,7 @@ import { parseLoosely } from '../../support/parse-loosely.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { harmlessLog } from '../../support/said/sentence.ts';
 import { sha256 } from '../../support/sha256.ts';
+import { globSync } from '../../support/backports/backports.ts';
 import type { PublishedRun } from './find.ts';
 import { differingTexts, type Replacements, replacing, withTexts } from './texts.ts';
 

@@ -2,6 +2,7 @@
 import type { ContainerSummary, Labels } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 
 /** Swarm sets it on each task, and `engine.py` on other containers that a runbook starts. */
 const SERVICE_LABEL = 'com.docker.swarm.service.name';
@@ -43,7 +44,7 @@ export async function listStarted(
   const { engine } = await swarm.manager();
   const services = (await engine.services.list()).map(({ Spec }) => [Spec.Name, true] as const);
   const containers = (await Promise.all(swarm.nodes.map((node) => listOwn(node.engine)))).flat();
-  const byService = Map.groupBy(containers, serviceOf);
+  const byService = groupBy(containers, serviceOf);
   const isAlive = ({ State }: { readonly State: string }): boolean =>
     ['running', 'restarting', 'paused'].includes(State);
   return new Map([...services, ...[...byService].map(([name, all]) => [name, all.some(isAlive)] as const)]);

@@ -16,6 +16,7 @@ import { STACK_LABEL } from '../../swarm/service/service-spec.ts';
 import { homeOf, type Session } from '../deploy/session.ts';
 import { commonFolders } from '../stored/search/top-folder.ts';
 import { type Tops, topsCollector } from '../stored/top-folders.ts';
+import { iterate } from '../../support/backports/backports.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
 
 /**
@@ -139,7 +140,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     if (!hasList) compared++;
     else if (count(found, -1) < 0) others.set(nameOf(found), found);
   }
-  const missing = Iterator.from(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
+  const missing = iterate(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
   const differences = missing.map((entry) => {
     const found = others.get(nameOf(entry));
     return `${entry.path}: ${found ? `expected ${describe(entry)}, got ${describe(found)}` : 'is missing'}`;

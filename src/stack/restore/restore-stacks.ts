@@ -14,6 +14,7 @@ import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
 import type { Unused } from '../stored/unused.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { loadDump, putDump } from './load-dumps.ts';
 import { compareArrived, createDestination } from './files.ts';
 import { loadWithTool } from './load/load-with-tool.ts';
@@ -145,15 +146,13 @@ export async function restoreStacks(
   await startServers(session, servicesOf(servers), limit, servicesOf(running));
   await Promise.all([
     // One after the other in each server: they create the same roles.
-    ...Map.groupBy(servers, ({ target }) => target.service)
-      .values()
-      .map(async (dumps) => {
-        for (const one of dumps) {
-          const { name } = one.target;
-          const loaded = await step(`load the dump of ${name}`, () => loadDump(session, one));
-          entries.set(name, { ...loaded, kind: 'dump' });
-        }
-      }),
+    ...[...groupBy(servers, ({ target }) => target.service).values()].map(async (dumps) => {
+      for (const one of dumps) {
+        const { name } = one.target;
+        const loaded = await step(`load the dump of ${name}`, () => loadDump(session, one));
+        entries.set(name, { ...loaded, kind: 'dump' });
+      }
+    }),
     ...running.map(runTool),
   ]);
   await step('let the other services start', () => releaseServices(session));

@@ -4,6 +4,7 @@ import { openDump } from '../../method/container/dump-format.ts';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
 import type { Store, StoredFile, StoredItem } from '../../store/store.ts';
 import type { FilesTarget } from '../drill-file/targets.ts';
+import { iterate } from '../../support/backports/backports.ts';
 
 /** Returns the entry of the backup if it is the mounted file itself; undefined for a folder, and for a tar of one. */
 export async function findMountedFile(
@@ -15,7 +16,7 @@ export async function findMountedFile(
   if (kind !== 'file' || !target.source.startsWith('/')) return undefined;
   if (target.isForRunbook !== true && (await isFolder(target, item))) return undefined;
   const point = (await store.points()).find(({ name }) => name === pointName);
-  return Iterator.from((await point?.list([path], true)) ?? []).find((one) => one.path === path);
+  return iterate((await point?.list([path], true)) ?? []).find((one) => one.path === path);
 }
 
 async function isFolder({ source }: FilesTarget, item: StoredItem): Promise<boolean> {

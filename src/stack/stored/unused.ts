@@ -10,6 +10,7 @@ import type { StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { type DumpTarget, type FilesTarget, isFromBackup, type Target } from '../drill-file/targets.ts';
 import { ownDatabaseOf } from '../drill-file/several-dumps.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import type { StoredTarget } from './find-stored.ts';
 import { databaseOfDump, dumpName, isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
 
@@ -59,7 +60,7 @@ export async function findUnused(stored: readonly StoredTarget[], read: Drill): 
   ];
   const unused = found.filter(({ path }) => !used.some((pattern) => overlaps(pattern, path)));
   const sorted = unused.toSorted((a, b) => Number(b.isNeeded) - Number(a.isNeeded));
-  return [...Map.groupBy(sorted, ({ pattern }) => pattern).values()].flatMap(([first]) => first ?? []);
+  return [...groupBy(sorted, ({ pattern }) => pattern).values()].flatMap(([first]) => first ?? []);
 }
 
 type Beside = Unused & Pick<StoredFile, 'path'>;

@@ -4,6 +4,7 @@ import type { CheckResult } from '../../model/check.ts';
 import { nameOf } from '../compose/names.ts';
 import type { Session } from '../deploy/session.ts';
 import type { Target } from '../drill-file/targets.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import type { RestoredStacks } from './restored.ts';
 
 interface Thing {
@@ -25,7 +26,7 @@ export function coverageOfStack(
       return { name, about: all.filter((one) => about.includes(one.name) || about.includes(one.fullName)) };
     });
   // What several stacks share is one thing.
-  return [...Map.groupBy(thingsOf(session, targets), ({ object }) => object)].map(([object, same]) => {
+  return [...groupBy(thingsOf(session, targets), ({ object }) => object)].map(([object, same]) => {
     const names = new Set(same.flatMap((one) => one.names));
     const checkedBy = checks
       .filter(({ about }) => about.some(({ fullName }) => names.has(fullName)))

@@ -9,6 +9,7 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import { asWritten } from '../compose/names.ts';
 import { runsSql } from '../databases/recognise.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** A service with a volume or a folder of the node. */
@@ -46,7 +47,7 @@ export function filesCanBeUsed(restored: RestoredStacks): Check[] {
         const uses = (await Promise.all(services.map((one) => listUses(session, one))))
           .flat()
           .filter(isRestored);
-        const places = [...Map.groupBy(uses, ({ source }) => source)];
+        const places = [...groupBy(uses, ({ source }) => source)];
         const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
         return summarise(seen.flat(), uses.length);
       },

@@ -7,6 +7,7 @@ import { createPrivateFolder } from '../../support/private-folder.ts';
 import { filter, runProgram, streamProgram } from '../../support/program/command.ts';
 import { decompressorFor, readStart } from '../../support/program/decompress.ts';
 import { decodeText } from '../../support/read-text.ts';
+import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 
 export interface Keys {
   /** A private key of GPG, or identities of age. Without one, GPG uses the keys of this account. */

@@ -1,6 +1,6 @@
 // Where a swarm file is written to and read from: a file of this machine for the commands, memory for a drill.
 import { createReadStream } from 'node:fs';
-import { open, readdir, rename, rm } from 'node:fs/promises';
+import { open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -42,9 +42,9 @@ export function fileTarget(path: string): BackupTarget {
       await removeAbandoned(dirname(path));
       await using file = await open(part, 'wx', 0o600);
       // The system names no path when a disk is full.
-      await file
-        .writeFile(chunks)
-        .catch((error: unknown) => Promise.reject(Object.assign(error as Error, { path })));
+      await writeFile(file, chunks).catch((error: unknown) =>
+        Promise.reject(Object.assign(error as Error, { path })),
+      );
       await file.sync();
     },
     async publish() {

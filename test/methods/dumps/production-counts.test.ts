@@ -11,6 +11,7 @@ import type { ServiceFacts, StackFacts } from '../../../src/stack/compose/facts.
 import type { DatabaseKind } from '../../../src/stack/databases/database.ts';
 import { countLines } from '../../../src/stack/init/count-lines.ts';
 import type { Swarm } from '../../../src/swarm/swarm.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());

@@ -11,7 +11,7 @@ import { type Machine, openMachine } from '../../support/swarm-backup-machine.ts
 const LEDGER = '/var/lib/swarm-drill/reports/ledger.jsonl';
 const NIGHTLY = 'swarm-drill@nightly.service';
 /** The machine has no npm: the program is started with the Node.js that was copied there. */
-const PROGRAM = '/opt/node /opt/src/cli/main.ts';
+const PROGRAM = '/opt/node /opt/dist/cli/main.js';
 
 let machine: Machine;
 beforeAll(async () => {

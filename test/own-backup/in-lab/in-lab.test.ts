@@ -13,6 +13,7 @@ import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { ownAddress, serveEngine, writesIn } from '../support/production.ts';
 import { COMPOSE, Shop } from '../support/shop.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 /** Removes production's containers and old snapshots, as companions do, and notes how that ended. */
 const TRY = `

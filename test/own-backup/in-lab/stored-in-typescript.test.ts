@@ -26,6 +26,7 @@ const LOSE_VOLUME = `
 
 const drillOf = (title: string, phases: string): string => `
 import { disasters, drill, minutes, recoveries, stack, storedBackup } from 'swarm-drill';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const shop = await stack({ shop: '../deploy/shop.yml' }, { dataOn: 'worker', images: '../images.tar' });
 const night = storedBackup({ restic: '../backup', env: '../ops/backup.env' });

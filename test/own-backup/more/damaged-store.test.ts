@@ -8,6 +8,7 @@ import { hasPrograms } from '../../programs/store/tools.ts';
 import { MAIN, ROOT } from '../../support/program.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const canRun = await hasPrograms({ restic: 'restic', borg: 'borgbackup' });
 

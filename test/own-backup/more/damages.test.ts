@@ -8,6 +8,7 @@ import { hasPrograms } from '../../programs/store/tools.ts';
 import { runDrills } from '../support/drills.ts';
 import { type Damage, dumpOfFullShop, ROLES } from '../support/full-shop.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const PICTURES = 451;
 const uploads = 'srv/volumes/shop_uploads/_data';

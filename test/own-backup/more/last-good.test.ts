@@ -7,6 +7,7 @@ import { DrillRun } from '../../support/drill-run.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { dumpOfFullShop, ROLES } from '../support/full-shop.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());

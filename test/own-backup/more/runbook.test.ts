@@ -10,6 +10,7 @@ import type { BackupDrillInput } from '../../../src/stack/drill-file/definition.
 import { sha256 } from '../../../src/support/sha256.ts';
 import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const IMAGE = 'registry.example.com/shop/pages:1';
 /** Only the runbook starts it. */

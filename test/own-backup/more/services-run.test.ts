@@ -10,6 +10,7 @@ import { DrillRun } from '../../support/drill-run.ts';
 import { MAIN, ROOT } from '../../support/program.ts';
 import { dumpOfShop } from '../support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../support/shop.ts';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { pickItem } from '../../../src/store/pick.ts';
 import { everyPlace } from '../../../src/support/private-places.ts';
 import { openStore } from '../../../src/store/open.ts';
+import { WITH_SOURCES } from '../../support/program.ts';
 import { createStage, hasPrograms, listRestored, readText, type Stage } from './tools.ts';
 
 const now = new Date('2024-12-20T12:00:00Z');
@@ -305,7 +306,7 @@ describe.skipIf(!(await hasPrograms({ gpg: 'gpg' })))('encrypted with GPG', () =
       unseal(input, { passphrase: ${JSON.stringify(PASSPHRASE)} });
       setInterval(() => console.log('waits'), 500);`;
     await writeFile(join(stage.path, 'killed.ts'), script);
-    const running = execa(process.execPath, ['killed.ts'], {
+    const running = execa(process.execPath, [...WITH_SOURCES, 'killed.ts'], {
       cwd: stage.path,
       reject: false,
     });

@@ -17,6 +17,7 @@ import { processesWith } from '../../support/processes.ts';
 import { toolOrUnproven } from '../../support/tools.ts';
 import { createKey, type GpgKey } from '../../support/gpg-key.ts';
 import { initRestic } from '../../support/restic.ts';
+import { WITH_SOURCES } from '../../support/program.ts';
 import { createStage, hasPrograms, type Stage } from './tools.ts';
 
 /** More than fits into a pipe, so that a program that nobody reads from would wait for ever. */
@@ -158,7 +159,7 @@ describe.skipIf(!hasTools)('with a private key of GPG', () => {
         head -c 1M /dev/zero >"$place/ballast" 2>/dev/null || true
       done
       exec "$@"`;
-    const node = [process.execPath, '--input-type=module', '-e', code];
+    const node = [process.execPath, ...WITH_SOURCES, '--input-type=module', '-e', code];
     const env = { SWARM_DRILL_CACHE: cache, XDG_RUNTIME_DIR: '' };
     const result = toolOrUnproven(context, 'unshare', ['--mount', 'sh', '-euc', script, cache, ...node], {
       env,

@@ -87,11 +87,10 @@ export class DockerHost implements AsyncDisposable {
 
   /** The same without waiting for its end. */
   start(args: readonly string[], { groups, programs = '/usr/bin:/bin' }: UserOptions = {}) {
-    const node = process.execPath.replace(ROOT, CLONE);
     const socket = join(this.#place, 'socket');
     const membership = groups === 'none' ? '--clear-groups' : `--groups=${this.#group}`;
     const user = ['setpriv', `--reuid=${USER}`, `--regid=${USER}`, membership, '--pdeathsig=KILL'];
-    const program = ['env', `PATH=${programs}`, node, join(CLONE, 'src/cli/main.ts'), ...args];
+    const program = ['env', `PATH=${programs}`, process.execPath, join(CLONE, 'dist/cli/main.js'), ...args];
     return execa(
       'unshare',
       ['--mount', 'sh', '-c', AS_ON_THEIR_MACHINE, 'sh', socket, ROOT, ...user, ...program],

@@ -10,6 +10,7 @@ import { builtFact } from '../../../src/lab/image/images.ts';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { configOf } from '../image-archive.ts';
+import { WITH_SOURCES } from '../program.ts';
 
 export interface Contents {
   /** By repository and tag, or digest, e.g. `library/postgres:17`. */
@@ -117,9 +118,13 @@ export class Registry {
     this.#server?.kill();
     const files = ['cert.pem', 'key.pem'].map((name) => join(this.#directory, name));
     const program = join(import.meta.dirname, 'registry-server.ts');
-    this.#server = spawn('nsenter', [`--net=/proc/${pid}/ns/net`, process.execPath, program, ...files], {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    });
+    this.#server = spawn(
+      'nsenter',
+      [`--net=/proc/${pid}/ns/net`, process.execPath, ...WITH_SOURCES, program, ...files],
+      {
+        stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      },
+    );
     this.#server.on('message', (message) => {
       if (typeof message === 'object') this.served.push(message as Served);
     });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Method } from '../../../src/model/method.ts';
 import * as methods from '../../../src/method/methods.ts';
+import { groupBy } from '../../../src/support/backports/backports.ts';
 
 type AnyMethod = Pick<Method<never, never, unknown>, 'name' | 'limits'>;
 /** Every method of a page, once for each option that changes its limits. */
@@ -59,7 +60,7 @@ const toList = (sentences: readonly string[]): string =>
 
 /** What no method of the page restores, then what only some of them don't. */
 function listsOf(page: string, variants: readonly AnyMethod[]): string[] {
-  const groups = Map.groupBy(limitsOf(variants), (sentence) =>
+  const groups = groupBy(limitsOf(variants), (sentence) =>
     variants
       .filter(({ limits }) => limits.includes(sentence))
       .map(({ name }) => `\`${name}\``)

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { takeTurn } from '../../../src/nights/turn.ts';
 import { seconds } from '../../../src/support/clock.ts';
+import { WITH_SOURCES } from '../../support/program.ts';
 
 let cache: string;
 beforeEach(async () => {
@@ -50,7 +51,7 @@ test('the turn of a killed run is free', async () => {
   const turn = join(import.meta.dirname, '../../../src/nights/turn.ts');
   const script = `const { takeTurn } = await import('${turn}');
     await takeTurn(undefined, () => {}); console.log('taken'); setInterval(() => {}, 1000);`;
-  const holder = spawn(process.execPath, ['--input-type=module', '--eval', script], {
+  const holder = spawn(process.execPath, [...WITH_SOURCES, '--input-type=module', '--eval', script], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   await new Promise((done) => holder.stdout.once('data', done));

@@ -6,6 +6,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { endStoreCache, storeCache, sweepStoreCaches } from '../../../src/store/cache.ts';
+import { WITH_SOURCES } from '../../support/program.ts';
 
 let cache = '';
 beforeEach(async () => {
@@ -41,12 +42,16 @@ test('the processes of drills share that of their run, and it ends with the run'
   const run = `${drill}
     const { spawnSync } = await import('node:child_process');
     const { existsSync } = await import('node:fs');
-    spawnSync(process.execPath, ['--input-type=module', '-e', ${JSON.stringify(drill)}], { stdio: 'inherit' });
+    spawnSync(process.execPath, [...${JSON.stringify(WITH_SOURCES)}, '--input-type=module', '-e', ${JSON.stringify(drill)}], { stdio: 'inherit' });
     console.log(existsSync(await storeCache()));
     process.exit();`;
-  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', run], {
-    encoding: 'utf8',
-  });
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [...WITH_SOURCES, '--input-type=module', '-e', run],
+    {
+      encoding: 'utf8',
+    },
+  );
   const [own = '', ofDrill, isThere] = stdout.split('\n');
   expect({ ofDrill, isThere, stderr }).toEqual({ ofDrill: own, isThere: 'true', stderr: '' });
   expect(own.startsWith(cache)).toBe(true);

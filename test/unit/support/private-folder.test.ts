@@ -14,6 +14,7 @@ import {
 import { removeFolder } from '../../../src/support/folder-keeper.ts';
 import { nameOfFolder } from '../../../src/support/private-places.ts';
 import { processesWith } from '../../support/processes.ts';
+import { WITH_SOURCES } from '../../support/program.ts';
 
 /** Above the highest process id that a kernel gives. */
 const NO_PID = 2 ** 23;
@@ -43,7 +44,7 @@ async function startOwner() {
     spawn('sh', ['-c', 'while sleep 1; do :; done', path], { detached: true, stdio: 'ignore' }).unref();
     console.log(path);
     setInterval(() => {}, 1000);`;
-  const owner = spawn(process.execPath, ['--input-type=module', '-e', code], {
+  const owner = spawn(process.execPath, [...WITH_SOURCES, '--input-type=module', '-e', code], {
     stdio: ['ignore', 'pipe', 'inherit'],
     detached: true,
   });

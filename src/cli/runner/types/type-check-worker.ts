@@ -29,7 +29,7 @@ const program = ts.createProgram(process.argv.slice(2), {
   skipLibCheck: true,
   // Node.js wants the endings of files in imports.
   allowImportingTsExtensions: true,
-  // The library that the drills get: see select/library.ts.
+  // The library that the drills get: see src/loader/hooks.mjs.
   paths: {
     ...settings.options.paths,
     'swarm-drill': [declarations('index')],
@@ -38,7 +38,7 @@ const program = ts.createProgram(process.argv.slice(2), {
 });
 
 const authors = program.getSourceFiles().filter(isAuthors);
-/** Drills are modules, also where package.json has "type": "commonjs": see select/library.ts. */
+/** Drills are modules, also where package.json has "type": "commonjs": see src/loader/hooks.mjs. */
 const ONLY_IN_COMMONJS = [1286, 1287, 1295, 1309, 1470];
 
 const errors = [

@@ -14,6 +14,7 @@ import { endOf, type Ledger, LONGEST_RUN_MS } from '../ledger.ts';
 import type { Pinned } from '../pinned.ts';
 import type { Reports } from '../reports.ts';
 import type { Findings, Scene } from '../result.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
 
 export function checkLedger(reports: Scene, findings: Findings): void {
   const { ledger, whole, pinned } = reports;
@@ -29,7 +30,7 @@ export function checkLedger(reports: Scene, findings: Findings): void {
       findings.see(`${LEDGER_FILE}:${entry}: after a crash, half a line before it was cut off`);
   checkHead(reports, ledger, findings);
   checkEarlierHead(ledger, pinned, findings);
-  for (const own of Map.groupBy(ledger.entries, ({ run }) => run).values()) {
+  for (const own of groupBy(ledger.entries, ({ run }) => run).values()) {
     checkEntries(own, reports, findings);
   }
   checkRemovals(reports, ledger, findings);

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { runDumpClient } from '../dump-client.ts';
 import { connectionTo, failureOf, type PostgresServer } from '../server.ts';
+import { withResolvers } from '../../../support/backports/backports.ts';
 import type { Problems } from './problems.ts';
 import type { DumpScript } from './script.ts';
 
@@ -30,10 +31,10 @@ export async function runScript(
   const [before, after, end] = [randomUUID(), randomUUID(), randomUUID()];
   let failedBefore = 0;
   let hasEnded = false;
-  let answer = Promise.withResolvers<boolean>();
+  let answer = withResolvers<boolean>();
 
   async function* accepts(copy: Buffer): AsyncGenerator<Buffer, boolean> {
-    answer = Promise.withResolvers();
+    answer = withResolvers();
     yield Buffer.concat([Buffer.from(`\\echo ${before}\n`), copy, Buffer.from(`\\.\n\\echo ${after}\n`)]);
     return answer.promise;
   }

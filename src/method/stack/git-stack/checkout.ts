@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import type { Node } from '../../../swarm/node/node.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
+import { AsyncDisposableStack } from '../../../support/backports/backports.ts';
 import { layoutFor } from './bind-sources.ts';
 import { unpackOn } from './stack-files.ts';
 

@@ -4,6 +4,7 @@ import type { Report } from '../../schema.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
 import { capitalize, formatInteger, phaseLabel, pluralize } from '../format.ts';
 import { FINDING_SIGNS, VERDICT_SIGNS } from '../verdict-view.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
 import { buildAvailability } from './availability-view.ts';
 import { buildChanges } from './changes-view.ts';
 import { buildFigures } from './objectives-view.ts';
@@ -101,7 +102,7 @@ const describeNode = (node: Report['topologies']['before'][number]) => ({
   engine: node.engine ?? '',
   isDown: node.state !== 'ready',
   labels: Object.entries(node.labels).map(([key, value]) => `${key}=${value}`),
-  tasks: [...Map.groupBy(node.tasks, (task) => task)].map(([name, { length }]) =>
+  tasks: [...groupBy(node.tasks, (task) => task)].map(([name, { length }]) =>
     length > 1 ? `${name} × ${length}` : name,
   ),
 });

@@ -13,6 +13,7 @@ import {
   pluralize,
 } from '../format.ts';
 import { VERDICT_SIGNS } from '../verdict-view.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
 
 /** Shorter than `not measured`: the columns of the table are narrow. */
 const NONE = '–';
@@ -73,7 +74,7 @@ function listUnproven(rows: readonly FailureRow[], root: string) {
   const all = rows.flatMap(({ drill, unproven }) =>
     unproven.map((one) => ({ ...one, drill, link: linkTo(drill, root) })),
   );
-  return [...Map.groupBy(all, ({ check, reason }) => `${check}\0${reason}`).values()].map((drills) => ({
+  return [...groupBy(all, ({ check, reason }) => `${check}\0${reason}`).values()].map((drills) => ({
     ...drills[0],
     drills,
   }));
@@ -83,7 +84,7 @@ function listUnproven(rows: readonly FailureRow[], root: string) {
 export function buildFailureView(one: FailureClass, run: string) {
   const engineOf = ({ engine }: FailureRow): string => engine || 'unknown';
   const engines = [...new Set(one.rows.map(engineOf))].sort();
-  const byMethod = Map.groupBy(one.rows, ({ method }) => method || 'no backup method');
+  const byMethod = groupBy(one.rows, ({ method }) => method || 'no backup method');
   return {
     ...buildFailureTable([one], '../'),
     failure: one.failure,

@@ -11,6 +11,7 @@ import { noBackupIn } from '../../../store/unreadable.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { databaseOfKind } from '../../databases/recognise.ts';
 import { isWithin } from '../../places/project.ts';
+import { groupBy, iterate } from '../../../support/backports/backports.ts';
 import { readPaths } from './dated-paths.ts';
 import { type Files, findFolder, findPlace } from './folders.ts';
 import { findInstead } from './instead.ts';
@@ -71,7 +72,7 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
   // By pattern, the newest folder that it matches.
   const newest = new Map<string, string>();
   const inNewest = (path: string): string => {
-    const [pattern = '', folder = ''] = newest.entries().find(([one]) => path.startsWith(one)) ?? [];
+    const [pattern = '', folder = ''] = iterate(newest).find(([one]) => path.startsWith(one)) ?? [];
     return folder + path.slice(pattern.length);
   };
   return {
@@ -99,7 +100,7 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
       return { ...dump, roles: other === undefined && own !== undefined ? own : roles };
     },
     backupNamed(name) {
-      const all = files.values().map(({ file }) => file);
+      const all = iterate(files.values()).map(({ file }) => file);
       // Of a folder and what is in it, the folder is meant.
       const found = all
         .filter(({ path, type, bytes }) => name.test(path) && (type === 'directory' || bytes > 0))
@@ -162,7 +163,7 @@ async function findSqlite(files: readonly Stored[]): Promise<string[]> {
 const OF_PROGRAMS = /^\.(?:php|js|mjs|css|html?|py|rb|so|json|ya?ml|xml|map|svg|md|txt|lock|log|tmp)$/i;
 
 function countEndings(paths: readonly string[]): ReturnType<NonNullable<Sources['filesIn']>> {
-  const [most] = [...Map.groupBy(paths, (path) => posix.extname(path))]
+  const [most] = [...groupBy(paths, (path) => posix.extname(path))]
     .filter(([ending]) => /^\.\w{2,5}$/.test(ending) && !OF_PROGRAMS.test(ending))
     .sort(([, a], [, b]) => b.length - a.length);
   return most && { pattern: `**/*${most[0]}`, count: most[1].length };

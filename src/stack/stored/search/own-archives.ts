@@ -4,6 +4,7 @@ import { namesFiles } from '../../../store/archives/archives.ts';
 import { LOCATION } from '../../../store/restic.ts';
 import type { SourceOf, StoreSource } from '../../../store/source.ts';
 import type { RecoveryPoint, StoredFile } from '../../../store/store.ts';
+import { iterate } from '../../../support/backports/backports.ts';
 import { readPaths } from './dated-paths.ts';
 import { bareNameOf, filesIn, type Stored, type Tar } from './tars.ts';
 
@@ -43,7 +44,7 @@ function snapshotsOf(source: SourceOf<'restic'>, listed: readonly ListedArchive[
     if (tag === undefined || point.paths?.length !== 1 || !point.paths[0]?.endsWith('/data')) return [];
     const path = `/${tag}`;
     const list = async (): Promise<Stored[]> => {
-      const inside = Iterator.from(files).filter((file) => file.path.startsWith('/data/'));
+      const inside = iterate(files).filter((file) => file.path.startsWith('/data/'));
       return filesIn(
         point,
         inside.map((file) => ({ ...file, path: file.path.slice('/data'.length) })),

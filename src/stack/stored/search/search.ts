@@ -63,10 +63,7 @@ const MOST_TARS = 5;
 
 /** Adds what is in tars that no place is called like. */
 async function openOthers(found: SearchResult, { stack, tars }: SearchContext): Promise<SearchResult> {
-  const used = found.tars
-    .values()
-    .map(({ pattern }) => pattern)
-    .toArray();
+  const used = [...found.tars.values()].map(({ pattern }) => pattern);
   const others = tars.filter(({ series }) => !used.some((pattern) => pattern.startsWith(series)));
   const lists = others.slice(0, MOST_TARS).map(({ list }) => list().catch(() => []));
   const inside = (await Promise.all(lists)).flat();

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { familyOf } from '../../databases/recognise.ts';
 import { DrillError } from '../../../support/errors.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
 import { isOfCalendar, readPaths } from './dated-paths.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
@@ -53,7 +54,7 @@ export async function findDumps(files: Iterable<Stored>, stack: string): Promise
     .filter(({ file }) => isNamedAsDump(file.path) || mayBeDump(file.path, stack))
     .toSorted((a, b) => b.file.changedAt - a.file.changedAt || (a.file.path < b.file.path ? 1 : -1));
   const patterns = seriesOf(found.map(({ file }) => file.path));
-  const series = Map.groupBy(found, (_, index) => patterns[index] ?? '');
+  const series = groupBy(found, (_, index) => patterns[index] ?? '');
   // Those that are certain and of this stack first: a repository may have the dumps of many.
   const rank = ([pattern, [newest]]: readonly [string, readonly Stored[]]): number =>
     Number(pattern.includes(stack)) + 2 * Number(newest !== undefined && isNamedAsDump(newest.file.path));

@@ -440,9 +440,10 @@ test('memory is the same however many files there are: lines of 25 MB in a heap 
     })();`;
   const worker = new Worker(program, {
     eval: true,
+    execArgv: [],
     workerData: {
-      manifest: new URL('../../../../src/check/files/manifest.ts', import.meta.url).href,
-      compare: new URL('../../../../src/check/files/compare-files.ts', import.meta.url).href,
+      manifest: new URL('../../../../dist/check/files/manifest.js', import.meta.url).href,
+      compare: new URL('../../../../dist/check/files/compare-files.js', import.meta.url).href,
     },
     resourceLimits: { maxOldGenerationSizeMb: 16, maxYoungGenerationSizeMb: 8 },
   });

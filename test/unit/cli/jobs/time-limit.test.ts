@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DrillEnd } from '../../../../src/cli/jobs/messages.ts';
 import { limitTime } from '../../../../src/cli/jobs/time-limit.ts';
 import { minutes } from '../../../../src/support/clock.ts';
+import { withResolvers } from '../../../../src/support/backports/backports.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -14,7 +15,7 @@ const REASON = 'it took longer than 30 min 0.0 s, the limit of a drill';
 
 /** Starts a drill that may take 30 minutes. */
 function startDrill({ onStop }: { onStop?: DrillEnd } = {}) {
-  const { promise: ended, resolve: end } = Promise.withResolvers<DrillEnd>();
+  const { promise: ended, resolve: end } = withResolvers<DrillEnd>();
   const stop = vi.fn(() => {
     if (onStop) end(onStop);
   });

@@ -22,6 +22,7 @@ import engine
 engine.serve(sys.argv[1], sys.argv[2], json.loads(sys.argv[3]), lambda service, what: print(f"{service}: {what}", flush=True))
 print("ready", flush=True)
 threading.Event().wait()`;
+import { AsyncDisposableStack } from '../../../../src/support/backports/backports.ts';
 
 const CONTAINERS = [
   { Id: 'db', Labels: { 'com.docker.swarm.service.name': 'shop_db' } },
@@ -53,7 +54,9 @@ beforeAll(async () => {
   // As `docker exec -i`: what comes back is everything until the end of the input.
   server.on('upgrade', (_, socket) => {
     socket.write('HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n');
-    void text(socket).then((typed) => socket.end(typed.toUpperCase()));
+    let typed = '';
+    socket.on('data', (chunk: Buffer) => (typed += chunk.toString()));
+    socket.on('end', () => socket.end(typed.toUpperCase()));
   });
   server.listen(join(home, 'engine.sock'));
   await once(server, 'listening');

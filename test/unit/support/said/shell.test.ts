@@ -75,9 +75,9 @@ test('what a script gives to a program is data, and every line keeps its number'
 test('a script that is ten times as long takes no thirty times as long', () => {
   // Time of the processor: that of the clock depends on what else the machine does.
   const measure = (commands: number): number => {
-    const before = process.threadCpuUsage();
+    const before = process.cpuUsage();
     shownScript('docker exec -i shop_db psql -c "select 1" <<X\ntulip\nX\n'.repeat(commands));
-    const { user, system } = process.threadCpuUsage(before);
+    const { user, system } = process.cpuUsage(before);
     return user + system;
   };
   const short = measure(1000);

@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { createZstdCompress } from 'node:zlib';
 import { pack, type Header } from 'tar-stream';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ownerOf } from '../../../../src/support/owner.ts';
@@ -20,6 +19,7 @@ import { type OpeningKey, type SealingKey, sealStream } from '../../../../src/sw
 import { sampleManifest, swarmFile, writeFiles } from '../../../support/swarm-manifest.ts';
 import { fileSource, fileTarget, memoryTarget } from '../../../../src/swarm-backup/file/target.ts';
 import { writeSwarmFile } from '../../../../src/swarm-backup/file/write.ts';
+import { createZstdCompress } from '../../../../src/support/backports/backports.ts';
 
 const identity = await generateX25519Identity();
 const lock: SealingKey = { recipients: [await identityToRecipient(identity)] };

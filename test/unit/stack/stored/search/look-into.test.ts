@@ -1,9 +1,9 @@
 // How `init` writes the names of the dumps that it finds in a store: tomorrow's has another date.
+import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { DatabaseSync } from 'node:sqlite';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { findData } from '../../../../../src/stack/places/data.ts';
@@ -112,7 +112,8 @@ test('knows the database of a volume that is a file, and no other that is called
     await mkdir(volume, { recursive: true });
     await writeFile(join(volume, 'thumbs.db'), 'x');
     const file = join(volume, 'wiki.db');
-    new DatabaseSync(file).exec('CREATE TABLE pages (id INTEGER)');
+    const create = `import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute('CREATE TABLE pages (id INTEGER)')`;
+    execFileSync('python3', ['-c', create, file]);
     const found = await lookInto({ directory }, directory, stack);
     const restore = proposeRestore(stack, found, await findMissingEntries(stack, found));
     expect(restore).toEqual([

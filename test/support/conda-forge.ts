@@ -1,0 +1,28 @@
+// Programs in versions that Debian doesn't have, from conda-forge.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import type { TestContext } from 'vitest';
+import { cacheDirectory } from '../../src/support/cache-directory.mjs';
+import { withLock } from '../../src/support/lock.mjs';
+import { toolOrUnproven } from './tools.ts';
+
+/** Returns the folder with `node` and `npm` of a version such as `20.9` or `24`. Without micromamba, the test is unproven. */
+export async function folderOfNode(context: TestContext, version: string): Promise<string> {
+  toolOrUnproven(context, 'micromamba', ['--version']);
+  const prefix = join(cacheDirectory(), 'conda-forge', `nodejs-${version}`);
+  await withLock(prefix, async () => {
+    if (existsSync(join(prefix, 'bin/node'))) return;
+    const from = ['--override-channels', '--channel', 'conda-forge'];
+    await execa('micromamba', [
+      'create',
+      '--yes',
+      '--quiet',
+      '--prefix',
+      prefix,
+      ...from,
+      `nodejs=${version}`,
+    ]);
+  });
+  return join(prefix, 'bin');
+}
