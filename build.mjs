@@ -1,5 +1,5 @@
 // Makes dist/ for an installed package: what a clone runs, and also declarations, the file for managers, and the commit that it comes from.
-// npm runs this as `prepare`, also when it installs from git.
+// npm runs this as `prepack`, and as `postprepare` when it installs from git. Of a script `prepare` it would warn in each project.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-// The libraries that are part of dist/, and that a project doesn't install.
+// The libraries that are part of dist/. A project installs only those whose types the declarations name.
 
 /** As the sources import them. */
 export const BUNDLED = [
