@@ -107,6 +107,15 @@ export default defineConfig({
       },
       {
         extends: true,
+        test: {
+          name: 'node-versions',
+          ...oneAtATime,
+          include: ['test/node-versions/*.test.ts'],
+          testTimeout: 900_000,
+        },
+      },
+      {
+        extends: true,
         // Each test starts the program, which takes seconds on a busy machine: the limit is for one that hangs.
         test: { name: 'cli', ...sideBySide, ...usualIn('cli'), testTimeout: 60_000 },
       },

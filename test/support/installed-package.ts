@@ -10,14 +10,19 @@ export class InstalledPackage implements AsyncDisposable {
   /** The project's directory. */
   readonly home: string;
 
-  private constructor(home: string) {
+  /** What `npm install` printed as warnings. */
+  warnings = '';
+  readonly #env: Readonly<Record<string, string>>;
+
+  private constructor(home: string, env: Readonly<Record<string, string>>) {
     this.home = home;
+    this.#env = env;
   }
 
-  /** Returns a project with one drill, `letters`. */
-  static async create(): Promise<InstalledPackage> {
+  /** Returns a project with one drill, `letters`. @param env for npm and all that runs there */
+  static async create(env: Readonly<Record<string, string>> = {}): Promise<InstalledPackage> {
     const home = await mkdtemp(join(tmpdir(), 'swarm drill '));
-    const project = new InstalledPackage(home);
+    const project = new InstalledPackage(home, env);
     // What `npm init` writes; the drills are modules nevertheless.
     await writeFile(join(home, 'package.json'), '{ "name": "shop", "type": "commonjs" }');
     const destination = ['--pack-destination', home];
@@ -26,9 +31,15 @@ export class InstalledPackage implements AsyncDisposable {
       execa('npm', ['pack', '--silent', ...destination], { cwd: ROOT }),
     );
     const tarball = stdout.split('\n').at(-1) ?? '';
-    await execa('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', `./${tarball}`], {
-      cwd: home,
-    });
+    const { stderr } = await execa(
+      'npm',
+      ['install', '--no-audit', '--no-fund', '--prefer-offline', `./${tarball}`],
+      {
+        cwd: home,
+        env,
+      },
+    );
+    project.warnings = stderr;
     await cp(join(ROOT, 'test/fixtures/project'), home, { recursive: true });
     return project;
   }
@@ -41,7 +52,7 @@ export class InstalledPackage implements AsyncDisposable {
   async run(file: string, ...args: string[]): Promise<ProgramResult> {
     const { exitCode, stdout, stderr } = await execa(file, args, {
       cwd: this.home,
-      env: { NO_COLOR: '1' },
+      env: { NO_COLOR: '1', ...this.#env },
       reject: false,
     });
     return { exitCode, stdout, stderr };

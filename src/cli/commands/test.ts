@@ -19,6 +19,7 @@ const SEPARATE = [
   'nights',
   'own-backup-more',
   'manual',
+  'node-versions',
 ] as const;
 
 export const testSubcommand = new Command('test')

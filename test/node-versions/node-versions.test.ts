@@ -1,0 +1,45 @@
+// The package on each version of Node.js that it is for. The other tests run on the one that started them.
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { folderOfNode } from '../support/conda-forge.ts';
+import { InstalledPackage } from '../support/installed-package.ts';
+
+const LARGEST_MB = 120;
+
+/** What drills could use when swarm-drill brought Node.js 24. */
+const NEWER_JAVASCRIPT = `
+async function useNewerJavaScript(): Promise<void> {
+  await using undo = new AsyncDisposableStack();
+  const odd = Map.groupBy(new Set([1, 2]).union(new Set([3])), (number) => number % 2).get(1) ?? [];
+  undo.defer(() => console.error(\`in \${process.version}: \${odd.values().map(String).toArray().join()}\`));
+}
+await useNewerJavaScript();
+`;
+
+/** Of the machine's own settings, whatever is installed. */
+const withoutSettings = (printed: string): string =>
+  printed.replaceAll(/^npm warn Unknown \w+ config .*\n?/gm, '');
+
+test.for(['20.19', '22', '24', '26'])('installs and runs a drill in Node.js %s', async (version, context) => {
+  const folder = await folderOfNode(context, version);
+  await using project = await InstalledPackage.create({ PATH: `${folder}:${process.env['PATH']}` });
+  expect(withoutSettings(project.warnings)).toBe('');
+  const { stdout: size } = await project.run('du', '-sm', 'node_modules');
+  expect(Number.parseInt(size)).toBeLessThanOrEqual(LARGEST_MB);
+  expect((await project.run('find', 'node_modules', '-name', 'node', '!', '-type', 'd')).stdout).toBe('');
+
+  const file = join(project.home, 'drills/letters.drill.ts');
+  await writeFile(file, `${await readFile(file, 'utf8')}${NEWER_JAVASCRIPT}`);
+  const { stdout: typed } = await project.run('node', '--version');
+  expect(typed).toContain(`v${version}.`);
+  const { exitCode, stdout, stderr } = await project.swarmDrill('run', 'letters');
+  expect(exitCode, stderr).toBe(0);
+  // Once from the program, and once from the process of the drill.
+  expect(`${stdout}${stderr}`.split(`in ${typed}: 1,3`)).toHaveLength(3);
+  expect(stderr).not.toMatch(/\(node:\d+\)/);
+
+  const imports = ['', '/workload', '/vitest'].map((entry) => `import 'swarm-drill${entry}';`).join('');
+  const library = await project.run('node', '--input-type=module', '-e', imports);
+  expect(library).toMatchObject({ exitCode: 0, stderr: '' });
+});
