@@ -96,6 +96,17 @@ export default defineConfig({
       },
       {
         extends: true,
+        // Drills of projects of `docker compose`.
+        test: {
+          name: 'compose',
+          ...oneAtATime,
+          include: ['test/compose/*.test.ts'],
+          testTimeout: 0,
+          hookTimeout: 0,
+        },
+      },
+      {
+        extends: true,
         // The commands and files of the manual, as they are printed.
         test: {
           name: 'manual',

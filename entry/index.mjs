@@ -5,6 +5,7 @@ export const {
   backupDrill,
   baselines,
   checks,
+  composeProject,
   disasters,
   drill,
   methods,

@@ -23,6 +23,7 @@ export {
   type StoredPart,
 } from './stack/typescript/stored-backup.ts';
 export {
+  composeProject,
   stack,
   type DeployedStacks,
   type RunbookOptions,

@@ -72,6 +72,12 @@ export interface NamedImage {
    * Default none.
    */
   readonly archives?: readonly string[];
+  /** Whether a project of `docker compose` needs it. The engine that is found on such a machine is often production's. Default false. */
+  readonly isOfProject?: boolean;
+  /** For an image that a project builds: the engine of this machine may have it, and a registry only if it `mayBePulled`. Default: not built. */
+  readonly built?: { readonly mayBePulled: boolean };
+  /** Whether the drill can start without it: it builds the image then, or needs it only for such a build. Default false. */
+  readonly isOptional?: boolean;
 }
 
 /** An image that is pulled, or built from Debian packages if no registry is available. */

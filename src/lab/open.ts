@@ -1,12 +1,11 @@
-// Opens the engine for drills: the named one, else one that answers on this machine, else an embedded lab.
+// Opens the engine for drills, with the images that they need.
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import type { Engine } from './engine/engine.ts';
 import { DrillError } from '../support/errors.ts';
 import { sweepPrivateFolders } from '../support/private-folder.ts';
-import { embeddedObstacle, openEmbedded } from './embedded.ts';
+import { openEmbedded } from './embedded.ts';
 import { connect, unreachableReason } from './engine/connect.ts';
-import { namedEngine } from './engine/contexts.ts';
-import { findEngine, openEndpoint } from './engine/endpoint.ts';
+import { openEndpoint } from './engine/endpoint.ts';
 import { howToReach } from './engine/reach.ts';
 import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
@@ -19,25 +18,17 @@ import { prepare } from './prepare.ts';
 import { withProgress } from './progress.mjs';
 import { requireFit } from './settings.ts';
 import { sweep } from './sweep.ts';
+import { chooseEngine } from './choose-engine.ts';
 
-/** @throws DrillError `no-engine` with what was tried; `engine-in-swarm`; `no-image` */
+/** @throws DrillError as `chooseEngine`; `engine-in-swarm`; `no-image` */
 export const openLab = ({ progress = () => {}, ...options }: LabOptions): Promise<Lab> =>
   withProgress(progress, () => findLab(options));
 
 async function findLab(options: LabOptions): Promise<Lab> {
   await sweepPrivateFolders();
-  const named = namedEngine(options.engine);
-  if (named !== undefined) return openEngine(named, options);
-  const { host, tried } = await findEngine();
-  if (host) return openEngine(host, options, { isFound: true });
-  const obstacle = embeddedObstacle();
-  if (obstacle === undefined) return openEmbedded(options);
-  throw new DrillError(`no Docker engine to drill on: ${tried.join('; ')}; the embedded lab: ${obstacle}`, {
-    code: 'no-engine',
-    hint:
-      howToReach(tried.join('; ')) ??
-      'Start Docker, name an engine with --engine, or run as root on Debian or Ubuntu for the embedded lab.',
-  });
+  const chosen = await chooseEngine(options);
+  if (chosen.kind === 'embedded') return openEmbedded(options);
+  return openEngine(chosen.address, options, { isFound: chosen.kind === 'found' });
 }
 
 /** Opens a lab on each engine, or on one that is found if none is named. Closes all if one fails. @throws as `openLab` */

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Drill } from '../drill/plan.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
-import { managerImage } from '../lab/image/recipes.ts';
+import { composeImage, managerImage } from '../lab/image/recipes.ts';
 import { usage } from '../support/errors.ts';
 import { readText } from '../support/read-text.ts';
 import { sha256 } from '../support/sha256.ts';
@@ -32,6 +32,7 @@ import { servicesRun } from './verify/services-run.ts';
 import { needsData } from './verify/without-data.ts';
 import { filesCanBeUsed } from './verify/file-access.ts';
 import { lacksNothing } from './verify/lacks-nothing.ts';
+import { areProjects } from './deploy/session.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -66,7 +67,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     ...describePlan(read),
 
     // Before any node starts.
-    ofMachine: () => findMachineNeeds(written, base),
+    ofMachine: () => findMachineNeeds(written, base, read.stacks),
     check: async () => [
       ...(await checkNeeds({
         ...read,
@@ -119,7 +120,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 }
 
 /** Returns what is known of the drill without looking into a store. */
-const describePlan = ({ drill, nodes, images, runbook }: ReadDrill) => ({
+const describePlan = ({ drill, nodes, images, runbook, stacks }: ReadDrill) => ({
   failure: 'production is gone, its backup is left',
   scope: {
     // An address may have a password.
@@ -130,7 +131,7 @@ const describePlan = ({ drill, nodes, images, runbook }: ReadDrill) => ({
   topology: nodes.topology,
   objectives: { ...(drill.rto && { rto: drill.rto }), ...(drill.rpo && { rpo: drill.rpo }) },
   ...(drill.tags && { tags: drill.tags }),
-  images: runbook ? [managerImage, ...images] : images,
+  images: [...(runbook ? [managerImage] : areProjects({ stacks }) ? [composeImage] : []), ...images],
   ...(runbook && { runbook: { file: runbook.file, sha256: runbook.digest } }),
 });
 

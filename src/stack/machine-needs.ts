@@ -5,12 +5,17 @@ import type { MachineNeeds } from '../drill/plan.ts';
 import { findStoreNeeds } from '../store/needs.ts';
 import type { StoreSource } from '../store/source.ts';
 import { resolvePath } from '../store/tool.ts';
+import type { StackFacts } from './compose/facts.ts';
 import { findRepository, readClone } from './places/clone.ts';
 import { isWithin } from './places/project.ts';
 import type { BackupDrill, Source } from './drill-file/definition.ts';
 
 /** @param base directory of the drill file */
-export async function findMachineNeeds(drill: BackupDrill, base: string): Promise<MachineNeeds> {
+export async function findMachineNeeds(
+  drill: BackupDrill,
+  base: string,
+  stacks: readonly StackFacts[] = [],
+): Promise<MachineNeeds> {
   const sources = sourcesOf(drill);
   const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
   const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
@@ -20,6 +25,10 @@ export async function findMachineNeeds(drill: BackupDrill, base: string): Promis
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
   const named = [
     ...(typeof drill.env === 'string' || Array.isArray(drill.env) ? [drill.env].flat() : []),
+    // Compose reads them by itself, and git often ignores them.
+    ...stacks.flatMap(({ project, files, envFiles, secrets }) =>
+      project ? [...files, ...envFiles, ...secrets.map(({ file }) => file)] : [],
+    ),
     ...values.flatMap((one) => ('file' in one ? one.file : [])),
     ...swarms.flatMap((one) => [one?.identity, one?.passphrase, one?.['unlock-key']]),
   ].filter((name) => name !== undefined);

@@ -13,8 +13,8 @@ import { runProgram } from '../support/program/command.ts';
 import { openPackedDump } from '../method/container/dump-in-tar.ts';
 import { openDecrypted } from '../store/archives/decrypt.ts';
 import type { StackFacts } from './compose/facts.ts';
-import type { Session, Stacks } from './deploy/session.ts';
-import type { BackupDrill } from './drill-file/definition.ts';
+import { areProjects, type Session, type Stacks } from './deploy/session.ts';
+import { type BackupDrill, namesStacks } from './drill-file/definition.ts';
 import { addedVolumes, isFromBackup, type Target } from './drill-file/targets.ts';
 import { toQuestion } from './expect/questions.ts';
 import { findOrigins } from './origins/find-origins.ts';
@@ -26,6 +26,7 @@ import { type FindOptions, findTarget, type StoredTarget } from './stored/find-s
 import { type Tops, topsOf } from './stored/top-folders.ts';
 import { adviseOnUnused, describeUnused, findUnused } from './stored/unused.ts';
 import { findEmptyParts } from './origins/came-back-empty.ts';
+import { USE_COMPOSE } from './compose/swarm-changes.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly drill: BackupDrill;
@@ -40,10 +41,10 @@ export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
 export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   const { drill, images, stacks, leftOut, targets, options } = request;
   // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
-  if (!drill.runbook) requireAccepted(stacks);
+  if (!drill.runbook) requireAccepted(request);
   requireNames(request);
   // Whether they can be had is checked by `validate`, or when the lab opens.
-  for (const { name } of images) parseImageName(name);
+  for (const { name, isOptional } of images) if (isOptional !== true) parseImageName(name);
   // A runbook sets them itself.
   const variables = drill.runbook ? [] : stacks.flatMap((stack) => stack.variables);
   const unset = variables.filter(({ isSet }) => !isSet);
@@ -71,6 +72,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
   return [
     ...ofStacks,
+    ...(drill.runbook ? [] : stacks.flatMap(checkBreaking)),
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
     ...(await checkGaps(found, request)),
     ...(drill.expect.length === 0
@@ -79,7 +81,9 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
       subject: `variable ${name}`,
       state: 'missing' as const,
-      detail: 'has no value: docker stack deploy would leave it empty and say nothing',
+      detail: areProjects(request)
+        ? 'has no value: docker compose would leave it empty'
+        : 'has no value: docker stack deploy would leave it empty and say nothing',
       fix: 'Add it to `env:` in the drill.',
     })),
     ...needs.flat(),
@@ -128,7 +132,12 @@ const listedTops = (one: StoredTarget | undefined): Tops | undefined =>
   one?.item.kind === 'directory' && one.target.kind !== 'dump' ? topsOf(one.item.entries) : undefined;
 
 /** Has the Docker of this machine read the files, if there is one: its schema has more rules than ours. */
-async function checkStack({ name, files, services }: StackFacts, env: Needs['env']): Promise<CheckedNeed> {
+async function checkStack(
+  { name, files, services, project }: StackFacts,
+  env: Needs['env'],
+): Promise<CheckedNeed> {
+  // Compose has read it.
+  if (project) return { subject: `project ${name}`, state: 'ok', detail: count(services.length, 'service') };
   const need = { subject: `stack ${name}`, detail: `${services.length} services` };
   const argv = ['stack', 'config', ...files.flatMap((file) => ['--compose-file', file])];
   const refusal = await runProgram('docker', argv, { env }).then(() => undefined, reasonOf);
@@ -145,6 +154,17 @@ async function checkStack({ name, files, services }: StackFacts, env: Needs['env
     fix: 'Correct the compose file: some fields need a higher `version`.',
   };
 }
+
+const checkBreaking = ({ name, problems }: StackFacts): CheckedNeed[] =>
+  problems
+    .filter(({ breaks = [] }) => breaks.length > 0)
+    .map(({ reason }) => ({
+      subject: `stack ${name}`,
+      state: 'unproven',
+      detail: reason,
+      fix: USE_COMPOSE,
+      isNotice: true,
+    }));
 
 /** Without readable counts the drill is not compared with production. @returns nothing if the backup job writes none */
 async function checkCounts(
@@ -180,13 +200,17 @@ async function checkObjects({ drill, options, readExternals }: Needs): Promise<C
   return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
 }
 
-function requireAccepted(stacks: readonly StackFacts[]): void {
-  const [first, ...others] = stacks.flatMap(({ problems }) => problems).filter(({ isFatal }) => isFatal);
+function requireAccepted(request: Pick<Needs, 'stacks'>): void {
+  const [first, ...others] = request.stacks
+    .flatMap(({ problems }) => problems)
+    .filter(({ isFatal }) => isFatal);
   if (!first) return;
   const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
-    'Correct the compose file, or put the missing file there: docker stack deploy refuses it, too.',
+    areProjects(request)
+      ? 'Put the missing file there, or add the value to `.env` or to `env:` in the drill: docker compose up refuses it, too.'
+      : `Correct the compose file, or put the missing file there: docker stack deploy refuses it, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );
 }
 
@@ -199,7 +223,7 @@ function requireNames({ drill, stacks, leftOut, targets }: Needs): void {
       findNamed(`external ${kind}`, name, known, `${kind}s.${name}`);
   }
   // The runbook decides what there is.
-  if (drill.stack === undefined) return;
+  if (!namesStacks(drill)) return;
   // Only names are looked up: there is no swarm yet.
   const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) };
   for (const one of drill.expect) toQuestion(one, session as unknown as Session, { backupAt: new Date() });

@@ -4,7 +4,7 @@ import type { NamedImage } from '../lab/lab.ts';
 import { knowNames } from '../support/said/names.ts';
 import type { StackFacts } from './compose/facts.ts';
 import { imagesOf, readStacks, type Stacks } from './deploy/session.ts';
-import type { BackupDrill } from './drill-file/definition.ts';
+import { type BackupDrill, namesStacks } from './drill-file/definition.ts';
 import { pathsIn } from './drill-file/known-paths.ts';
 import { findTargets, type Target, withFullPaths } from './drill-file/targets.ts';
 import { withOneVolume } from './places/data.ts';
@@ -39,6 +39,3 @@ export async function readDrill(file: string, written: BackupDrill): Promise<Rea
   const images = imagesOf({ ...read, stacks: knownStacks }, drill.images, base, drill.runbook?.pulls);
   return { ...read, stacks, file, base, drill, runbook, targets, knownStacks, images };
 }
-
-/** Whether the drill file says what has to run. Otherwise its runbook decides that. */
-export const namesStacks = ({ stack }: Pick<BackupDrill, 'stack'>): boolean => stack !== undefined;

@@ -5,12 +5,13 @@ import type { Swarm } from '../swarm/swarm.ts';
 import type { Session } from './deploy/session.ts';
 import { addedVolumes, copiesOf } from './drill-file/targets.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
-import { namesStacks, type ReadDrill } from './read-drill.ts';
+import { type ReadDrill } from './read-drill.ts';
 import { restoreSwarm } from './restore/swarm/restore-swarm.ts';
 import type { FoundBackup, Restorer } from './restorer.ts';
 import { seeStarted } from './runbook/started.ts';
 import type { OnArtifact } from './stored/find-stored.ts';
 import type { RestoredStacks } from './verify/restored.ts';
+import { namesStacks } from './drill-file/definition.ts';
 
 interface OnEmptySwarm {
   readonly swarm: Swarm;

@@ -320,8 +320,9 @@ export class Swarm {
   /**
    * Finds a running task of `service`. The first node that has one answers for all, so a frozen node blocks nothing.
    * @param on the only node to ask
+   * @returns also its project, if `docker compose` has started the container
    */
-  async taskContainer(service: string, on?: Node): Promise<{ node: Node; id: string }> {
+  async taskContainer(service: string, on?: Node): Promise<{ node: Node; id: string; project?: string }> {
     const filters = { label: [`com.docker.swarm.service.name=${service}`], status: ['running'] };
     const silent: string[] = [];
     const found = (on ? [on] : this.nodes).map(async (node) => {
@@ -332,7 +333,9 @@ export class Swarm {
         return [];
       });
       if (!first) throw new Error(`${node.name} runs no task of ${service}`);
-      return { node, id: first.Id };
+      const project =
+        'com.docker.swarm.task.id' in first.Labels ? undefined : first.Labels['com.docker.compose.project'];
+      return { node, id: first.Id, ...(project !== undefined && { project }) };
     });
     try {
       return await Promise.any(found);

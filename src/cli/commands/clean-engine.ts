@@ -1,7 +1,7 @@
 // swarm-drill clean, without --old-runs: removes what runs left in the engine, and embedded labs.
 import { sweepEmbedded } from '../../lab/embedded-homes.ts';
 import { connect } from '../../lab/engine/connect.ts';
-import { namedEngine } from '../../lab/engine/contexts.ts';
+import { namedEngine, isEmbedded } from '../../lab/engine/contexts.ts';
 import { findEngine, openEndpoint } from '../../lab/engine/endpoint.ts';
 import { howToReach, isForbidden } from '../../lab/engine/reach.ts';
 import { requireAnswer } from '../../lab/open.ts';
@@ -22,8 +22,8 @@ export async function cleanEngine({ engine, all = false, lab }: CleanEngineOptio
   // First: an engine that does not answer must not keep them.
   const secrets = lab === undefined ? await cleanSecrets() : undefined;
   const named = namedEngine(engine);
-  const { host: address = named, tried } =
-    named === undefined ? await findEngine() : { host: named, tried: [] };
+  const { host: address, tried } =
+    named === undefined ? await findEngine() : { host: isEmbedded(named) ? undefined : named, tried: [] };
   const inEngine = address === undefined ? undefined : await cleanAt(address, all, lab);
   const labs = await sweepEmbedded({ all, lab });
   const removed = {

@@ -1,11 +1,13 @@
 // swarm-drill init: from compose files to a drill of their backup.
 import { relative } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
+import type { Problem } from '../../stack/compose/facts.ts';
 import { initDrill, type InitOptions } from '../../stack/init/init.ts';
 import { asReachedHere, FILES } from '../../support/project.ts';
 
 const examples = `
 Examples:
+  swarm-drill init immich/compose.yml               write drills/immich.drill.yml
   swarm-drill init deploy/shop.yml                  write drills/shop.drill.yml
   swarm-drill init base.yml live.yml --name shop    files that are deployed together, as the stack "shop"
   swarm-drill init shop.yml --from s3:https://s3.example/backup --env backup.env
@@ -13,9 +15,14 @@ Examples:
   swarm-drill init --runbook ops/restore.sh         rehearse your own restore script`;
 
 export const initSubcommand = new Command('init')
-  .description('write a drill of the backup of a stack, from its compose files')
-  .argument('[file...]', 'compose files, in the order of `docker stack deploy -c`')
-  .option('--name <stack>', 'name that the stack is deployed under (default: the name of the file)')
+  .description('write a drill of the backup of a project or stack, from its compose files')
+  .argument('[file...]', 'compose files, in the order of `docker compose -f` or `docker stack deploy -c`')
+  .option(
+    '--name <stack>',
+    'name that the stack or project runs under (default: that of the file, or the one that Compose gives)',
+  )
+  .addOption(new Option('--compose', 'production starts the files with `docker compose`').conflicts('stack'))
+  .option('--stack', 'production starts the files with `docker stack deploy`')
   .option('--runbook <file>', 'rehearse this script or Markdown page: the drill restores by following it')
   .option('--force', 'replace the drill if it exists')
   .option('--counts', 'write nothing: print lines for the backup job that count the data of production')
@@ -26,20 +33,21 @@ export const initSubcommand = new Command('init')
   .option('--env <file>', 'file with what the store needs, such as RESTIC_PASSWORD, as NAME=value')
   .addHelpText('after', examples)
   .action(async (files: string[], options: Omit<InitOptions, 'project'>) => {
-    const { name, drill, file, todos, problems, isEmpty, counts, notes } = await initDrill(files, {
-      project: FILES,
-      ...options,
-    });
+    const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
+      files,
+      {
+        project: FILES,
+        ...options,
+      },
+    );
     if (options.counts) return console.log(counts.join('\n'));
     const path = relative(process.cwd(), file);
     console.log(`wrote ${path}`);
-    if (options.name === undefined && options.runbook === undefined)
-      console.log(
-        `The stack is called ${name}. If \`docker stack ls\` has another name, pass it with --name.`,
-      );
+    if (options.runbook === undefined)
+      for (const line of describeDecision(name, decided, options)) console.log(line);
     for (const { isFatal, reason, position } of problems)
       console.error(
-        `${isFatal ? 'Docker refuses the stack' : 'note'}: ${relative(process.cwd(), position.file)}, line ${position.line}: ${reason}`,
+        `${isFatal ? `Docker refuses the ${decided.isProject ? 'project' : 'stack'}` : 'note'}: ${relative(process.cwd(), position.file)}, line ${position.line}: ${reason}`,
       );
     for (const note of notes) console.error(`note: ${note}`);
     if (isEmpty)
@@ -66,3 +74,20 @@ export const initSubcommand = new Command('init')
       asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),
     );
   });
+
+function describeDecision(
+  name: string,
+  { isProject, objection }: { readonly isProject: boolean; readonly objection: Problem | undefined },
+  options: Omit<InitOptions, 'project'>,
+): string[] {
+  const [kind, list] = isProject ? ['project', 'docker compose ls'] : ['stack', 'docker stack ls'];
+  return [
+    objection &&
+      `This is a project of \`docker compose\` (${objection.reason}). If a swarm runs it, pass --stack.`,
+    !isProject &&
+      !options.stack &&
+      'The drill deploys it to a swarm. If production runs `docker compose`, pass --compose.',
+    options.name === undefined &&
+      `The ${kind} is called ${name}. If \`${list}\` has another name, pass it with --name.`,
+  ].filter((line) => typeof line === 'string');
+}

@@ -19,6 +19,7 @@ const SEPARATE = [
   'nights',
   'own-backup-more',
   'manual',
+  'compose',
   'node-versions',
 ] as const;
 

@@ -4,7 +4,7 @@ import type { CheckedNeed, Drill, Plan } from '../../drill/plan.ts';
 import { isNamed } from '../../lab/image/images.ts';
 import { checkImage } from '../../lab/named/check.ts';
 import type { ImageSource } from '../../lab/named/find.ts';
-import { findSource } from '../../lab/named/sources.ts';
+import { findSource } from '../../lab/find-source.ts';
 import { hintOf, reasonOf, shownOutput } from '../../support/errors.ts';
 import { checkStores } from '../../stack/typescript/declared-stores.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -29,7 +29,7 @@ export const validateSubcommand = new Command('validate')
       () => [],
       (error: unknown) => findMistyped(drills, error),
     );
-    await using opened = await findSource();
+    await using opened = await findSource(drills.flatMap(({ plan }) => plan.images ?? []));
     const checked = await Promise.all(
       drills.map(async (drill, index) => {
         const found = await checkDrill(drill, opened?.source);

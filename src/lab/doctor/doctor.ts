@@ -1,6 +1,6 @@
 // Checks whether drills can run on this machine, and says how to fix problems. Changes nothing.
 import { platform } from 'node:os';
-import { addressOfContext, namedEngine } from '../engine/contexts.ts';
+import { addressOfContext, namedEngine, isEmbedded } from '../engine/contexts.ts';
 import { findEngine } from '../engine/endpoint.ts';
 import { isForbidden } from '../engine/reach.ts';
 import { checkEmbeddedLab } from './embedded-rows.ts';
@@ -10,13 +10,14 @@ import { type DoctorRow, ok } from './row.ts';
 
 /** @param engine as given with --engine. Default: found as for a run, or else the embedded lab @returns `lab`: whether drills can run here */
 export async function runDoctor(engine?: string) {
-  const named = namedEngine(engine);
+  const wantsEmbedded = isEmbedded(engine);
+  const named = wantsEmbedded ? undefined : namedEngine(engine);
   const found = await findEngine(named);
   // A run only uses the embedded lab if it finds no engine. Who may not ask one has no use for the other.
   const isRefused = found.tried.some(isForbidden);
-  const usesEmbedded = found.host === undefined && named === undefined && !isRefused;
+  const usesEmbedded = wantsEmbedded || (found.host === undefined && named === undefined && !isRefused);
   const [engineRows, labRows] = await Promise.all([
-    checkEngine(found, named),
+    wantsEmbedded ? [] : checkEngine(found, named),
     usesEmbedded ? checkEmbeddedLab() : [],
   ]);
   const deciding = usesEmbedded ? labRows : engineRows;

@@ -17,6 +17,10 @@ export const configDirectory = (): string => process.env['DOCKER_CONFIG'] || joi
 export const namedEngine = (option?: string): string | undefined =>
   option ?? (process.env['DOCKER_HOST'] || otherThanDefault(process.env['DOCKER_CONTEXT']));
 
+/** `--engine embedded` asks for the embedded lab, unless a context has that name. */
+export const isEmbedded = (named: string | undefined): boolean =>
+  named === 'embedded' && !listContexts().includes(named);
+
 /** No engine is stored for the default context. */
 const otherThanDefault = (context: string | undefined): string | undefined =>
   context === 'default' ? undefined : context || undefined;

@@ -88,6 +88,13 @@ export const mysqlImage: ImageRecipe = {
   debian: { suite: 'sid', ...mysqlFamily(['mysql-server-core', 'mysql-client'], 'mysqld') },
 };
 
+/** Deploys the projects of `docker compose`. */
+export const composeImage: ImageRecipe = {
+  role: 'compose',
+  registry: 'docker:28.5.2-cli',
+  debian: { packages: ['docker-cli', 'docker-compose'] },
+};
+
 /** What a manager has when people restore on it: a shell, Docker with `docker compose`, backup programs, and what unpacks and fetches. */
 export const managerImage: ImageRecipe = {
   role: 'manager',

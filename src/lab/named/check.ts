@@ -5,11 +5,12 @@ import { howToGet } from '../image/availability.ts';
 import { platformOf } from '../image/platform.ts';
 import type { NamedImage } from '../lab.ts';
 import { listArchive } from './archive.ts';
-import { findInArchive, type ImageSource, standInAfter } from './find.ts';
+import { findInArchive, type ImageSource, standInAfter, NOT_BUILT } from './find.ts';
 import { HOW_TO_GET } from './missing.ts';
 import { type ImageName, parseImageName } from './name.ts';
 import { pullFailure } from './pull-failure.ts';
 import { movedTag, readDigest } from './skopeo.ts';
+import { hostSource } from './sources.ts';
 
 interface Reply {
   readonly isThere: boolean;
@@ -22,7 +23,7 @@ interface Reply {
  * @throws DrillError `usage` for an invalid name
  */
 export async function checkImage(
-  { name: written, archives = [] }: NamedImage,
+  { name: written, archives = [], built, isOptional = false }: NamedImage,
   source?: ImageSource,
 ): Promise<Reply> {
   const name = parseImageName(written);
@@ -33,9 +34,20 @@ export async function checkImage(
     if (typeof found !== 'string') return { isThere: true, detail: found.fact.source };
     reasons.push(found);
   }
-  const { detail, ...reply } = source ? await askEngine(name, source) : await askRegistry(name);
+  const ofEngine = built && (await (source ?? hostSource).findBuilt(name));
+  if (ofEngine) return { isThere: true, detail: ofEngine.images[0]?.source ?? '' };
+  const { detail, ...reply } =
+    built?.mayBePulled === false
+      ? { isThere: false, detail: NOT_BUILT.reason, fix: NOT_BUILT.hint }
+      : await (source ? askEngine(name, source) : askRegistry(name));
+  if (built && isOptional && !reply.isThere) return { isThere: true, detail: BUILT_IN_LAB };
+  if (isOptional && !reply.isThere)
+    return { isThere: true, detail: `only a build in the lab needs it, and would fail: ${detail}` };
   return { ...reply, detail: [...reasons, detail].join('; ') };
 }
+
+const BUILT_IN_LAB =
+  'the lab builds it, without a network. If the build downloads something, run `docker compose build` on this machine first';
 
 async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
   const refusal = await source.ask?.(name);

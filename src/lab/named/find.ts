@@ -28,9 +28,17 @@ export interface ImageSource {
   readonly platform: string;
   /** Asks, without a download, why a pull would fail; undefined if it may succeed. */
   ask?(name: ImageName): Promise<Unavailable | undefined>;
+  /** Returns the image if an engine has it already: that of the lab, or, for the embedded lab, that of this machine. */
+  findBuilt(name: ImageName): Promise<ImageLoad | undefined>;
   /** @throws DrillError or EngineError with the reason of the program that pulls */
   pull(name: ImageName): Promise<ImageLoad>;
 }
+
+export const NOT_BUILT = {
+  reason: 'no engine of this machine has it, and its Dockerfile is not here',
+  blame: 'lab',
+  hint: 'Run `docker compose build` on this machine, or write the image to a file with `docker save`, and name that in `images` of the drill.',
+} as const;
 
 /** @param beforePulling is called once it is known what can't be had; it may throw */
 export async function findImages(
@@ -44,9 +52,9 @@ export async function findImages(
   const loads: ImageLoad[] = [];
   const archived = new Map<string, { fact: ImageFact; image: ArchivedImage }[]>();
   const elsewhere: { readonly one: Wanted; readonly reasons: readonly string[] }[] = [];
-  const lacks = ({ names }: Wanted, reasons: readonly string[], why: Omit<MissingImage, 'name'>): void =>
+  const lacks = ({ required }: Wanted, reasons: readonly string[], why: Omit<MissingImage, 'name'>): void =>
     void missing.push(
-      ...names.map((name) => ({ ...why, name, reason: [...reasons, why.reason].join('; ') })),
+      ...required.map((name) => ({ ...why, name, reason: [...reasons, why.reason].join('; ') })),
     );
   await Promise.all(
     wanted.map(async (one) => {
@@ -56,6 +64,9 @@ export async function findImages(
         if (typeof found === 'string') reasons.push(found);
         else return void archived.set(path, [...(archived.get(path) ?? []), found]);
       }
+      const built = one.isBuilt ? await source.findBuilt(one.name) : undefined;
+      if (built) return void loads.push(built);
+      if (!one.mayBePulled) return lacks(one, reasons, NOT_BUILT);
       const refusal = await source.ask?.(one.name);
       if (refusal === undefined || standInAfter(one.name, refusal.failure)) elsewhere.push({ one, reasons });
       else
@@ -100,8 +111,10 @@ export const factsOf = (
 
 interface Wanted {
   readonly name: ImageName;
-  /** All spellings in the drills. */
-  readonly names: readonly string[];
+  /** Its spellings in the drills that can't start without it. */
+  readonly required: readonly string[];
+  readonly isBuilt: boolean;
+  readonly mayBePulled: boolean;
   readonly archives: readonly string[];
 }
 
@@ -110,7 +123,7 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
   const wanted = new Map<string, Wanted>();
   const missing: MissingImage[] = [];
   // Names with a digest first: those without one use the same image.
-  for (const { name: written, archives = [] } of images.toSorted(
+  for (const { name: written, archives = [], built, isOptional = false } of images.toSorted(
     (a, b) => Number(b.name.includes('@')) - Number(a.name.includes('@')) || a.name.localeCompare(b.name),
   ))
     try {
@@ -123,11 +136,13 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
         });
       wanted.set(fullName(name), {
         name: same?.name ?? name,
-        names: [...new Set([...(same?.names ?? []), written])],
+        required: [...new Set([...(same?.required ?? []), ...(isOptional ? [] : [written])])],
+        isBuilt: same?.isBuilt === true || built !== undefined,
+        mayBePulled: same?.mayBePulled === true || built?.mayBePulled !== false,
         archives: [...new Set([...(same?.archives ?? []), ...archives])],
       });
     } catch (error) {
-      missing.push({ name: written, reason: reasonOf(error), blame: blameOf(error) });
+      if (!isOptional) missing.push({ name: written, reason: reasonOf(error), blame: blameOf(error) });
     }
   return { wanted: [...wanted.values()], missing };
 }

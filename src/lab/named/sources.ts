@@ -3,11 +3,10 @@ import { createReadStream } from 'node:fs';
 import type { EngineInfo } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
 import { connect } from '../engine/connect.ts';
-import { namedEngine } from '../engine/contexts.ts';
-import { findEngine, openEndpoint } from '../engine/endpoint.ts';
+import { findEngine } from '../engine/endpoint.ts';
 import { ignoreNotFound } from '../engine/errors.ts';
 import type { ImageFact } from '../lab.ts';
-import { AsyncDisposableStack } from '../../support/backports/backports.ts';
+import { addressOfContext } from '../engine/contexts.ts';
 import type { ImageLoad, ImageSource } from './find.ts';
 import { askFor } from '../image/availability.ts';
 import { requireEmulation } from '../image/emulation.ts';
@@ -31,6 +30,11 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
       const answer = await askFor(engine, info, referenceOf(name));
       return answer.state === 'unavailable' ? answer : undefined;
     },
+    async findBuilt(name) {
+      const image = await ignoreNotFound(engine.images.inspect(name.local));
+      const source = "the lab's engine, which had it";
+      return image && loadOf(name, { digest: image.Id, source }, () => engine.images.save(name.local));
+    },
     async pull(name) {
       const reference = referenceOf(name);
       const inspect = () => engine.images.inspect(reference);
@@ -51,20 +55,20 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
   };
 }
 
-/** Returns where a run would get images; undefined if no engine answers, which a run reports. */
-export async function findSource(): Promise<(AsyncDisposable & { source: ImageSource }) | undefined> {
-  const { host } = await findEngine(namedEngine()).catch(() => ({ host: undefined }));
-  if (host === undefined) return undefined;
-  await using opening = new AsyncDisposableStack();
-  const endpoint = opening.use(await openEndpoint(host));
-  const engine = connect(endpoint.host);
-  const source = engineSource(engine, await engine.info());
-  const opened = opening.move();
-  return { source, [Symbol.asyncDispose]: () => opened.disposeAsync() };
-}
-
 export const hostSource: ImageSource = {
   platform: platformOf(process.arch),
+  // The engine may be production's: it is only read.
+  async findBuilt(name) {
+    const { host: found } = await findEngine();
+    const host = found && (addressOfContext(found) ?? found);
+    if (!host?.startsWith('unix:')) return undefined;
+    const { images } = connect(host);
+    const image = await ignoreNotFound(images.inspect(name.local));
+    return (
+      image &&
+      loadOf(name, { digest: image.Id, source: 'the engine of this machine' }, () => images.save(name.local))
+    );
+  },
   async pull(name) {
     const { path, digest, unasked } = await pullImage(name);
     const source = unasked === undefined ? 'registry' : `registry, as it was pulled last: ${unasked}`;

@@ -25,8 +25,11 @@ export const operatorContainerCommand = (
   );
 
 /** A program in the container of a service. */
-export const inServiceCommand = ({ node, service }: ServiceTask, line: string): StepOptions =>
-  operatorCommand(
-    node,
-    `docker exec -i "$(docker ps -q -f label=com.docker.swarm.service.name=${service})" ${line}`,
-  );
+export const inServiceCommand = ({ node, service, project }: ServiceTask, line: string): StepOptions =>
+  operatorCommand(node, `${execIn(service, project)} ${line}`);
+
+/** Returns what runs a program in the service. @param service its full name @param project if `docker compose` has started it */
+export const execIn = (service: string, project: string | undefined): string =>
+  project === undefined
+    ? `docker exec -i "$(docker ps -q -f label=com.docker.swarm.service.name=${service})"`
+    : `docker compose -p ${project} exec -T ${service.slice(project.length + 1)}`;

@@ -24,11 +24,13 @@ export interface ServiceTask {
   /** Id of its container. */
   readonly id: string;
   readonly service: string;
+  /** Its project, if `docker compose` has started it. */
+  readonly project?: string;
 }
 
 /** Finds the service's running container. @throws DrillError `not-running`, a finding */
 export async function findTask({ swarm, service }: ServiceRef): Promise<ServiceTask> {
-  const { node, id } = await swarm.taskContainer(service).catch((cause: unknown) => {
+  const container = await swarm.taskContainer(service).catch((cause: unknown) => {
     if (cause instanceof DrillError && cause.code === 'no-task')
       throw finding(`service ${service}: no running container to back up from`, {
         code: 'not-running',
@@ -37,7 +39,7 @@ export async function findTask({ swarm, service }: ServiceRef): Promise<ServiceT
       });
     throw cause;
   });
-  return { node, id, service };
+  return { ...container, service };
 }
 
 export interface TaskExecOptions<T> extends ExecOptions {

@@ -23,7 +23,11 @@ export function findConnections(server: ServiceFacts, services: readonly Service
     .filter((client) => client !== server)
     .flatMap((client) => {
       // In another stack, the short name is that of its own server.
-      const hosts = [server.fullName, ...(hasSameName(client) ? [server.name] : [])];
+      const hosts = [
+        server.fullName,
+        ...(hasSameName(client) ? [server.name] : []),
+        ...(server.inProject?.hosts ?? []),
+      ];
       const isServer = (host = ''): boolean => hosts.includes(host.replace(/^tasks\.|:\d+$/g, ''));
       return [...inAddresses(client, isServer), ...inVariables(client, isServer)];
     });

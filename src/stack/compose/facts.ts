@@ -24,6 +24,38 @@ export interface StackFacts {
   readonly variables: readonly Variable[];
   /** Fatal ones first. */
   readonly problems: readonly Problem[];
+  /** Only for a project of `docker compose`. */
+  readonly project?: ProjectFacts;
+}
+
+/** Never print any of it: it has passwords. */
+export interface ProjectFacts {
+  /** What `docker compose config` prints. */
+  readonly config: Readonly<Record<string, unknown>>;
+  /** The variables that secrets and configs are made of. */
+  readonly values: Readonly<Record<string, string>>;
+}
+
+/** What only a service of a project has. */
+export interface InProject {
+  readonly project: string;
+  /** What others may call it besides its name. The first is the name of its container. */
+  readonly hosts: readonly string[];
+  /** The services that Compose starts before it, and those that it starts before these. */
+  readonly startsAfter: readonly Pick<ServiceFacts, 'name' | 'fullName'>[];
+  /** `host`, `service:vpn`; undefined if it has networks of its own. */
+  readonly networkMode: string | undefined;
+  /** Undefined without `build`. `from` is undefined if this machine has no Dockerfile for it. */
+  readonly built: { readonly mayBePulled: boolean; readonly from: BuildFacts | undefined } | undefined;
+}
+
+export interface BuildFacts {
+  /** Absolute path of its folder. */
+  readonly context: string;
+  /** Its text. */
+  readonly dockerfile: string;
+  /** The images that the Dockerfile names. */
+  readonly bases: readonly string[];
 }
 
 /** A variable without a default, also one that `environment` passes through by name. */
@@ -39,6 +71,10 @@ export interface Problem {
   readonly reason: string;
   /** `docker stack deploy` fails because of it. */
   readonly isFatal: boolean;
+  /** Whether `docker compose` takes the file as it is written. */
+  readonly suitsCompose?: boolean;
+  /** Names of the services that may fail in a swarm because of it. */
+  readonly breaks?: readonly string[];
   readonly position: Position;
 }
 
@@ -77,6 +113,8 @@ export interface ServiceFacts {
   readonly backsUp: string | undefined;
   /** Why it looks like a scheduler that starts other services; undefined if it does not. */
   readonly schedules: string | undefined;
+  /** Undefined in a stack. */
+  readonly inProject?: InProject;
   readonly position: Position;
 }
 

@@ -46,7 +46,8 @@ export async function loadFile(file: string, source: ComposeSource): Promise<Com
     const position = positionOf(path);
     for (const name of variables) notes.variable(name, Object.hasOwn(env, name), position);
     const where = path.join('.');
-    if (refusal) notes.refused(`${where}: ${refusal}`, position);
+    if (refusal)
+      notes.refused(`${where}: ${refusal}`, position, { suitsCompose: refusal.startsWith('a single $') });
     if (surprise) notes.surprise(`${where}: ${surprise}`, position);
     return filled;
   };
@@ -59,7 +60,11 @@ export async function loadFile(file: string, source: ComposeSource): Promise<Com
   };
 }
 
-function mapTexts(value: unknown, change: (text: string, path: Path) => string, path: Path = []): unknown {
+export function mapTexts(
+  value: unknown,
+  change: (text: string, path: Path) => string,
+  path: Path = [],
+): unknown {
   if (typeof value === 'string') return change(value, path);
   if (Array.isArray(value)) return value.map((one, index) => mapTexts(one, change, [...path, index]));
   if (!isFields(value)) return value;
@@ -67,6 +72,8 @@ function mapTexts(value: unknown, change: (text: string, path: Path) => string, 
     Object.entries(value).map(([key, one]) => [key, mapTexts(one, change, [...path, key])]),
   );
 }
+
+type Remarks = Pick<Problem, 'suitsCompose' | 'breaks'>;
 
 /** Collects variables, and what Docker refuses, ignores or changes, while files are read. */
 export class Notes {
@@ -87,13 +94,13 @@ export class Notes {
   }
 
   /** Docker refuses the stack because of it. */
-  refused(reason: string, position: Position): void {
-    this.#add({ reason, isFatal: true, position: position });
+  refused(reason: string, position: Position, more: Remarks = {}): void {
+    this.#add({ reason, isFatal: true, position, ...more });
   }
 
   /** Docker deploys the stack, but not as it reads. */
-  surprise(reason: string, position: Position): void {
-    this.#add({ reason, isFatal: false, position: position });
+  surprise(reason: string, position: Position, more: Remarks = {}): void {
+    this.#add({ reason, isFatal: false, position, ...more });
   }
 
   #add(problem: Problem): void {

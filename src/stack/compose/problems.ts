@@ -18,28 +18,28 @@ const SERVICE = new Set([
 /** Reports fields and forms that only Docker Compose knows. */
 export function checkSyntax(file: ComposeFile): void {
   const { notes } = file;
-  const refuse = (path: Path, reason: string): void => {
-    notes.refused(`${path.join('.')}: ${reason}`, file.positionOf(path));
+  const refuse = (path: Path, reason: string, suitsCompose = true): void => {
+    notes.refused(`${path.join('.')}: ${reason}`, file.positionOf(path), { suitsCompose });
   };
   if (file.raw.version !== undefined && typeof file.raw.version !== 'string')
-    refuse(['version'], 'write it in quotes');
+    refuse(['version'], 'write it in quotes', false);
   if (/^[12](?:\.|$)/.test(textOf(file.raw.version)))
     refuse(['version'], 'Docker Swarm reads version 3 only');
-  for (const key of unknownKeys(file.raw, TOP))
-    refuse([key], 'only Docker Compose knows this field: remove it');
+  for (const key of unknownKeys(file.raw, TOP)) refuse([key], 'only Docker Compose knows this field');
   for (const [name, service] of Object.entries(fieldsOf(file.raw.services))) {
     const path: Path = ['services', name];
-    if (!isFields(service)) refuse(path, 'expected a mapping');
+    if (!isFields(service)) refuse(path, 'expected a mapping', false);
     for (const key of unknownKeys(service, SERVICE))
-      refuse([...path, key], 'only Docker Compose knows this field: remove it');
+      refuse([...path, key], 'only Docker Compose knows this field');
     for (const [field, reason] of composeForms(fieldsOf(service))) refuse([...path, ...field], reason);
     const filled = fieldsOf(fieldsOf(file.content.services)[name]);
-    for (const [field, reason] of wrongValues(filled)) refuse([...path, ...field], reason);
+    for (const [field, reason] of wrongValues(filled)) refuse([...path, ...field], reason, false);
     const ignored = Object.keys(fieldsOf(service)).filter((key) => IGNORED.has(key));
     if (ignored.length > 0)
       notes.surprise(
         `service ${name}: Swarm ignores ${ignored.join(', ')}`,
         file.positionOf([...path, ignored[0] ?? '']),
+        { suitsCompose: true },
       );
   }
 }

@@ -8,14 +8,14 @@ import { type ComposeFile, loadFile, Notes } from './load-compose-files.ts';
 import { fieldsOf, isFields, textOf, textsOf } from './raw.ts';
 import { checkReferences, checkSyntax, checkVersions } from './problems.ts';
 import { describeServices, mergeServices, readService, type Service } from './service.ts';
+import { checkSwarmChanges } from './swarm-changes.ts';
 
 /** Returns a placeholder of `init` for each variable without a value. */
 export const placeholdersOf = (variables: readonly Variable[]): Readonly<Record<string, string>> =>
-  Object.fromEntries(
-    variables
-      .filter(({ isSet }) => !isSet)
-      .map(({ name }) => [name, `TODO-${name.toLowerCase().replaceAll(/[^a-z]+/g, '-')}`]),
-  );
+  Object.fromEntries(variables.filter(({ isSet }) => !isSet).map(({ name }) => [name, placeholderOf(name)]));
+
+export const placeholderOf = (variable: string): string =>
+  `TODO-${variable.toLowerCase().replaceAll(/[^a-z]+/g, '-')}`;
 
 /**
  * @param name of the stack: it is part of the names in the swarm
@@ -69,6 +69,7 @@ async function read(
   requireFiles('secret', objects.secrets, notes);
   requireFiles('config', objects.configs, notes);
   for (const service of services) checkReferences(service, objects, notes);
+  await checkSwarmChanges(loaded, services);
   knowNames([
     ...[name, ...paths, ...services.flatMap(namesIn)],
     ...Object.values(objects).flatMap((all) => all.flatMap((one) => [one.name, one.fullName])),
@@ -108,7 +109,7 @@ async function mergeFiles(files: readonly ComposeFile[]): Promise<ReadonlyMap<st
 }
 
 /** An object in a later file replaces one of the same key as a whole. */
-function readObjects(
+export function readObjects(
   stack: string,
   section: 'volumes' | 'networks' | 'secrets' | 'configs',
   files: readonly ComposeFile[],
@@ -136,7 +137,7 @@ function readObjects(
 }
 
 /** Docker needs the file of each secret and config, used or not. */
-function requireFiles(kind: string, objects: readonly ObjectFacts[], notes: Notes): void {
+export function requireFiles(kind: string, objects: readonly ObjectFacts[], notes: Notes): void {
   for (const { name, isExternal, driver, file, position } of objects) {
     if (isExternal || driver !== undefined) continue;
     if (file === undefined)
@@ -165,7 +166,7 @@ function withDefault(
 }
 
 /** Messages may repeat these, and no value of a variable. */
-const namesIn = ({ name, fullName, image, mounts }: ServiceFacts): string[] => [
+export const namesIn = ({ name, fullName, image, mounts }: ServiceFacts): string[] => [
   ...[name, fullName, image],
   ...mounts.flatMap(({ source, target }) => [source, target]),
 ];

@@ -36,13 +36,16 @@ export function isDataDirectory(
     database: kind,
     environment,
     run,
-  }: Omit<Described, 'image'> & { readonly database: DatabaseKind | undefined },
+    image = '',
+  }: Omit<Described, 'image'> & { readonly image?: string; readonly database: DatabaseKind | undefined },
   path: string,
 ): boolean {
   const database = databaseOfKind(kind);
   if (!database) return false;
   const below = path.replace(/\/*$/, '/');
   const named = [environment['PGDATA'], DATA_OPTION.exec(` ${run}`)?.groups?.['path']];
+  // The images of LinuxServer.io have all data in one folder.
+  if (image.includes('linuxserver/')) named.push('/config');
   return named.some((own) => own !== undefined && `${own}/`.startsWith(below)) || database.data.test(path);
 }
 

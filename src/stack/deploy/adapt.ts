@@ -94,7 +94,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
  * Returns what the volume is in production if the lab can't have it: it has neither production's plugins nor access to its shares.
  * Options may contain a password and are not repeated.
  */
-function replacedVolume({
+export function replacedVolume({
   isExternal,
   driver = 'local',
   driverOptions,
@@ -179,7 +179,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): r
       })),
     },
     logDriver !== undefined &&
-      !OF_THE_ENGINE.has(logDriver) && {
+      !LOGS_OF_THE_ENGINE.has(logDriver) && {
         difference: `its log stays on its node, and does not go to ${logDriver}`,
         edit: inTask(({ LogDriver: _, ...task }) => task),
       },
@@ -190,7 +190,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): r
 const RESOURCES: Readonly<Record<string, string>> = { cpus: 'CPUs', generic_resources: 'devices' };
 
 /** Log drivers that need no plugin and no other machine. */
-const OF_THE_ENGINE: ReadonlySet<string> = new Set(['json-file', 'local', 'none']);
+export const LOGS_OF_THE_ENGINE: ReadonlySet<string> = new Set(['json-file', 'local', 'none']);
 
 const inTask =
   (edit: (task: TaskSpec) => TaskSpec): Change['edit'] =>

@@ -4,8 +4,8 @@ import type { Engine } from '../../lab/engine/engine.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 
-/** Swarm sets it on each task, and `engine.py` on other containers that a runbook starts. */
-const SERVICE_LABEL = 'com.docker.swarm.service.name';
+/** Swarm sets it on each task, a drill on the containers of a project, and `engine.py` on other containers that a runbook starts. */
+export const SERVICE_LABEL = 'com.docker.swarm.service.name';
 /** Only Swarm sets it. */
 const TASK_LABEL = 'com.docker.swarm.task.id';
 

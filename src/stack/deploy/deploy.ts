@@ -14,6 +14,7 @@ import type { StackFacts } from '../compose/facts.ts';
 import { servicesOf, type Session } from './session.ts';
 import { adaptStack, startConstraint, startLabel } from './adapt.ts';
 import { copyToNode, createBindSources } from './host-files.ts';
+import { SERVICE_LABEL } from './containers.ts';
 
 /**
  * Deploys one stack after the other, in the order of the drill file: one may need a network of another.
@@ -153,5 +154,3 @@ export async function holdServices(session: Session): Promise<void> {
     }),
   );
 }
-
-const SERVICE_LABEL = 'com.docker.swarm.service.name';

@@ -100,9 +100,13 @@ export async function createExternals(
     ...values.map(({ kind, name, value }) =>
       engine[`${kind}s`].create({ Name: name, Data: value.toString('base64') }),
     ),
-    ...externalOf(stacks.flatMap(({ networks }) => networks))
-      // Every engine has these.
-      .filter((name) => !['host', 'bridge', 'none', 'ingress'].includes(name))
-      .map((name) => engine.networks.create({ Name: name, Driver: 'overlay', Attachable: true })),
+    ...externalNetworksOf(stacks).map((name) =>
+      engine.networks.create({ Name: name, Driver: 'overlay', Attachable: true }),
+    ),
   ]);
 }
+
+export const externalNetworksOf = (stacks: readonly StackFacts[]): string[] =>
+  externalOf(stacks.flatMap(({ networks }) => networks))
+    // Every engine has these.
+    .filter((name) => !['host', 'bridge', 'none', 'ingress'].includes(name));

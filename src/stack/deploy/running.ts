@@ -1,14 +1,16 @@
 // Waits until services run. One that keeps crashing says why in its own log, and ends the wait early.
 import { monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, finding, reworded } from '../../support/errors.ts';
-import { waitUntil } from '../../support/poll.ts';
+import { type Answer, waitUntil } from '../../support/poll.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
+import { step } from '../../support/trace.ts';
 import { whyEnded } from './containers.ts';
+import { explainState, readState } from './project/container-state.ts';
 
-export type RunningService = Pick<ServiceFacts, 'name' | 'fullName'>;
+export type RunningService = Pick<ServiceFacts, 'name' | 'fullName' | 'inProject'>;
 
 /** Longer than an error of the swarm must last to count. */
 const BETWEEN_LOOKS = seconds(35);
@@ -24,12 +26,15 @@ export async function awaitRunning(
   { limit, patience }: { readonly limit: Seconds; readonly patience: Seconds },
 ): Promise<void> {
   const end = monotonic() + limit;
-  const fullNames = services.map(({ fullName }) => fullName);
   let last: { readonly reason: string; readonly since: number } | undefined;
   for (;;) {
     const began = monotonic();
     try {
-      return await swarm.converged(seconds(Math.max(1, Math.min(end - began, BETWEEN_LOOKS))), fullNames);
+      return await awaitContainers(
+        swarm,
+        services,
+        seconds(Math.max(1, Math.min(end - began, BETWEEN_LOOKS))),
+      );
     } catch (error) {
       if (!(error instanceof DrillError) || !error.code.startsWith('wait-')) throw error;
       const crash = await findCrash(swarm, services);
@@ -40,6 +45,35 @@ export async function awaitRunning(
       if (isOver) throw reworded(error, inUsersWords(error.message, services));
     }
   }
+}
+
+/** @throws DrillError `wait-timeout`; `wait-given-up` for a service that nothing will start */
+export async function awaitContainers(
+  swarm: Swarm,
+  services: readonly RunningService[],
+  limit: Seconds,
+): Promise<void> {
+  if (!services.some(({ inProject }) => inProject))
+    return swarm.converged(
+      limit,
+      services.map(({ fullName }) => fullName),
+    );
+  const look = async (): Promise<Answer<true>> => {
+    const states = await Promise.all(services.map((service) => explainState(swarm, service)));
+    const missing = states.filter((state) => 'reason' in state);
+    // `docker compose up` has ended.
+    const hopeless = missing.find(({ is }) => is !== 'crashing');
+    if (hopeless) return { giveUp: hopeless.reason };
+    return missing[0] ? { notYet: missing[0].reason } : { done: true };
+  };
+  await step('wait for the services', () => waitUntil('the services', look, { limit, refused: true }));
+}
+
+/** Returns why the service lacks a container that runs; undefined if it has all, or they have done their work. */
+export async function explainMissing(swarm: Swarm, service: RunningService): Promise<string | undefined> {
+  if (!service.inProject) return swarm.explainMissing(service.fullName);
+  const state = await explainState(swarm, service);
+  return 'reason' in state ? state.reason : undefined;
 }
 
 /** Whether `awaitRunning` ended since a service does not run: any other error says nothing about it, such as that of a node. */
@@ -57,7 +91,7 @@ export async function findCrash(
   swarm: Swarm,
   services: readonly RunningService[],
 ): Promise<DrillError | undefined> {
-  for (const { name, fullName } of services) {
+  for (const { name, fullName } of await withAwaited(swarm, services)) {
     const missing = (await swarm.explainMissing(fullName)) ?? (await whyEnded(swarm, fullName)) ?? '';
     const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing) ?? [];
     if (ended === undefined) continue;
@@ -77,6 +111,16 @@ export async function findCrash(
     }
   }
   return undefined;
+}
+
+/** Adds the services for which one of a project is still waiting. */
+async function withAwaited(swarm: Swarm, services: readonly RunningService[]): Promise<RunningService[]> {
+  const awaited = services.map(async (service) =>
+    service.inProject && (await readState(swarm, service)).is === 'waiting'
+      ? service.inProject.startsAfter
+      : [],
+  );
+  return [...services, ...(await Promise.all(awaited)).flat()];
 }
 
 /**

@@ -2,17 +2,20 @@
 import type { NamedImage } from '../../lab/lab.ts';
 import type { Volume } from '../../method/container/volume.ts';
 import { resolvePath } from '../../store/tool.ts';
+import type { Seconds } from '../../support/clock.ts';
 import { readEnvFile } from '../../support/env-file.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { type Swarm, TASK_ANSWER_LIMIT } from '../../swarm/swarm.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { readStack } from '../compose/read-stack.ts';
-import type { BackupDrillInput } from '../drill-file/definition.ts';
+import { type BackupDrillInput, namesStacks } from '../drill-file/definition.ts';
 import type { AddedVolumes } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
 import { findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { ProjectPath } from '../places/project.ts';
+import { readComposeProject } from '../compose/project/read-project.ts';
+import type { ReadValue } from './externals.ts';
 import { type NodePlan, type PlannedNode, planNodes } from './nodes.ts';
 
 /** What is known before a node starts. */
@@ -41,7 +44,26 @@ export interface Session extends Stacks {
   readonly restoredFiles?: readonly string[];
 }
 
-type StackFields = Pick<BackupDrillInput, 'stack' | 'env' | 'leave-out'> & {
+/** How the services of a session come to run. */
+export interface Deployment {
+  /**
+   * Creates what the files call external, and makes all services ready to start. None starts yet.
+   * @param lacking the stacks without the external objects that a restored swarm has already. Default: as they are
+   * @returns what is not as in the user's files, one sentence each
+   */
+  deploy(values: readonly ReadValue[], lacking?: readonly StackFacts[]): Promise<string[]>;
+  /** Returns what a deployment changes in the user's files, one sentence each. */
+  describeChanges(): Promise<string[]>;
+  /**
+   * Lets services start. They need not run when it returns.
+   * @param limit how long they may wait for each other @param services full names. Default: all
+   */
+  release(limit: Seconds, services?: readonly string[]): Promise<void>;
+  /** Kills every container, and lets none start. */
+  hold(): Promise<void>;
+}
+
+type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-out'> & {
   readonly nodes?: Topology | undefined;
   readonly dataOn?: PlannedNode['role'] | undefined;
 };
@@ -53,13 +75,22 @@ type StackFields = Pick<BackupDrillInput, 'stack' | 'env' | 'leave-out'> & {
  */
 export async function readStacks(fields: StackFields, base: string): Promise<Stacks> {
   const env = await readVariables(fields.env, base);
-  const stacks = await Promise.all(
-    Object.entries(fields.stack ?? {}).map(([name, files]) => readStack(name, pathsFrom(base, files), env)),
-  );
+  const stacks = await Promise.all([
+    ...Object.entries(fields.stack ?? {}).map(([name, files]) =>
+      readStack(name, pathsFrom(base, files), env),
+    ),
+    ...projectsOf(fields.compose).map(([name, files]) =>
+      readComposeProject(
+        typeof files === 'string' ? resolvePath(base, files) : pathsFrom(base, files),
+        env,
+        name,
+      ),
+    ),
+  ]);
   const notRun = Object.keys(fields['leave-out'] ?? {});
   // Without a stack, nobody knows the names before a runbook has started the services.
   const fullNameOf = (name: string): string =>
-    fields.stack ? findService(name, stacks, 'leave-out').fullName : name;
+    namesStacks(fields) ? findService(name, stacks, 'leave-out').fullName : name;
   const leftOut = new Set(notRun.map(fullNameOf));
   return {
     stacks,
@@ -69,7 +100,21 @@ export async function readStacks(fields: StackFields, base: string): Promise<Sta
   };
 }
 
-/** As `docker stack deploy`, reads no `.env` by itself. Later files win. */
+/** A project has a name only if the drill gives it one. */
+function projectsOf(
+  compose: BackupDrillInput['compose'],
+): (readonly [string | undefined, string | readonly string[]])[] {
+  if (compose === undefined) return [];
+  return typeof compose === 'string' || Array.isArray(compose)
+    ? [[undefined, compose]]
+    : Object.entries(compose);
+}
+
+/** A drill has either projects of `docker compose` or stacks. */
+export const areProjects = ({ stacks }: Pick<Stacks, 'stacks'>): boolean =>
+  stacks.some(({ project }) => project);
+
+/** Reads no `.env`: `docker stack deploy` doesn't, and Compose does it by itself. Later files win. */
 async function readVariables(env: BackupDrillInput['env'], base: string): Promise<Stacks['env']> {
   if (typeof env === 'object' && !Array.isArray(env))
     return Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
@@ -84,9 +129,21 @@ export const imagesOf = (
   base: string,
   others: string | readonly string[] = [],
 ): NamedImage[] => {
-  const names = new Set([...servicesOf(stacks).map(({ image }) => image), ...[others].flat()]);
-  return [...names].map((name) => ({ name, archives: pathsFrom(base, archives) }));
+  const ofServices = servicesOf(stacks).flatMap(imagesOfService);
+  const all = [...ofServices, ...[others].flat().map((name) => ({ name }))];
+  const different = new Map(all.map((image) => [JSON.stringify(image), image]));
+  return [...different.values()].map((image) => ({ ...image, archives: pathsFrom(base, archives) }));
 };
+
+function imagesOfService({ image: name, inProject }: ServiceFacts): NamedImage[] {
+  if (!inProject) return [{ name }];
+  if (!inProject.built) return [{ name, isOfProject: true }];
+  const { mayBePulled, from } = inProject.built;
+  return [
+    { name, isOfProject: true, built: { mayBePulled }, isOptional: from !== undefined },
+    ...(from?.bases ?? []).map((base) => ({ name: base, isOptional: true })),
+  ];
+}
 
 const pathsFrom = (base: string, paths: string | readonly string[] = []): string[] =>
   [paths].flat().map((path) => resolvePath(base, path));

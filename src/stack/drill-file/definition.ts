@@ -184,7 +184,16 @@ const Fields = z.strictObject({
     })
     .optional()
     .describe(
-      'the name of each stack, with its compose file or files; deployed in this order. Optional only with a `runbook`',
+      'the name of each stack, with its compose file or files; deployed in this order. Optional with `compose` or a `runbook`',
+    ),
+  compose: z
+    .union([
+      texts,
+      z.record(text, texts).refine((projects) => Object.keys(projects).length > 0, 'expected a project'),
+    ])
+    .optional()
+    .describe(
+      'a project of `docker compose`, in place of `stack`: its compose file, with all that Compose reads beside it; a list of exactly the files; or several projects by their names',
     ),
   env: z
     .union([texts, z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))])
@@ -229,13 +238,24 @@ const Fields = z.strictObject({
     .min(1)
     .optional(),
 });
-export const BackupDrill = Fields.refine(
-  ({ stack, runbook }) => stack !== undefined || runbook !== undefined,
-  { path: ['stack'], message: 'expected stacks, or a `runbook` that starts them' },
-).refine(({ swarm, runbook }) => swarm === undefined || runbook === undefined, {
-  path: ['swarm'],
-  message: 'a `runbook` begins on an empty swarm: name the swarm file in `restore`, if it needs it',
+export const BackupDrill = Fields.superRefine(({ stack, compose, runbook, swarm, nodes }, context) => {
+  const refuse = (field: string, message: string): void =>
+    context.addIssue({ code: 'custom', path: [field], message, input: {} });
+  if (stack === undefined && compose === undefined && runbook === undefined)
+    refuse('stack', 'expected stacks, a project in `compose`, or a `runbook` that starts them');
+  if (stack !== undefined && compose !== undefined) refuse('compose', 'expected either `stack` or `compose`');
+  if (compose !== undefined && nodes !== undefined)
+    refuse('nodes', 'a project of `docker compose` runs on one machine: remove this');
+  if (compose !== undefined && swarm !== undefined)
+    refuse('swarm', 'a project of `docker compose` has no swarm: remove this');
+  else if (swarm !== undefined && runbook !== undefined)
+    refuse('swarm', 'a `runbook` begins on an empty swarm: name the swarm file in `restore`, if it needs it');
 });
+
+/** Whether the drill file says what has to run. Otherwise its runbook decides that. */
+export const namesStacks = ({ stack, compose }: Pick<BackupDrillInput, 'stack' | 'compose'>): boolean =>
+  stack !== undefined || compose !== undefined;
+
 export type BackupDrill = z.infer<typeof BackupDrill>;
 /** As written in YAML or TypeScript. */
 export type BackupDrillInput = z.input<typeof BackupDrill>;

@@ -16,13 +16,15 @@ export async function findAbsent(
   known: readonly string[],
 ): Promise<Answered[]> {
   const started = await listStarted(swarm);
-  for (const { name, fullName } of questions.flatMap(({ services }) => services)) {
+  for (const { name, fullName, inProject } of questions.flatMap(({ services }) => services)) {
     const other = [...started.keys()].find((one) => one.endsWith(`_${name}`) && !known.includes(one));
     if (started.has(fullName) || other === undefined) continue;
     const stack = other.slice(0, -name.length - 1);
     throw usage(
       `the runbook starts ${name} as ${other}, and the drill looks for ${fullName}`,
-      `Call its stack ${stack} in \`stack\`, or leave \`stack\` out.`,
+      inProject
+        ? `Give the project that name: \`compose: { ${stack}: <its file> }\`.`
+        : `Call its stack ${stack} in \`stack\`, or leave \`stack\` out.`,
     );
   }
   const answers = questions.map(async (question): Promise<Answered[]> => {

@@ -12,7 +12,7 @@ import { servicesOf, type Session, volumeOf } from '../deploy/session.ts';
 import type { Expectation } from '../drill-file/definition.ts';
 import { findService, sourceOf } from '../places/lookup.ts';
 import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
-import { connectTo, get, type Page } from './http.ts';
+import { connectTo, type Endpoint, get, type Page } from './http.ts';
 import {
   allowsZero,
   compareValue,
@@ -118,8 +118,7 @@ function askPage({ http, status = 200, contains }: Of<'http'>, session: Session)
   };
   return {
     name: `${shown('address', http)} answers with status ${status}${describeText(contains)}`,
-    services: [endpoint.service],
-    about: [endpoint.service.fullName],
+    ...behind(endpoint, session),
     ask: async () => judge(await get(session.swarm, endpoint, page)),
     async askWithoutData() {
       const answer = await get(session.swarm, endpoint, page);
@@ -132,6 +131,17 @@ function askPage({ http, status = 200, contains }: Of<'http'>, session: Session)
   };
 }
 
+/** Services that share the network of another one answer at its ports. */
+function behind({ service }: Endpoint, session: Session): Pick<Question, 'services' | 'about'> {
+  const sharing = servicesOf(session).filter(
+    ({ inProject }) =>
+      inProject?.networkMode === `service:${service.name}` &&
+      inProject.project === service.inProject?.project,
+  );
+  const services = [service, ...sharing];
+  return { services, about: services.map(({ fullName }) => fullName) };
+}
+
 /** A proxy answers with these while the service behind it starts. */
 const OF_GATEWAYS: ReadonlySet<number> = new Set([502, 503, 504]);
 
@@ -142,8 +152,7 @@ function askPort({ tcp }: Of<'tcp'>, session: Session): Question {
   const { endpoint } = findEndpoint(tcp, session.stacks);
   return {
     name: `${shown('address', tcp)} accepts connections`,
-    services: [endpoint.service],
-    about: [endpoint.service.fullName],
+    ...behind(endpoint, session),
     async ask() {
       await connectTo(session.swarm, endpoint);
       return { holds: true, found: 'it accepts them' };
@@ -171,6 +180,9 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
     ports.some(({ published, protocol }) => published === number && protocol === 'tcp'),
   );
   if (service) return { endpoint: { service, port: number, isPublished: true }, scheme, path };
+  const [onHost, ...more] = services.filter(({ inProject }) => inProject?.networkMode === 'host');
+  if (onHost && more.length === 0)
+    return { endpoint: { service: onHost, port: number, isPublished: true }, scheme, path };
   const published = services.flatMap(({ ports }) => ports.flatMap((one) => one.published ?? []));
   throw usage(
     `${where}: no service publishes port ${port}`,

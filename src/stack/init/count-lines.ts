@@ -6,6 +6,7 @@ import type { Database } from '../databases/database.ts';
 import { databaseOfKind, runsSql } from '../databases/recognise.ts';
 import { isPerTask } from '../places/data.ts';
 import { fullPath } from '../places/lookup.ts';
+import { execIn } from '../../method/container/operator-command.ts';
 
 /**
  * Returns a line for the first database, then one for each volume. `$dump` is the path of its dump.
@@ -34,5 +35,7 @@ export function countLines(stack: StackFacts, restored: readonly string[]): stri
   ];
 }
 
-const countTables = ({ fullName }: ServiceFacts, { sql, client }: NonNullable<Database['rows']>): string =>
-  `echo "${sql}" | docker exec -i "$(docker ps -q -f label=com.docker.swarm.service.name=${fullName})" sh -c '${client}'`;
+const countTables = (
+  { fullName, inProject }: ServiceFacts,
+  { sql, client }: NonNullable<Database['rows']>,
+): string => `echo "${sql}" | ${execIn(fullName, inProject?.project)} sh -c '${client}'`;

@@ -26,6 +26,11 @@ export class DrillText {
     if (todo !== undefined) this.todos.push({ line: this.#lines.length, where, what: todo });
   }
 
+  /** Adds a line as a comment. */
+  addAlternative({ name = '', value }: Entry, when: string): void {
+    this.#lines.push(`# ${yamlLine({ [name]: value })} # ${when}`);
+  }
+
   addAll(parent: string, entries: readonly Entry[]): void {
     if (entries.length > 0) this.#lines.push(`${parent}:`);
     for (const entry of entries) this.add(entry, parent);

@@ -2,23 +2,25 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { readEnvFile } from '../../support/env-file.ts';
 import { usage } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { writeAtomically } from '../../support/write-file.ts';
-import { placeholdersOf, readStack } from '../compose/read-stack.ts';
 import { isStackName } from '../drill-file/definition.ts';
 import { findRunbook } from './find-runbook.ts';
 import { proposeDrill } from './propose.ts';
 import { proposeRunbookDrill } from './runbook.ts';
 import { findSource } from './source.ts';
 import { lookInto } from '../stored/search/look-into.ts';
+import { readSubject } from './read-subject.ts';
 
 export interface InitOptions {
   /** The project's directory: the drill is written to its `drills/`. */
   readonly project: string;
-  /** Of the stack. Default: guessed from the first file. */
+  /** Of the stack or project. Default: guessed from the first file, or as Compose calls it. */
   readonly name?: string | undefined;
+  /** The files are a project of `docker compose`, or a stack. Default: what they are written for. */
+  readonly compose?: boolean | undefined;
+  readonly stack?: boolean | undefined;
   /** Replace the drill if it exists. */
   readonly force?: boolean | undefined;
   /** Write nothing: only the lines for the backup job are wanted. */
@@ -42,9 +44,19 @@ export async function initDrill(
   const [first = runbook?.file ?? ''] = paths;
   if (paths.length === 0 && !runbook)
     throw usage('init: no compose file', 'Name those of the stack, or the runbook with --runbook.');
-  const stackName = name ?? runbook?.stack ?? guessStackName(first);
-  if (!isStackName(stackName))
-    throw usage(`--name ${stackName}: no name of a stack`, 'Use letters, digits, - and _.');
+  const guessed = name ?? runbook?.stack ?? guessStackName(first);
+  if (!isStackName(guessed))
+    throw usage(`--name ${guessed}: no name of a stack`, 'Use letters, digits, - and _.');
+  const isProject =
+    options.compose === true || (runbook?.script.composes === true && runbook.stack === undefined);
+  const isStack = options.stack === true || runbook !== undefined;
+  const kind = isProject && paths.length > 0 ? 'project' : isStack ? 'stack' : undefined;
+  const { stack, variables, envFile, objection } = await readSubject(paths, {
+    kind,
+    name,
+    stackName: guessed,
+  });
+  const stackName = runbook ? guessed : stack.name;
   const own = join(project, 'drills', `${stackName}.drill.yml`);
   const isBeside = runbook !== undefined && name === undefined && (await isOtherDrill(own));
   const file = isBeside ? join(project, 'drills', `${stackName}-runbook.drill.yml`) : own;
@@ -54,12 +66,6 @@ export async function initDrill(
       'Pass --force to replace it, --name for another one, or --counts to print the lines for the backup job again.',
     );
 
-  const beside = ['.env', `${stackName}.env`].map((one) => join(dirname(first), one));
-  const unset = await readStack(stackName, paths, {});
-  const envFile = unset.variables.length > 0 ? beside.find((one) => existsSync(one)) : undefined;
-  const values = envFile ? await readEnvFile(envFile) : {};
-  const { variables } = envFile ? await readStack(stackName, paths, values) : unset;
-  const stack = await readStack(stackName, paths, { ...placeholdersOf(variables), ...values });
   const fromDrill = (path: string): string => relative(dirname(file), path);
   const source = from === undefined ? undefined : findSource(from, env, dirname(file));
   const stored = source && (await lookInto(source, dirname(file), stack));
@@ -73,7 +79,7 @@ export async function initDrill(
     : await proposeDrill(stack, {
         files: paths.map(fromDrill),
         envFile: envFile && fromDrill(envFile),
-        ...{ variables, stored },
+        ...{ variables, stored, isNamed: name !== undefined, mayBeProject: kind === undefined },
       });
   if (!countsOnly) {
     await mkdir(dirname(file), { recursive: true });
@@ -84,6 +90,8 @@ export async function initDrill(
     /** As `run` takes it. */
     drill: basename(file, '.drill.yml'),
     file,
+    isProject: stack.project !== undefined,
+    objection,
     todos,
     problems: stack.problems.filter(({ reason }) => !reason.includes('TODO-')),
     /** The stack has no data to restore. */

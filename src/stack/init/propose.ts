@@ -22,6 +22,10 @@ interface ProposeOptions {
   readonly variables?: readonly Variable[];
   /** What the newest backup has. */
   readonly stored?: Sources | undefined;
+  /** Whether the user has given the name: a project needs it in the drill then. */
+  readonly isNamed?: boolean;
+  /** Whether nobody has said that the files are a stack. */
+  readonly mayBeProject?: boolean;
 }
 
 export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
@@ -39,7 +43,9 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
   const [elsewhere] = findElsewhere(stack);
   /** How many entries of `restore` are about data of this stack. */
   const restored = restore.length + Number(elsewhere !== undefined);
-  const named = { [stack.name]: files.length === 1 ? files[0] : files };
+  const paths = files.length === 1 ? files[0] : files;
+  const named = { [stack.name]: paths };
+  const field = stack.project ? 'compose' : 'stack';
   if (restored === 0 && archive.ofAnother !== undefined) {
     // A stack that only makes backups has those of another one.
     restore.push({
@@ -50,11 +56,11 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
     const value = { files: `${OTHER_VOLUME}/TODO-pattern`, 'at-least': 1 };
     expected.push({ value, todo: 'what its application needs: files, rows, pages' });
     const todo = 'a stack whose data is in the backup, and its compose file';
-    add({ name: 'stack', value: { [OTHER_STACK]: 'TODO-file', ...named }, todo });
+    add({ name: field, value: { [OTHER_STACK]: 'TODO-file', ...named }, todo });
   } else if (elsewhere) {
     const { host, database, user, network } = elsewhere;
     const todo = `the stack with the service ${host} in the network ${network}: ${user} keeps its data there`;
-    add({ name: 'stack', value: { [OTHER_STACK]: 'TODO-file', ...named }, todo });
+    add({ name: field, value: { [OTHER_STACK]: 'TODO-file', ...named }, todo });
     restore.push({
       name: host,
       value: { [database]: 'TODO-dump' },
@@ -64,7 +70,15 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
       value: { sql: 'select count(*) from TODO-table', in: host, 'at-least': 1 },
       todo: `a table of ${user}`,
     });
-  } else add({ name: 'stack', value: named });
+  } else if (stack.project) add({ name: field, value: options.isNamed ? named : paths });
+  else {
+    add({ name: field, value: named });
+    if (options.mayBeProject)
+      text.addAlternative(
+        { name: 'compose', value: options.isNamed ? named : paths },
+        'in place of stack, for `docker compose`',
+      );
+  }
 
   const unset = variables.filter(({ isSet }) => !isSet).map(({ name }) => name);
   if (envFile !== undefined)

@@ -7,7 +7,7 @@ import { isWithin } from './project.ts';
 
 /** Returns the path that a name like `./uploads` in a compose file means; any other name as it is. */
 export const fullPath = (name: string, { files: [file = ''] }: Pick<StackFacts, 'files'>): string =>
-  /^\.\.?\//.test(name) ? posix.resolve(posix.dirname(file), name) : name;
+  /^\.\.?(?:\/|$)/.test(name) ? posix.resolve(posix.dirname(file), name) : name;
 
 /** Returns the path that a name in a drill file means: the first one that a service mounts. */
 export function findPath(name: string, stacks: readonly StackFacts[]): string {

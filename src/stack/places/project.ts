@@ -27,9 +27,12 @@ export interface MountedPath {
 export async function readProject({ files, services }: StackFacts): Promise<Project> {
   const [first = '/'] = files;
   const directory = realPath(dirname(first));
-  const sources = services.flatMap(({ mounts }) =>
-    mounts.filter(({ kind }) => kind === 'bind').map(({ source }) => realPath(source)),
-  );
+  const sources = services
+    .flatMap(({ mounts, inProject }) => [
+      ...mounts.filter(({ kind }) => kind === 'bind').map(({ source }) => source),
+      ...[inProject?.built?.from?.context ?? []].flat(),
+    ])
+    .map(realPath);
   const read = async () => {
     const top = await findRepository(directory);
     if (top === undefined) return undefined;

@@ -34,7 +34,11 @@ export async function createDestination(
     one.services.some(({ fullName }) => services.includes(fullName)),
   );
   if (name.startsWith('/')) await node.exec(['mkdir', '-p', name]);
-  else await node.engine.volumes.create({ Name: name, Labels: { [STACK_LABEL]: stack?.name ?? '' } });
+  else
+    await node.engine.volumes.create({
+      Name: name,
+      Labels: stack?.project ? {} : { [STACK_LABEL]: stack?.name ?? '' },
+    });
   return { swarm: session.swarm, node, name };
 }
 

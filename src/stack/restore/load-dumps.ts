@@ -14,11 +14,12 @@ import { DrillError, reworded } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { readText } from '../../support/read-text.ts';
 import { FIRST_USER_OBJECT, quoteIdentifier } from '../../support/sql.ts';
-import { step, operatorCommand } from '../../support/trace.ts';
+import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
 import type { DatabaseFile, DumpTarget } from '../drill-file/targets.ts';
 import type { Session } from '../deploy/session.ts';
+import { inServiceCommand } from '../../method/container/operator-command.ts';
 import { createDestination } from './files.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../stored/find-stored.ts';
@@ -125,13 +126,12 @@ async function clearDatabase({ swarm }: Session, { target, item }: StoredTarget<
   if (tables === '0' || !(await createsTables(item))) return;
   const name = quoteIdentifier(created.database);
   const statements = [`DROP DATABASE ${name}`, `CREATE DATABASE ${name}`].flatMap((sql) => ['-c', sql]);
-  const container = `"$(docker ps -q -f label=com.docker.swarm.service.name=${service.fullName})"`;
   await step(
     `create the database of ${service.name} anew: its image has filled it`,
     () => emptyDatabase(server),
-    operatorCommand(
-      server.task.node,
-      `docker exec ${container} ${commandLine(['psql', '-U', created.user, '-d', outsideOf(server), ...statements])}`,
+    inServiceCommand(
+      server.task,
+      commandLine(['psql', '-U', created.user, '-d', outsideOf(server), ...statements]),
     ),
   );
 }

@@ -5,16 +5,19 @@ import { minutes, seconds, type Seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
-import { deployStacks, releaseServices } from '../deploy/deploy.ts';
-import { createExternals, type ReadValue } from '../deploy/externals.ts';
-import { awaitRunning, awaitServers } from '../deploy/running.ts';
-import { homeOf, type Session } from '../deploy/session.ts';
+import { type ReadValue } from '../deploy/externals.ts';
+import { awaitRunning, awaitServers, isNotRunning } from '../deploy/running.ts';
+import { homeOf, type Session, areProjects } from '../deploy/session.ts';
 import type { DumpTarget, LoadTarget } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
 import type { Unused } from '../stored/unused.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import { deploymentOf } from '../deploy/deployment.ts';
+import { listStarted } from '../deploy/containers.ts';
+import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
+import { reasonOf, usage } from '../../support/errors.ts';
 import { loadDump, putDump } from './load-dumps.ts';
 import { compareArrived, createDestination } from './files.ts';
 import { loadWithTool } from './load/load-with-tool.ts';
@@ -61,7 +64,7 @@ export const proveLost = (session: Session, stored: readonly StoredTarget[]): Pr
   );
 
 const hasService = async ({ swarm }: Session, name: string): Promise<boolean> =>
-  (await (await swarm.manager()).engine.services.list()).some(({ Spec }) => Spec.Name === name);
+  (await listStarted(swarm)).has(name);
 
 /** A new node has some directories, such as `/etc`: what counts is whether it has the files of the backup. */
 async function hasFiles(
@@ -127,11 +130,11 @@ export async function restoreStacks(
       );
     } else servers.push({ ...one, target });
   }
-  const deploying = step('deploy the stacks', async () => {
-    const missing = withoutKnown(session.stacks, swarm?.manifest.objects);
-    await createExternals(session.swarm, missing, externals);
-    return deployStacks(session);
-  });
+  const deployment = deploymentOf(session);
+  const lacking = withoutKnown(session.stacks, swarm?.manifest.objects);
+  const deploying = step(areProjects(session) ? 'prepare the projects' : 'deploy the stacks', () =>
+    deployment.deploy(externals, lacking),
+  );
   const [differences] = await Promise.all([deploying, ...filling.values()]);
 
   const runTool = async (one: StoredTarget<LoadTarget>): Promise<void> => {
@@ -155,9 +158,23 @@ export async function restoreStacks(
     }),
     ...running.map(runTool),
   ]);
-  await step('let the other services start', () => releaseServices(session));
-  return { entries, differences };
+  await step('let the other services start', () => deployment.release(limit));
+  return {
+    entries,
+    differences: [...differences, ...startedEarly(servicesOf([...servers, ...running]), session)],
+  };
 }
+
+/** Compose starts what a server depends on before it, and so before its dump is there. */
+const startedEarly = (servers: readonly ServiceFacts[], { leftOut }: Session): string[] =>
+  [...new Set(servers)].flatMap(({ name, inProject }) =>
+    (inProject?.startsAfter ?? [])
+      .filter(({ fullName }) => !leftOut.has(fullName) && !servers.some((one) => one.fullName === fullName))
+      .map(
+        (other) =>
+          `${other.name}: starts before the backup of ${name} is loaded, since ${name} depends on it`,
+      ),
+  );
 
 /**
  * Starts database servers, and nothing that could write to them.
@@ -173,9 +190,12 @@ export async function startServers(
   const all = [...servers, ...others];
   const names = [...new Set(all.map(({ fullName }) => fullName))];
   if (names.length === 0) return;
-  await releaseServices(session, names);
+  await deploymentOf(session).release(limit, names);
   await step(`start ${count(names.length, 'database server')}`, async () => {
     await awaitRunning(swarm, all, { limit, patience: PATIENCE });
     await awaitServers(swarm, servers, limit);
+  }).catch((error: unknown) => {
+    const change = isNotRunning(error) && findBreaking(session.stacks, names);
+    throw change ? usage(`${change.reason}: ${reasonOf(error)}`, USE_COMPOSE) : error;
   });
 }

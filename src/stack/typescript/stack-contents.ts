@@ -9,12 +9,13 @@ import type { Check } from '../../model/check.ts';
 import type { Inventory, Objects } from '../../swarm/inventory.ts';
 import { inWordsOf, nameOf } from '../compose/names.ts';
 import { runsSql } from '../databases/recognise.ts';
-import { adaptStacks } from '../deploy/deploy.ts';
-import { servicesOf, type Session, volumeInUse, volumeOf } from '../deploy/session.ts';
+import { servicesOf, type Session, volumeInUse, volumeOf, areProjects } from '../deploy/session.ts';
 import { findData } from '../places/data.ts';
+import { deploymentOf } from '../deploy/deployment.ts';
 import { databaseChecks, type DatabaseContents, readDatabase } from './stack-database.ts';
 import { RECORDS_DIRECTORY } from './own-records.ts';
 import { readReplicas, type Replicas, successorOf } from './replica-volumes.ts';
+import { containersRunning } from './containers-running.ts';
 
 export interface StackContents {
   /** By the name of the service. */
@@ -99,7 +100,7 @@ export function stackChecks(
   const others = [...data.others, ...empty.map((name) => `${name}: ${whyEmpty(name)}`)];
   const ofSwarm = inventoryMatches(swarm, inventory, { loses });
   const checks = [
-    tasksRunning(swarm),
+    areProjects(session) ? containersRunning(session) : tasksRunning(swarm),
     withAdaptations(session, isRebuilt ? asRebuilt(ofSwarm) : ofSwarm),
     ...(Object.keys(mounted).length > 0 ? [mountedFilesMatch(swarm, mounted)] : []),
     ...data.databases.flatMap(([name, service]) => {
@@ -144,7 +145,7 @@ const withAdaptations = (session: Session, check: Check): Check => ({
   async observe() {
     const seen = await check.observe();
     if ('unproven' in seen) return seen;
-    const differences = (await adaptStacks(session)).flatMap((one) => one.differences);
+    const differences = await deploymentOf(session).describeChanges();
     const adapted = differences.map((what) => ({ what, count: 1 }));
     return { ...seen, excluded: [...(seen.excluded ?? []), ...adapted] };
   },

@@ -21,11 +21,19 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import { asWritten } from '../compose/names.ts';
 import { runsSql } from '../databases/recognise.ts';
 import { startLabel } from '../deploy/adapt.ts';
-import { constrainServices, deployStacks, holdServices, releaseServices } from '../deploy/deploy.ts';
-import { createExternals, readExternalValues } from '../deploy/externals.ts';
+import { constrainServices } from '../deploy/deploy.ts';
+import { readExternalValues } from '../deploy/externals.ts';
 import { createBindSources } from '../deploy/host-files.ts';
-import { awaitServers } from '../deploy/running.ts';
-import { imagesOf, readStacks, servicesOf, type Session, type Stacks, volumeOf } from '../deploy/session.ts';
+import { awaitServers, awaitContainers } from '../deploy/running.ts';
+import {
+  imagesOf,
+  readStacks,
+  servicesOf,
+  type Session,
+  type Stacks,
+  volumeOf,
+  areProjects,
+} from '../deploy/session.ts';
 import { removeStrayVolumes } from '../deploy/strays.ts';
 import { type BackupDrillInput, parseRunbook } from '../drill-file/definition.ts';
 import { findService } from '../places/lookup.ts';
@@ -35,6 +43,9 @@ import { stoppedError } from '../runbook/judge.ts';
 import { readBroughtAlong } from '../runbook/brought-along.ts';
 import { planRunbook } from '../runbook/plan.ts';
 import { followRunbook } from '../runbook/follow-runbook.ts';
+import { deploymentOf } from '../deploy/deployment.ts';
+import { listStarted } from '../deploy/containers.ts';
+import { composeImage } from '../../lab/image/recipes.ts';
 import {
   type ChecksOptions,
   type LeaveOut,
@@ -96,9 +107,28 @@ export async function stack(
   files: NonNullable<BackupDrillInput['stack']>,
   options: StackOptions = {},
 ): Promise<StackWorkload> {
-  const file = callingFile();
+  return readWorkload(callingFile(), { stack: files }, options);
+}
+
+/**
+ * Reads a project of `docker compose`, for all that a drill does with `stack`. It runs on the first node.
+ * @param files as `compose` in a drill file, relative to the calling file
+ * @throws DrillError as `stack`, and if Compose refuses the project
+ */
+export async function composeProject(
+  files: NonNullable<BackupDrillInput['compose']>,
+  options: Omit<StackOptions, 'dataOn'> = {},
+): Promise<StackWorkload> {
+  return readWorkload(callingFile(), { compose: files }, options);
+}
+
+async function readWorkload(
+  file: string,
+  files: Pick<BackupDrillInput, 'stack' | 'compose'>,
+  options: StackOptions,
+): Promise<StackWorkload> {
   const base = dirname(file);
-  const stacks = await readStacks({ ...options, stack: files }, base);
+  const stacks = await readStacks({ ...options, ...files }, base);
   return new StackWorkload(stacks, options, base, {
     ofProject: await findMounted(stacks, options.mounts),
     images: imagesForRunbook(await readText(file)),
@@ -129,7 +159,11 @@ export class StackWorkload {
     this.#base = base;
     this.#records = findRecordStorage(stacks, options);
     this.topology = stacks.nodes.topology;
-    this.images = [...images.recipes, ...imagesOf(stacks, options.images, base, images.names)];
+    this.images = [
+      ...images.recipes,
+      ...(areProjects(stacks) ? [composeImage] : []),
+      ...imagesOf(stacks, options.images, base, images.names),
+    ];
   }
 
   /** Creates what the files call external, deploys the stacks and waits for their services. */
@@ -148,10 +182,8 @@ export class StackWorkload {
     const session = { ...this.#stacks, swarm, ofProject: this.#ofProject, newAccounts };
     const deployed = this.on(swarm);
     const servers = Object.keys(databases).map((name) => deployed.service(name));
-    const services = await (await swarm.manager()).engine.services.list();
-    const isThere = services.some(({ Spec }) =>
-      servicesOf(session).some((one) => one.fullName === Spec.Name),
-    );
+    const started = await listStarted(swarm);
+    const isThere = servicesOf(session).some(({ fullName }) => started.has(fullName));
     await (isThere ? this.#holdBack(session) : this.#create(session));
 
     const kept = new Map(Object.entries(volumes).map(([name, one]) => [deployed.volume(name).name, one]));
@@ -235,8 +267,8 @@ export class StackWorkload {
     const { secrets = {}, configs = {} } = this.#options;
     const values = await readExternalValues(stacks, { secrets, configs, base: this.#base });
     for (const { name, labels } of session.nodes.nodes) await swarm.label(name, labels);
-    await createExternals(swarm, stacks, values);
-    await deployStacks(session);
+    await deploymentOf(session).deploy(values);
+    if (areProjects(session)) return;
     const { engine } = await swarm.manager();
     for (const name of session.leftOut) await engine.services.remove(name);
   }
@@ -250,7 +282,7 @@ export class StackWorkload {
       const others = Object.entries(own).filter(([key]) => !key.startsWith(startLabel('')));
       await swarm.label(node, Object.fromEntries(others));
     }
-    await holdServices(session);
+    await deploymentOf(session).hold();
     await removeStrayVolumes(session);
     await Promise.all(
       swarm.nodes.flatMap((node) => stacks.map((stack) => createBindSources(node, stack, { ofProject }))),
@@ -260,13 +292,16 @@ export class StackWorkload {
   async #release(session: Session, services: readonly ServiceFacts[]): Promise<void> {
     const { swarm } = session;
     const names = services.map(({ fullName }) => fullName);
-    await releaseServices(session, names);
-    await swarm.converged(START_LIMIT, names);
+    await deploymentOf(session).release(START_LIMIT, names);
+    await awaitContainers(swarm, services, START_LIMIT);
     await awaitServers(swarm, services.filter(runsSql), START_LIMIT);
   }
 
   async #start(session: Session): Promise<DeployedStacks> {
-    await this.#release(session, servicesOf(session));
+    await this.#release(
+      session,
+      servicesOf(session).filter(({ inProject, replicas }) => !inProject || replicas > 0),
+    );
     // A task that Swarm had moved creates its volume as soon as its network is there, also if it is to end: that can take half a minute.
     await removeStrayVolumes(session);
     await constrainServices(session, false);

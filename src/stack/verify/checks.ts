@@ -12,6 +12,7 @@ import type { Reply } from '../expect/question.ts';
 import { describeMissing } from '../origins/missing-entries.ts';
 import type { FoundInStores } from '../restore/restore-stacks.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
+import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
 import { mayExplain } from './may-explain.ts';
 import type { RestoredStacks } from './restored.ts';
 
@@ -146,7 +147,13 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   const differences = reply.holds ? [] : [describeAnswer(question.name, reply)];
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
-  const doubt = replaced ? `it runs ${replaced}` : mayLack ? describeMissing(missingEntries) : undefined;
+  const asked = question.services.map(({ fullName }) => fullName);
+  const change = reply.missing && findBreaking(session.stacks, asked);
+  const [doubt] = [
+    change && `${change.reason}. ${USE_COMPOSE}`,
+    replaced && `it runs ${replaced}`,
+    mayLack && describeMissing(missingEntries),
+  ].filter((one) => typeof one === 'string');
   return recorded(question.name, {
     doesNotProve: ASKED_ONLY,
     covers: [],

@@ -1,18 +1,18 @@
 // Takes the data of the restored stacks away again: for what is asked of empty volumes, and for an earlier backup.
 import { posix } from 'node:path';
 import { evictAndEmptyVolume } from '../../method/container/evict.ts';
-import { holdServices } from '../deploy/deploy.ts';
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
 import { isOfHost } from '../places/data.ts';
 import { isWithin, type ProjectPath } from '../places/project.ts';
 import { replaceValues } from '../restore/swarm/swarm-contents.ts';
+import { deploymentOf } from '../deploy/deployment.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** Kills every task, lets none start, and empties all volumes and directories. */
 export async function emptyStacks({ session, targets, found, state }: RestoredStacks): Promise<void> {
   state.emptySince = undefined;
   const { swarm, stacks, addedVolumes } = session;
-  await holdServices(session);
+  await deploymentOf(session).hold();
   if (found.swarm) await replaceValues(session, found.swarm.manifest.objects);
   const volumes = [
     ...stacks.flatMap((stack) => stack.volumes.map(({ fullName }) => fullName)),

@@ -10,7 +10,7 @@ import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
 import { listStarted } from '../deploy/containers.ts';
-import { awaitRunning, findCrash, isNotRunning } from '../deploy/running.ts';
+import { awaitRunning, findCrash, isNotRunning, explainMissing } from '../deploy/running.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { isLacking } from '../origins/find-origins.ts';
 import type { Memory } from './changes.ts';
@@ -41,7 +41,8 @@ export const servicesRun = (
   covers: ['services', 'tasks'],
   async observe() {
     const { swarm, missingEntries = [] } = session;
-    const services = servicesOf(session);
+    // Compose makes no container for `scale: 0`.
+    const services = servicesOf(session).filter(({ inProject, replicas }) => !inProject || replicas > 0);
     const file = reports && contentsFile(reports, toDrillFile(drillFile).name);
     const kept = file === undefined ? [] : ((await readContents(file))[SERVICES] ?? []);
     const known = (kept.at(-1)?.definitions ?? {}) as Readonly<Record<string, Known>>;
@@ -88,7 +89,7 @@ async function whyMissing(
   service: ServiceFacts,
   patience: (typeof PATIENCE)[Known],
 ): Promise<string | undefined> {
-  if (!patience) return swarm.explainMissing(service.fullName);
+  if (!patience) return explainMissing(swarm, service);
   try {
     await awaitRunning(swarm, [service], patience);
     // The swarm knows no container of `docker compose`.

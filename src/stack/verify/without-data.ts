@@ -8,12 +8,12 @@ import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { nameOf } from '../compose/names.ts';
 import { runsSql } from '../databases/recognise.ts';
-import { releaseServices } from '../deploy/deploy.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
 import { DEFAULT_LIMIT, startServers } from '../restore/restore-stacks.ts';
 import { startWithoutData } from '../runbook/without-backup.ts';
+import { deploymentOf } from '../deploy/deployment.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import { everyPlaceHasEntry } from './every-place.ts';
 import { keepProof, readProof } from './kept-proof.ts';
@@ -162,5 +162,5 @@ async function startEmpty(restored: RestoredStacks): Promise<void> {
   await emptyStacks(restored);
   const servers = targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
   await startServers(session, servers, DEFAULT_LIMIT);
-  await releaseServices(session);
+  await deploymentOf(session).release(PATIENCE.silence);
 }

@@ -9,7 +9,7 @@ import { DrillError } from '../errors.ts';
 
 export interface CommandOptions extends Pick<
   Options,
-  'cwd' | 'env' | 'input' | 'timeout' | 'cancelSignal' | 'detached'
+  'cwd' | 'env' | 'extendEnv' | 'input' | 'timeout' | 'cancelSignal' | 'detached'
 > {
   readonly hint?: string;
   /** Gets what a program that succeeds prints as errors. */

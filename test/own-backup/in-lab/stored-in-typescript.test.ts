@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import type { Report } from '../../../src/report/schema.ts';
 import { hasPrograms } from '../../programs/store/tools.ts';
@@ -26,7 +27,6 @@ const LOSE_VOLUME = `
 
 const drillOf = (title: string, phases: string): string => `
 import { disasters, drill, minutes, recoveries, stack, storedBackup } from 'swarm-drill';
-import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
 
 const shop = await stack({ shop: '../deploy/shop.yml' }, { dataOn: 'worker', images: '../images.tar' });
 const night = storedBackup({ restic: '../backup', env: '../ops/backup.env' });

@@ -1,12 +1,12 @@
 // Runs a program in a container like those that a service will have, before it has one: with its image, user, environment, volumes, secrets and
 // configs, and without a network.
-import type { ServiceSpec } from '../../../lab/engine/api.ts';
+import type { ContainerSpec, ServiceSpec } from '../../../lab/engine/api.ts';
 import { removeTool, stopOnAbort } from '../../../lab/tool-container.ts';
 import { reasonOf } from '../../../support/errors.ts';
-import type { Node } from '../../../swarm/node/node.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
 import { asSettings } from '../../../support/program/typed-command.ts';
+import { createContainer } from '../../deploy/project/start-services.ts';
 import type { Command } from './command.ts';
 import { notLoaded } from './explain.ts';
 import type { RunOptions } from './in-service.ts';
@@ -19,16 +19,24 @@ const NOT_STARTED = 127;
 /** @throws DrillError `not-loaded`, a finding with the end of what it printed */
 export async function runBeforeStart(
   session: Session,
-  { fullName }: ServiceFacts,
+  service: ServiceFacts,
   { argv, env, program }: Command,
   { input, silence }: RunOptions,
 ): Promise<void> {
-  const node = homeOf(session, [fullName]);
-  const { Spec } = await (await session.swarm.manager()).engine.services.inspect(fullName);
-  const id = await createContainer(node, Spec, argv, env);
+  const node = homeOf(session, [service.fullName]);
+  const { settings, spec } = await readSettings(session, service);
+  const id = await node.engine.containers.create({
+    ...settings,
+    Entrypoint: [...argv],
+    Cmd: [],
+    Env: [...(settings.Env ?? []), ...asSettings(env)],
+    OpenStdin: true,
+    StdinOnce: true,
+    HostConfig: { ...settings.HostConfig, NetworkMode: 'none' },
+  });
   const printed: string[] = [];
   try {
-    await copyValues(session, Spec, { node, id });
+    if (spec) await copyValues(session, spec, { node, id });
     const running = await node.engine.containers.startAttached(id, input).catch((error: unknown) => {
       throw notLoaded(program, NOT_STARTED, reasonOf(error));
     });
@@ -41,12 +49,23 @@ export async function runBeforeStart(
   }
 }
 
-function createContainer(
-  { engine }: Node,
-  { TaskTemplate: { ContainerSpec = {} } }: ServiceSpec,
-  argv: readonly string[],
-  env: Command['env'],
-): Promise<string> {
+/** @returns `spec`: of a service of the swarm, whose secrets and configs are no mounts */
+async function readSettings(
+  { swarm, stacks }: Session,
+  service: ServiceFacts,
+): Promise<{ readonly settings: ContainerSpec; readonly spec?: ServiceSpec }> {
+  const project = stacks.find(({ name }) => name === service.inProject?.project);
+  if (project) {
+    const { Id, Config, HostConfig } = await createContainer(swarm, project, service);
+    const { Image, User, WorkingDir, Hostname, Env } = Config;
+    const mounts = { VolumesFrom: [Id], CapAdd: HostConfig.CapAdd as string[] };
+    return { settings: { Image, User, WorkingDir, Hostname, Env, HostConfig: mounts } };
+  }
+  const { Spec: spec } = await (await swarm.manager()).engine.services.inspect(service.fullName);
+  return { settings: settingsOfTask(spec), spec };
+}
+
+function settingsOfTask({ TaskTemplate: { ContainerSpec = {} } }: ServiceSpec): ContainerSpec {
   const {
     Image = '',
     User = '',
@@ -62,20 +81,8 @@ function createContainer(
     readonly Mounts?: readonly object[];
     readonly CapabilityAdd?: readonly string[];
   };
-  return engine.containers.create({
-    Image,
-    Entrypoint: [...argv],
-    Cmd: [],
-    User,
-    WorkingDir: Dir,
-    Hostname,
-    Env: [...Env, ...asSettings(env)],
-    OpenStdin: true,
-    StdinOnce: true,
-    HostConfig: {
-      NetworkMode: 'none',
-      Mounts: Mounts as never,
-      ...(CapabilityAdd && { CapAdd: [...CapabilityAdd] }),
-    },
-  });
+  return {
+    ...{ Image, User, Hostname, Env, WorkingDir: Dir },
+    HostConfig: { Mounts: Mounts as never, ...(CapabilityAdd && { CapAdd: [...CapabilityAdd] }) },
+  };
 }

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { StoredFile } from '../../../store/store.ts';
 import { type DataPlace, isPerTask } from '../../places/data.ts';
 import type { StackFacts } from '../../compose/facts.ts';
+import { isWithin } from '../../places/project.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
 import { readPaths } from './dated-paths.ts';
 import { bareNameOf, type Stored } from './tars.ts';
@@ -18,8 +19,37 @@ export function findPlace(files: Files, place: Pick<DataPlace, 'kind' | 'name'>,
     if (found && types.includes(found.type)) return { pattern: found.path, path: found.path };
   }
   const { fullName = place.name } = stack.volumes.find(({ name }) => name === place.name) ?? {};
-  return place.kind === 'anonymous' ? undefined : findFolder(files, fullName, place.name, types);
+  if (place.kind === 'anonymous') return undefined;
+  // The project is elsewhere in the backup than on this machine: `/opt/ghost/data/ghost` for `./data/ghost`.
+  const folder = posix.dirname(stack.files[0] ?? '/');
+  const inProject =
+    place.kind === 'bind' && isWithin(place.name, folder)
+      ? posix.relative(posix.dirname(folder), place.name)
+      : undefined;
+  const below = inProject?.split('/').slice(1).join('/');
+  const ends = [inProject, below?.includes('/') ? below : undefined].filter((end) => end !== undefined);
+  return [
+    ...ends.map((end) => findEnding(files, `/${end}`, types)),
+    findFolder(files, fullName, place.name, types),
+  ].find(Boolean);
 }
+
+function findEnding(files: Files, end: string, types: readonly StoredFile['type'][]) {
+  const named = [...files.values()].flatMap(({ file }) =>
+    types.includes(file.type) && file.path.endsWith(end) ? file.path : [],
+  );
+  return newestOfOne(seriesOf(named));
+}
+
+/** Returns the paths with `*` for their date, the newest first. */
+const seriesOf = (paths: readonly string[]) =>
+  readPaths(paths)
+    .map(({ series: pattern, date }, index) => ({ pattern, path: paths[index] ?? '', at: date?.at ?? 0 }))
+    .toSorted((one, other) => other.at - one.at);
+
+/** Undefined if they are of several series. */
+const newestOfOne = (found: ReturnType<typeof seriesOf>) =>
+  found.every(({ pattern }) => pattern === found[0]?.pattern) ? found[0] : undefined;
 
 /**
  * Returns the only folder that is called like the volume: as the engine does, else as the program that copied it did. There may be one for
@@ -55,11 +85,8 @@ export function findFolder(
   ];
   for (const [end, without] of steps) {
     const named = folders.filter((path) => (without ? path.replace(without, '') : path).endsWith(end));
-    const found = readPaths(named)
-      .map(({ series: pattern, date }, index) => ({ pattern, path: named[index] ?? '', at: date?.at ?? 0 }))
-      .filter(({ pattern }) => end !== bare || isOwn(pattern))
-      .toSorted((one, other) => other.at - one.at);
-    if (found[0]) return found.every(({ pattern }) => pattern === found[0]?.pattern) ? found[0] : undefined;
+    const found = seriesOf(named).filter(({ pattern }) => end !== bare || isOwn(pattern));
+    if (found[0]) return newestOfOne(found);
   }
   return undefined;
 }

@@ -78,6 +78,7 @@ function layout(annotations: object): { tar: Promise<Buffer>; list: string; arm:
 }
 
 const source = (platform = 'linux/amd64'): ImageSource => ({
+  findBuilt: async () => undefined,
   platform,
   pull: async ({ local }) => {
     throw new Error(`no registry is asked for ${local} here`);

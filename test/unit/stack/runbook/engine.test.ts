@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { AsyncDisposableStack } from '../../../../src/support/backports/backports.ts';
 import { TOOL_LABEL } from '../../../../src/lab/labels.ts';
 import { ROOT } from '../../../support/program.ts';
 
@@ -22,7 +23,6 @@ import engine
 engine.serve(sys.argv[1], sys.argv[2], json.loads(sys.argv[3]), lambda service, what: print(f"{service}: {what}", flush=True))
 print("ready", flush=True)
 threading.Event().wait()`;
-import { AsyncDisposableStack } from '../../../../src/support/backports/backports.ts';
 
 const CONTAINERS = [
   { Id: 'db', Labels: { 'com.docker.swarm.service.name': 'shop_db' } },

@@ -1,0 +1,65 @@
+// Which engine a run uses: the named one, else one that answers on this machine and is not production's, else an embedded lab.
+import { DrillError } from '../support/errors.ts';
+import { embeddedObstacle } from './embedded.ts';
+import { connect } from './engine/connect.ts';
+import { isEmbedded, namedEngine } from './engine/contexts.ts';
+import { findEngine, openEndpoint } from './engine/endpoint.ts';
+import { howToReach } from './engine/reach.ts';
+import { isNamed } from './image/images.ts';
+import type { LabOptions } from './lab.ts';
+import { RUN_LABEL, TOOL_LABEL } from './labels.ts';
+
+export type ChosenEngine =
+  { readonly kind: 'embedded' } | { readonly kind: 'named' | 'found'; readonly address: string };
+
+/** @throws DrillError `no-engine` with what was tried; `engine-in-use` */
+export async function chooseEngine({
+  engine,
+  images,
+}: Pick<LabOptions, 'engine' | 'images'>): Promise<ChosenEngine> {
+  const named = namedEngine(engine);
+  const obstacle = embeddedObstacle();
+  if (named !== undefined && !isEmbedded(named)) return { kind: 'named', address: named };
+  if (named !== undefined) {
+    if (obstacle === undefined) return { kind: 'embedded' };
+    throw new DrillError(`the embedded lab: ${obstacle}`, {
+      code: 'no-engine',
+      hint: 'Run as root on Debian or Ubuntu, or name an engine that may be thrown away.',
+    });
+  }
+  const { host, tried } = await findEngine();
+  const isForProject = images.some((image) => isNamed(image) && image.isOfProject === true);
+  const others = host !== undefined && isForProject ? await listOfOthers(host) : [];
+  if (host !== undefined && others.length === 0) return { kind: 'found', address: host };
+  if (obstacle === undefined) return { kind: 'embedded' };
+  if (host !== undefined)
+    throw new DrillError(
+      `the engine that was found, ${host}, may be production's: it has ${describeOthers(others)}; the embedded lab: ${obstacle}`,
+      {
+        code: 'engine-in-use',
+        hint: `Run the drill as root on Debian or Ubuntu: it then starts an engine of its own. Or name one on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
+      },
+    );
+  throw new DrillError(`no Docker engine to drill on: ${tried.join('; ')}; the embedded lab: ${obstacle}`, {
+    code: 'no-engine',
+    hint:
+      howToReach(tried.join('; ')) ??
+      'Start Docker, name an engine with --engine, or run as root on Debian or Ubuntu for the embedded lab.',
+  });
+}
+
+/** Returns the names of running containers that no drill has made, and of stopped ones of a project: a backup job may have stopped it. */
+async function listOfOthers(address: string): Promise<string[]> {
+  await using endpoint = await openEndpoint(address);
+  const containers = await connect(endpoint.host).containers.list({ all: true });
+  return containers
+    .filter(({ Labels }) => !(RUN_LABEL in Labels || TOOL_LABEL in Labels))
+    .filter(
+      ({ State, Labels }) =>
+        !['exited', 'created', 'dead'].includes(State) || 'com.docker.compose.project' in Labels,
+    )
+    .map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
+}
+
+const describeOthers = ([first, ...more]: readonly string[]): string =>
+  `the container ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;

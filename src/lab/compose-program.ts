@@ -1,0 +1,46 @@
+// Docker Compose on this machine, which reads the files of a project. It needs no engine for that.
+import { DrillError } from '../support/errors.ts';
+import { runProgram } from '../support/program/command.ts';
+import { cached } from './image/cache.mjs';
+import { debianImage, recipeKey } from './image/debian.ts';
+import { canBuildImages } from './image/images.ts';
+import { composeImage } from './image/recipes.ts';
+import { withProgress } from './progress.mjs';
+
+type Program = readonly [file: string, ...words: string[]];
+
+const INSTALLED: readonly Program[] = [['docker', 'compose'], ['docker-compose']];
+const IN_IMAGE = './usr/libexec/docker/cli-plugins/docker-compose';
+
+let program: Promise<Program> | undefined;
+
+/** Returns the installed Compose. Without one, root takes Debian's from the image of the lab. @throws DrillError `no-compose` */
+export const findCompose = (): Promise<Program> => (program ??= lookForCompose());
+
+async function lookForCompose(): Promise<Program> {
+  for (const installed of INSTALLED) if (await isUsable(installed)) return installed;
+  const ofDebian = canBuildImages() ? await unpackCompose() : undefined;
+  if (ofDebian && (await isUsable(ofDebian))) return ofDebian;
+  throw new DrillError('this machine has no `docker compose` to read the project with', {
+    code: 'no-compose',
+    blame: 'lab',
+    hint: 'Install Docker Compose 2 or newer, such as the package docker-compose-plugin. It needs no running engine.',
+  });
+}
+
+/** Version 1 is another program, which reads other files. */
+async function isUsable([file, ...words]: Program): Promise<boolean> {
+  const version = await runProgram(file, [...words, 'version', '--short']).catch(() => '');
+  return Number(/^v?(\d+)\./.exec(version)?.[1]) >= 2;
+}
+
+async function unpackCompose(): Promise<Program> {
+  const folder = await cached(`programs/compose@${recipeKey(composeImage)}`, async (path) => {
+    const tar = await withProgress(
+      (doing) => console.error(`no \`docker compose\` is installed: ${doing}`),
+      () => debianImage(composeImage),
+    );
+    await runProgram('tar', ['--extract', `--file=${tar}`, `--one-top-level=${path}`, IN_IMAGE]);
+  });
+  return [`${folder}/${IN_IMAGE}`];
+}

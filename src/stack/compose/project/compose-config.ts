@@ -1,0 +1,95 @@
+// Has Docker Compose read a project: what `docker compose config` prints is what a drill deploys.
+import { findCompose } from '../../../lab/compose-program.ts';
+import { DrillError } from '../../../support/errors.ts';
+import { runProgram } from '../../../support/program/command.ts';
+import { mapTexts } from '../load-compose-files.ts';
+import type { Fields } from '../raw.ts';
+import { placeholderOf } from '../read-stack.ts';
+import type { ProjectFiles } from './project-files.ts';
+
+export interface ComposeConfig {
+  /** With each value as a container gets it: `$`, not `$$`. */
+  readonly config: Fields;
+  /** Variables without a value, which Compose leaves empty. */
+  readonly unset: readonly string[];
+  /** Variables without which Compose refuses the project. `config` has a placeholder for each. */
+  readonly required: readonly string[];
+}
+
+interface ConfigOptions {
+  /** Default: the one that Compose gives it. */
+  readonly name: string | undefined;
+  /** They win over `.env`. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** @throws DrillError `compose-refuses`, a mistake of usage; as `findCompose` */
+export async function readConfig(files: ProjectFiles, options: ConfigOptions): Promise<ComposeConfig> {
+  const required: string[] = [];
+  for (;;) {
+    const placeholders = Object.fromEntries(required.map((name) => [name, placeholderOf(name)]));
+    try {
+      return {
+        ...(await runConfig(files, { ...options, env: { ...options.env, ...placeholders } })),
+        required,
+      };
+    } catch (error) {
+      if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
+      const [, name] = /required variable (\w+) is missing/.exec(error.output ?? '') ?? [];
+      if (name === undefined || required.includes(name)) throw refusal(files, error.output ?? '');
+      required.push(name);
+    }
+  }
+}
+
+/** Compose gets no other variable of this process: a drill reads the same on each machine. */
+const OF_MACHINE = ['PATH', 'HOME', 'DOCKER_CONFIG'];
+
+async function runConfig({ folder, files, areNamed }: ProjectFiles, { name, env }: ConfigOptions) {
+  const [program, ...words] = await findCompose();
+  const options = [
+    ...(name === undefined ? [] : ['--project-name', name]),
+    ...(areNamed ? files.flatMap((file) => ['--file', file]) : []),
+  ];
+  let warnings = '';
+  const printed = await runProgram(program, [...words, ...options, 'config', '--format', 'json'], {
+    cwd: folder,
+    extendEnv: false,
+    env: { ...Object.fromEntries(OF_MACHINE.map((one) => [one, process.env[one]])), PWD: folder, ...env },
+    onWarnings: (text) => (warnings = text),
+  });
+  return {
+    config: mapTexts(JSON.parse(printed), (text) => text.replaceAll('$$', '$')) as Fields,
+    unset: unsetIn(warnings),
+  };
+}
+
+const unsetIn = (warnings: string): string[] => [
+  ...new Set([...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)].map(([, name = '']) => name)),
+];
+
+function refusal({ files: [file] }: ProjectFiles, output: string): DrillError {
+  const unset = unsetIn(output);
+  const cause = unset.length === 0 ? '' : ` These variables have no value: ${unset.join(', ')}.`;
+  return new DrillError(`${file}: docker compose refuses the project: ${composeReason(output)}`, {
+    code: 'compose-refuses',
+    blame: 'usage',
+    hint: `\`docker compose config\` in its folder says the same.${cause}`,
+  });
+}
+
+/** Returns the error that Compose has printed. It quotes lines of env files and values: of these, only names are kept. */
+export function composeReason(output: string): string {
+  const line =
+    output.split('\n').find((one) => one.trim() !== '' && !/^time=|^WARN/.test(one)) ?? 'no reason';
+  return line
+    .replace(
+      /(unterminated quoted value|[Ii]nvalid template|key cannot contain a space|unexpected character).*/,
+      '$1',
+    )
+    .replaceAll(
+      /(?<!\b(?:service|volume|network|secret|config|name|profile|propert(?:y|ies)) )(?<=^|\s)(?:"[^"]*"|'[^']*'|`[^`]*`)/g,
+      '…',
+    )
+    .trim();
+}

@@ -1,0 +1,134 @@
+// Which files make a project, and where in them a name stands. Compose reads them itself: this is for messages, digests and jobs of CI.
+import { existsSync, statSync } from 'node:fs';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
+import { readEnvFile } from '../../../support/env-file.ts';
+import { usage } from '../../../support/errors.ts';
+import { readText } from '../../../support/read-text.ts';
+import { readYaml } from '../../../support/yaml.ts';
+import type { Position } from '../facts.ts';
+import type { Path } from '../load-compose-files.ts';
+import { fieldsOf, isFields, listOf, textOf } from '../raw.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+/** In the order in which Compose looks for them. */
+const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const OVERRIDES = [
+  'compose.override.yml',
+  'compose.override.yaml',
+  'docker-compose.override.yml',
+  'docker-compose.override.yaml',
+];
+
+export interface ProjectFiles {
+  /** Where `docker compose` is typed. */
+  readonly folder: string;
+  /** What Compose merges, in its order. */
+  readonly files: readonly string[];
+  /** Whether they are named with `-f`: else Compose finds them. */
+  readonly areNamed: boolean;
+  /** Those of `.env`, as far as a shell would understand it. */
+  readonly values: Values;
+}
+
+/**
+ * @param named absolute. A list is exactly these files. One path is a folder, or the file that Compose finds in its folder; any other file
+ * stands alone
+ * @throws DrillError `usage` if there is no such file
+ */
+export async function findProjectFiles(
+  named: string | readonly string[],
+  env: Values,
+): Promise<ProjectFiles> {
+  const [first = ''] = [named].flat();
+  const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
+  const folder = isFolder ? first : dirname(first);
+  const values = await readEnvFile(join(folder, '.env')).catch((): Values => ({}));
+  const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR = delimiter } = { ...values, ...env };
+  const firstOf = (names: readonly string[]): string[] =>
+    names.filter((name) => existsSync(join(folder, name))).slice(0, 1);
+  const names = COMPOSE_FILE
+    ? COMPOSE_FILE.split(COMPOSE_PATH_SEPARATOR)
+    : [...firstOf(USUAL), ...firstOf(OVERRIDES)];
+  const found = names.map((name) => resolve(folder, name));
+  if (isFolder && !COMPOSE_FILE && firstOf(USUAL).length === 0)
+    throw usage(
+      `${folder}: no compose file is in this folder`,
+      `Name the file, or a folder with ${USUAL.join(', ')}.`,
+    );
+  const isFound = COMPOSE_FILE ? found.includes(first) : firstOf(USUAL)[0] === basename(first);
+  const areNamed = typeof named !== 'string' || !(isFolder || isFound);
+  return { folder, values, areNamed, files: areNamed ? [named].flat() : found };
+}
+
+export interface WrittenFile {
+  readonly file: string;
+  readonly text: string;
+  readonly tree: ReturnType<typeof readYaml> | undefined;
+}
+
+/** Returns these files, and those that they include or extend, unless a variable is in the path. @throws DrillError `usage` if one of `files` is missing */
+export async function readWritten(files: readonly string[]): Promise<WrittenFile[]> {
+  const all = await Promise.all(files.map(readOne));
+  for (const one of all)
+    for (const file of pathsIn(one, referencedBy(one)))
+      if (existsSync(file) && !all.some((other) => other.file === file)) all.push(await readOne(file));
+  return all;
+}
+
+async function readOne(file: string): Promise<WrittenFile> {
+  const text = await readText(file);
+  try {
+    return { file, text, tree: readYaml(text, { name: file, hint: '' }) };
+  } catch {
+    // Compose says what is wrong, and also knows several documents in one file.
+    return { file, text, tree: undefined };
+  }
+}
+
+const servicesIn = ({ tree }: WrittenFile) =>
+  Object.values(fieldsOf(fieldsOf(tree?.value).services)).map(fieldsOf);
+
+const referencedBy = (written: WrittenFile): unknown[] => [
+  ...listOf(fieldsOf(written.tree?.value).include),
+  ...servicesIn(written).map((service) => fieldsOf(service.extends).file),
+];
+
+/** @param entries paths, or mappings with a `path` */
+const pathsIn = ({ file }: WrittenFile, entries: readonly unknown[]): string[] =>
+  entries
+    .flatMap((entry) => (isFields(entry) ? entry.path : entry))
+    .map(textOf)
+    .filter((path) => path !== '' && !path.includes('$'))
+    .map((path) => resolve(dirname(file), path));
+
+/** Returns the files with variables that are there: `.env`, and those of services. */
+export function envFilesIn(written: readonly WrittenFile[], folder: string): string[] {
+  const ofServices = written.flatMap((one) =>
+    pathsIn(
+      one,
+      servicesIn(one).flatMap(({ env_file }) => env_file),
+    ),
+  );
+  return [...new Set([join(folder, '.env'), ...ofServices])].filter(existsSync);
+}
+
+/** Returns where the first file has what is at `path`, or else its start. */
+export function positionIn(written: readonly WrittenFile[], path: Path): Position {
+  const [position] = written.flatMap(({ file, tree }) => {
+    const line = tree?.positionOf(path, 'key')?.line;
+    return line === undefined ? [] : { file, line };
+  });
+  return position ?? { file: written[0]?.file ?? '', line: 1 };
+}
+
+/** Returns the first use of a variable; undefined if the files use it only where it is set: `${NAME:+…${NAME}…}`. */
+export function useOfVariable(written: readonly WrittenFile[], name: string): Position | undefined {
+  const used = new RegExp(`\\$\\{?${name}\\b`);
+  const uses = written.flatMap(({ file, text }) =>
+    text.split('\n').flatMap((line, index) => (used.test(line) ? { file, line: index + 1, text: line } : [])),
+  );
+  if (uses.length === 0) return positionIn(written, []);
+  const use = uses.find(({ text }) => !new RegExp(`\\$\\{${name}:?\\+`).test(text));
+  return use && { file: use.file, line: use.line };
+}

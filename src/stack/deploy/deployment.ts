@@ -1,0 +1,19 @@
+// The two ways in which the services of a drill run: as stacks on a swarm, or as projects of `docker compose` on one node.
+import { adaptStacks, deployStacks, holdServices, releaseServices } from './deploy.ts';
+import { createExternals } from './externals.ts';
+import { projectDeployment } from './project/project-deployment.ts';
+import { areProjects, type Deployment, type Session } from './session.ts';
+
+export const deploymentOf = (session: Session): Deployment =>
+  areProjects(session) ? projectDeployment(session) : stackDeployment(session);
+
+const stackDeployment = (session: Session): Deployment => ({
+  async deploy(values, lacking = session.stacks) {
+    await createExternals(session.swarm, lacking, values);
+    return deployStacks(session);
+  },
+  describeChanges: async () => (await adaptStacks(session)).flatMap(({ differences }) => differences),
+  // A swarm starts them by itself.
+  release: (_limit, services) => releaseServices(session, services),
+  hold: () => holdServices(session),
+});

@@ -1,0 +1,166 @@
+// What a drill changes in a project: only what the lab doesn't have, or must not touch. Each difference from the user's machine is reported.
+import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
+import { type Fields, fieldsOf, listOf, textOf } from '../../compose/raw.ts';
+import type { AddedVolumes } from '../../drill-file/targets.ts';
+import { replacedVolume } from '../adapt.ts';
+import { SERVICE_LABEL } from '../containers.ts';
+import { adaptNetworks } from './adapt-networks.ts';
+import { withoutMachine } from './without-machine.ts';
+
+export interface NodeFacts {
+  readonly processors: number;
+  /** The subnets that it has routes to, such as `172.17.0.0/16`. */
+  readonly subnets: readonly string[];
+}
+
+interface AdaptOptions {
+  readonly node: NodeFacts;
+  /** Full names of the services that the drill does not run. */
+  readonly leftOut: ReadonlySet<string>;
+  readonly addedVolumes?: AddedVolumes | undefined;
+}
+
+export interface AdaptedProject {
+  /** A compose file, as data. All its volumes are external: the drill fills them before Compose sees them. */
+  readonly config: Fields;
+  /** Full names of these volumes. */
+  readonly volumes: readonly string[];
+  /** What is not as in the user's files, one sentence each. */
+  readonly differences: readonly string[];
+}
+
+export function adaptProject(
+  stack: StackFacts,
+  { node, leftOut, addedVolumes }: AdaptOptions,
+): AdaptedProject {
+  const { name, services: written, secrets, configs } = stack.project?.config ?? {};
+  const { networks, readdressed, differences } = adaptNetworks(stack, node.subnets);
+  const running = stack.services.filter(({ fullName }) => !leftOut.has(fullName));
+  const volumes: Record<string, Fields> = {};
+  for (const volume of stack.volumes) {
+    const isInMemory = volume.driverOptions['type'] === 'tmpfs';
+    volumes[volume.name] = isInMemory ? volume.fields : { name: volume.fullName, external: true };
+    const replaced = replacedVolume(volume);
+    if (replaced !== undefined) differences.push(`${volume.name}: a volume of the lab, not ${replaced}`);
+  }
+  const services: Record<string, Fields> = {};
+  for (const service of stack.services) {
+    const report = (difference: string): void => void differences.push(`${service.name}: ${difference}`);
+    if (!running.includes(service)) {
+      report('does not run, as the drill says');
+      continue;
+    }
+    const added = addedVolumes?.get(service.fullName) ?? new Map<string, string>();
+    for (const volume of added.keys()) volumes[volume] = { name: volume, external: true };
+    const alone = withoutAbsent(fieldsOf(written), service.name, { running, report });
+    const inLab = withoutMachine(withoutAddresses(alone, readdressed), node, report);
+    services[service.name] = asDeployed(inLab, service, added);
+  }
+  return {
+    config: {
+      name,
+      services,
+      volumes,
+      networks,
+      secrets: withDrillValues(secrets),
+      configs: withDrillValues(configs),
+    },
+    volumes: Object.values(volumes).flatMap((one) => (one.external === true ? textOf(one.name) : [])),
+    differences,
+  };
+}
+
+/** Where the value of an external secret or config is on the node: Compose knows them only as files. */
+export const valuePathOf = (fullName: string): string => `/var/lib/swarm-drill/values/${fullName}`;
+
+const withDrillValues = (objects: unknown): Fields =>
+  Object.fromEntries(
+    Object.entries(fieldsOf(objects)).map(([key, one]) => {
+      const { external, name } = fieldsOf(one);
+      return [key, external === true ? { file: valuePathOf(textOf(name) || key) } : one];
+    }),
+  );
+
+/** @param added by name, the path of each volume that the drill gives the service */
+function asDeployed(
+  fields: Fields,
+  { image, fullName }: ServiceFacts,
+  added: ReadonlyMap<string, string>,
+): Fields {
+  const paths = [...added.values()];
+  return {
+    ...fields,
+    // `docker save` loses digests; the right image was found before.
+    image: image.split('@')[0],
+    // Checks and expectations find its containers as those of a stack.
+    labels: { ...fieldsOf(fields.labels), [SERVICE_LABEL]: fullName },
+    volumes: [
+      ...listOf(fields.volumes).filter(
+        (one) => !paths.includes(textOf(fieldsOf(one).target).replace(/(?<=.)\/$/, '')),
+      ),
+      ...[...added].map(([source, target]) => ({ type: 'volume', source, target })),
+    ],
+    // Its profile is on, and the lab has its image, or builds it.
+    ...{
+      profiles: undefined,
+      build: undefined,
+      pull_policy: undefined,
+      platform: undefined,
+      develop: undefined,
+    },
+  };
+}
+
+interface Others {
+  readonly running: readonly ServiceFacts[];
+  readonly report: (difference: string) => void;
+}
+
+/** Returns the service without its ties to services that don't run, and to containers of other projects. */
+function withoutAbsent(all: Fields, name: string, { running, report }: Others): Fields {
+  const fields = fieldsOf(all[name]);
+  const runs = (entry: unknown): boolean => running.some((one) => one.name === textOf(entry).split(':')[0]);
+  const isAbsent = (mode: unknown): boolean => {
+    const [kind, other] = textOf(mode).split(':');
+    if (kind === 'container') return !running.some(({ inProject }) => inProject?.hosts[0] === other);
+    return kind === 'service' && !runs(other);
+  };
+  const owner = textOf(fields.network_mode).split(':')[1] ?? '';
+  if (isAbsent(fields.network_mode)) report(`has a network of its own, not that of ${owner}`);
+  return {
+    ...fields,
+    depends_on: Object.fromEntries(
+      Object.entries(fieldsOf(fields.depends_on)).filter(([other]) => runs(other)),
+    ),
+    links: fields.links && listOf(fields.links).filter(runs),
+    volumes_from: fields.volumes_from && listOf(fields.volumes_from).filter(runs),
+    external_links: undefined,
+    ...Object.fromEntries(
+      ['pid', 'ipc'].flatMap((field) => (isAbsent(fields[field]) ? [[field, undefined]] : [])),
+    ),
+    ...(isAbsent(fields.network_mode) && {
+      network_mode: undefined,
+      networks: inPlaceOf(owner, fieldsOf(all[owner])),
+    }),
+  };
+}
+
+/** Others reach the service under the name of the one whose network it shared. */
+const inPlaceOf = (owner: string, { networks = { default: null }, container_name: host }: Fields): Fields =>
+  Object.fromEntries(
+    Object.keys(fieldsOf(networks)).map((network) => [network, { aliases: [owner, host].filter(Boolean) }]),
+  );
+
+/** @param readdressed networks that have another subnet in the lab. No network has IPv6 there */
+function withoutAddresses(fields: Fields, readdressed: ReadonlySet<string>): Fields {
+  if (fields.networks === undefined) return fields;
+  const networks = Object.entries(fieldsOf(fields.networks)).map(([name, settings]) => [
+    name,
+    {
+      ...fieldsOf(settings),
+      ipv6_address: undefined,
+      ...(readdressed.has(name) && { ipv4_address: undefined }),
+    },
+  ]);
+  return { ...fields, networks: Object.fromEntries(networks) as Fields };
+}

@@ -1,0 +1,177 @@
+// What drills of stacks can do, for projects; and what a drill says of a project that it was told is a stack.
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Report } from '../../src/report/schema.ts';
+import { runDrills } from '../own-backup/support/drills.ts';
+import { dumpOfShop } from '../own-backup/support/dump.ts';
+import { Shop } from '../own-backup/support/shop.ts';
+import {
+  outcome,
+  postgres,
+  type Project,
+  PYTHON,
+  web,
+  writeFiles,
+  writeProject,
+} from './support/projects.ts';
+
+const shop = await Shop.open();
+afterAll(() => shop[Symbol.asyncDispose]());
+
+const media = { ...web, ports: ['8080:8080'], volumes: ['media:/media'] };
+const volumes = { db: null, media: null };
+const PICTURE = { http: ':8080/1.jpg', contains: 'picture 1' };
+const SHOP: Project = {
+  files: { 'compose.yml': { services: { db: postgres, web: media }, volumes } },
+  backup: { 'shop.sql': dumpOfShop(), 'media/1.jpg': 'picture 1' },
+  drill: {
+    restore: { db: { postgres: '/shop.sql' }, media: { files: '/media' } },
+    expect: [{ sql: 'select count(*) from orders', 'at-least': 500 }, PICTURE],
+  },
+};
+const onlyFiles = (services: object, drill: Project['drill'] = {}): Project => ({
+  files: { 'compose.yml': { services, volumes: { media: null } } },
+  backup: SHOP.backup,
+  drill: { restore: { media: { files: '/media' } }, expect: [PICTURE], ...drill },
+});
+
+const IN_TYPESCRIPT = `
+import { composeProject, disasters, drill, minutes, storedBackup } from 'swarm-drill';
+
+const shop = await composeProject('../project/compose.yml');
+const night = storedBackup({ directory: '../srv/project' });
+const stored = { databases: { db: night.dump('/shop.sql') }, volumes: { media: night.files('/media') } };
+
+export default drill('the machine is lost', {
+  topology: shop.topology,
+  images: shop.images,
+  objectives: { rpo: minutes(26 * 60) },
+  seed: ({ swarm }) => shop.restoreInto(swarm, stored),
+  baseline: ({ seeded }) => seeded.contents(),
+  backup: async () => ({}),
+  drift: ({ write }) => write(1),
+  disaster: ({ swarm }) => disasters.loseEverything(swarm),
+  restore: async ({ newSwarm }) => shop.restoreInto(await newSwarm(), stored),
+  verify: ({ restored, baseline }) => restored.checks(baseline),
+});`;
+
+const RUNBOOK = `#!/bin/bash
+set -e
+cd /opt/runbook
+docker compose create
+docker compose cp /srv/media/. web:/media
+docker compose up --detach
+`;
+
+const idle = { image: PYTHON, init: true, command: ['sleep', 'infinity'] };
+const PROJECTS: Readonly<Record<string, Project>> = {
+  project: SHOP,
+  stack: { ...SHOP, drill: { ...SHOP.drill, stack: { project: '../stack/compose.yml' } } },
+  load: {
+    ...onlyFiles(
+      { web: { ...media, environment: { TO: '/media/1.jpg' } } },
+      { restore: { web: { load: '/media/1.jpg', with: 'cat >"$TO"', stopped: true } } },
+    ),
+  },
+  'left-out': onlyFiles(
+    {
+      vpn: { image: 'registry.example/vpn' },
+      web: { ...web, volumes: ['media:/media'], network_mode: 'service:vpn' },
+    },
+    { 'leave-out': { vpn: 'it needs its provider' }, expect: [{ ...PICTURE, http: 'web:8080/1.jpg' }] },
+  ),
+  'failed-job': onlyFiles(
+    {
+      job: { image: PYTHON, command: ['sh', '-c', 'echo permission denied >&2; exit 3'] },
+      slow: { ...idle, healthcheck: { test: 'true', interval: '8s' } },
+      web: { ...media, depends_on: { job: { condition: 'service_completed_successfully' } } },
+      other: { ...idle, depends_on: { slow: { condition: 'service_healthy' } } },
+    },
+    { expect: [PICTURE, { in: 'other', command: 'true' }] },
+  ),
+  runbook: {
+    files: { ...onlyFiles({ web: media }).files, 'restore.sh': RUNBOOK },
+    backup: SHOP.backup,
+    drill: {
+      restore: { '/srv/media': { files: '/media' } },
+      runbook: { run: '../runbook/restore.sh', place: { '/opt/runbook': '../runbook' } },
+      expect: [PICTURE],
+    },
+  },
+  'host-name': onlyFiles(
+    {
+      cache: { ...web, container_name: 'shop-cache' },
+      web: { ...media, environment: { DB_HOST: 'shop-cache', DB_PORT: '8080' } },
+    },
+    { stack: { shop: '../host-name/compose.yml' } },
+  ),
+  tmpfs: onlyFiles(
+    {
+      web: {
+        ...media,
+        read_only: true,
+        tmpfs: ['/tmp'],
+        command: ['sh', '-c', 'echo >/tmp/pid && sleep infinity'],
+      },
+    },
+    { stack: { shop: '../tmpfs/compose.yml' }, rto: '40s' },
+  ),
+  quotes: {
+    files: {
+      'compose.yml': {
+        services: { db: { image: 'postgres:17', env_file: 'db.env', volumes: postgres.volumes } },
+        volumes: { db: null },
+      },
+      'db.env': 'POSTGRES_USER="shop"\nPOSTGRES_PASSWORD="tulip-secret"\n',
+    },
+    backup: SHOP.backup,
+    drill: {
+      stack: { shop: '../quotes/compose.yml' },
+      restore: { db: { postgres: '/shop.sql' } },
+      expect: [{ sql: 'select count(*) from orders', 'at-least': 1 }],
+      rto: '40s',
+    },
+  },
+};
+
+let reports: Readonly<Record<string, Report>>;
+const outcomeOf = (name: string): string => outcome(reports[name] as Report);
+beforeAll(async () => {
+  const drills: Record<string, string> = {};
+  for (const [name, project] of Object.entries(PROJECTS))
+    drills[name] = await writeProject(shop, name, project);
+  await writeFiles(shop, 'drills', { 'typescript.drill.ts': IN_TYPESCRIPT });
+  reports = await runDrills({ ...drills, typescript: join(shop.path, 'drills/typescript.drill.ts') });
+});
+
+test('the same application has the same checks as a project and as a stack', () => {
+  const checksOf = (name: string) => reports[name]?.checks.map((check) => `${check.name}: ${check.result}`);
+  expect(outcomeOf('project')).toMatch(/^recovered/);
+  expect(checksOf('project')).toEqual(checksOf('stack'));
+});
+
+test('the report has the commands of Compose, and none of a swarm', () => {
+  const text = JSON.stringify(reports['project']?.steps);
+  expect(text).toContain('docker compose -p project up -d db');
+  expect(text).not.toMatch(/docker stack|com\.docker\.swarm/);
+});
+
+test.each(['load', 'left-out', 'runbook', 'typescript'])('%s: recovers', (name) => {
+  expect(outcomeOf(name)).toMatch(/^recovered/);
+});
+
+test('a job that fails is the reason for the service that waits for it, and the others start', () => {
+  expect(outcomeOf('failed-job')).toMatch(/^not-recovered: .*permission denied \(job\)/);
+  expect(reports['failed-job']?.checks.find(({ name }) => name.startsWith('other:'))?.result).toBe('pass');
+});
+
+describe('a project in `stack:`', () => {
+  test.each([
+    ['host-name', "Swarm ignores container_name, and web can't reach it by that name"],
+    ['tmpfs', 'Swarm ignores tmpfs'],
+    ['quotes', 'Swarm keeps the quotes around POSTGRES_USER, POSTGRES_PASSWORD'],
+  ])('%s: is inconclusive, with what a swarm does in another way', (name, cause) => {
+    expect(outcomeOf(name)).toMatch(/^inconclusive/);
+    expect(outcomeOf(name)).toContain(cause);
+  });
+});
