@@ -180,7 +180,9 @@ describe('the pipeline of GitLab', () => {
     execFileSync('git', ['remote', 'add', 'origin', 'git@gitlab.example:shop/infra.git'], { cwd: project });
     execFileSync('git', ['add', '.'], { cwd: project });
     const main = join(ROOT, 'node_modules/gitlab-ci-local/dist/index.js');
-    const result = runTool(process.execPath, [main, '--preview'], { cwd: project });
+    // It uses methods of sets that Node.js 20 lacks.
+    const globals = ['--import', join(ROOT, 'src/loader/newer-globals.mjs')];
+    const result = runTool(process.execPath, [...globals, main, '--preview'], { cwd: project });
     await rm(join(project, '.git'), { recursive: true });
     if (!result) throw new Error('expected Node.js to start');
     return result;
@@ -255,7 +257,13 @@ describe('the pipeline of Jenkins', () => {
     const text = await read('Jenkinsfile.swarm-drill');
     await write('Right.groovy', text);
     await write('Wrong.groovy', text.replace('stages {', 'stages {{'));
-    const compile = (file: string) => toolOrUnproven(context, 'groovyc', [file], { cwd: project });
+    // Only Jenkins has the class that it names.
+    await write(
+      'Jenkins.groovy',
+      'package org.jenkinsci.plugins.credentialsbinding.impl\nclass CredentialNotFoundException extends Exception {}',
+    );
+    const compile = (file: string) =>
+      toolOrUnproven(context, 'groovyc', [file, 'Jenkins.groovy'], { cwd: project });
     const right = compile('Right.groovy');
     expect(right.exitCode, right.output).toBe(0);
     expect(compile('Wrong.groovy').output).toMatch(/^Wrong\.groovy: \d+: /m);

@@ -37,7 +37,7 @@ export interface ChecksOptions {
   readonly loses?: readonly Aspect[];
   /**
    * Whether people have made the swarm anew, in their own way: differences between its objects and those before are listed, and fail nothing.
-   * Default: after a runbook.
+   * Default: after a runbook, and for a project of `docker compose`.
    */
   readonly isRebuilt?: boolean;
 }
@@ -84,7 +84,7 @@ export function stackChecks(
     leaveOut,
     inventory,
   }: StackContents & { readonly inventory: Inventory },
-  { loses = [], isRebuilt = false }: ChecksOptions,
+  { loses = [], isRebuilt = areProjects(session) }: ChecksOptions,
 ): Check[] {
   const { swarm, stacks } = session;
   const data = sortData(session);

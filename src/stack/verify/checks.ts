@@ -148,7 +148,9 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
   const asked = question.services.map(({ fullName }) => fullName);
-  const change = reply.missing && findBreaking(session.stacks, asked);
+  // A page that is not found, or a wrong number, is about the data.
+  const isBroken = !reply.holds && (reply.missing !== undefined || reply.found.startsWith('status 5'));
+  const change = isBroken && findBreaking(session.stacks, asked);
   const [doubt] = [
     change && `${change.reason}. ${USE_COMPOSE}`,
     replaced && `it runs ${replaced}`,

@@ -6,6 +6,7 @@ import { type ComposeFile, Notes } from '../load-compose-files.ts';
 import { type Fields, fieldsOf, isFields, listOf, textOf, textsOf } from '../raw.ts';
 import { namesIn, readObjects, requireFiles } from '../read-stack.ts';
 import { describeServices, readService, type Service } from '../service.ts';
+import { readText } from '../../../support/read-text.ts';
 import { type ComposeConfig, readConfig } from './compose-config.ts';
 import { readBuild } from './dockerfile.ts';
 import {
@@ -68,10 +69,13 @@ export async function readComposeProject(
     ...services.flatMap(({ inProject }) => inProject?.hosts ?? []),
     ...Object.values(objects).flatMap((all) => all.flatMap((one) => [one.name, one.fullName])),
   ]);
+  const envFiles = envFilesIn(written, found.folder);
+  // `watch` follows the files that were read, and does not see what Compose reads.
+  await Promise.allSettled(envFiles.map(readText));
   return {
     name: project,
     files: written.map((one) => one.file),
-    envFiles: envFilesIn(written, found.folder),
+    envFiles,
     version: undefined,
     ...{ services, ...objects, variables, problems: notes.problems },
     project: { config, values },

@@ -35,7 +35,7 @@ async function findFaults(restored: {
       reply,
     })),
     session: {
-      stacks: [{ services: [DB] }],
+      stacks: [{ services: [DB], problems: [] }],
       leftOut: new Set(),
       swarm: { site: { lab: { images: [{ reference: DB.image, ...restored.image }] } } },
     },

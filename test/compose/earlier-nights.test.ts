@@ -1,0 +1,53 @@
+// A project whose newest backup has lost the rows of a table: the comparison with earlier nights, `--last-good`, and `watch`.
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { dumpOfFullShop, ROLES } from '../own-backup/support/full-shop.ts';
+import { daysAgo, Shop } from '../own-backup/support/shop.ts';
+import { DrillRun } from '../support/drill-run.ts';
+import { VERDICT, watchDrill } from '../support/watched.ts';
+import { outcome, postgres, writeProject } from './support/projects.ts';
+
+const shop = await Shop.open();
+afterAll(() => shop[Symbol.asyncDispose]());
+
+const dayOf = (days: number): string => daysAgo(days).toISOString().slice(0, 10);
+
+let drill: string;
+beforeAll(async () => {
+  drill = await writeProject(shop, 'shop', {
+    files: {
+      'compose.yml': {
+        services: { db: { ...postgres, container_name: 'shop-db', env_file: 'db.env' } },
+        volumes: { db: null },
+      },
+      'db.env': 'TZ=UTC\n',
+    },
+    backup: {},
+    drill: {
+      restore: { db: { postgres: '/shop-*.sql', roles: '/roles.sql' } },
+      expect: [{ sql: 'select count(*) from orders', 'at-least': 100 }],
+    },
+  });
+  await shop.write('srv/shop/roles.sql', ROLES, daysAgo(1));
+  for (const day of [3, 2, 1]) {
+    const dump = dumpOfFullShop({ orders: 2000 - day, ...(day === 1 && { items: 0 }) });
+    await shop.write(`srv/shop/shop-${dayOf(day)}.sql`, dump, daysAgo(day));
+  }
+});
+
+test('is red with the name of the table, and finds the last good backup', async () => {
+  await using run = await DrillRun.start({}, drill);
+  await run.program;
+  expect(outcome(await run.report('shop'))).toMatch(/^not-recovered: .*table order_items \(db\)/);
+  await using search = await DrillRun.start({}, drill, '--last-good');
+  const { stdout } = await search.program;
+  expect(stdout).toMatch(new RegExp(`The last good backup of shop:\\n  db: .*${dayOf(2)}`));
+});
+
+test('watch starts the project again when a file of Compose is saved', async () => {
+  await using watched = await watchDrill(drill);
+  expect(await watched.until(VERDICT)).toContain('order_items');
+  expect(await watched.save(join(shop.path, 'shop/db.env'), 'UTC', 'CET')).toContain('prepare the project');
+  watched.press('q');
+  expect(await watched.ended).toMatchObject({ exitCode: 0 });
+});
