@@ -15,8 +15,11 @@ export const WITH_LIBRARIES: ZstdStreams = {
   createZstdDecompress: () => new Decompressor(),
 };
 
-export const { createZstdCompress, createZstdDecompress }: ZstdStreams =
-  'createZstdCompress' in zlib ? (zlib as unknown as ZstdStreams) : WITH_LIBRARIES;
+const hasZstd = (module: object): module is ZstdStreams => 'createZstdCompress' in module;
+
+export const { createZstdCompress, createZstdDecompress }: ZstdStreams = hasZstd(zlib)
+  ? zlib
+  : WITH_LIBRARIES;
 
 /** Resolves when the last stream that asked for the library has closed: a process has one compressor. */
 let lastTurn: Promise<unknown> = Promise.resolve();
@@ -63,7 +66,7 @@ class Decompressor extends Transform {
 
   /** Fails if the stream ends in the middle. */
   override _flush(done: TransformCallback): void {
-    this.#library.then((library) => library.push(new Uint8Array(), true)).then(() => done(), done);
+    this.#library.then((library) => void library.push(new Uint8Array(), true)).then(() => done(), done);
   }
 
   override _read(size: number): void {

@@ -18,9 +18,8 @@ async function machineWith(uid: number, ...containers: object[]): Promise<void> 
     body: path.includes('/containers') ? containers : {},
   }));
   const config = await mkdtemp(join(tmpdir(), 'swarm-drill-contexts-'));
-  onTestFinished(
-    async () => void (await Promise.all([engine[Symbol.asyncDispose](), rm(config, { recursive: true })])),
-  );
+  onTestFinished(() => engine[Symbol.asyncDispose]());
+  onTestFinished(() => rm(config, { recursive: true }));
   const meta = join(config, 'contexts/meta', sha256('home'));
   await mkdir(meta, { recursive: true });
   await writeFile(

@@ -38,7 +38,7 @@ test('a request goes through the proxy only with NODE_USE_ENV_PROXY', async () =
     socket.write('HTTP/1.1 200 OK\r\n\r\n');
     socket.once('data', () => socket.end('HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nproxy'));
   });
-  onTestFinished(() => void [target.close(), proxy.close()]);
+  for (const server of [target, proxy]) onTestFinished(() => void server.close());
   await Promise.all([once(target, 'listening'), once(proxy, 'listening')]);
   const [url, HTTP_PROXY] = [target, proxy].map(
     (one) => `http://127.0.0.1:${(one.address() as AddressInfo).port}`,
