@@ -1,5 +1,5 @@
 // Writes dist/libraries/: few files for the libraries of bundled.mjs, and their licenses.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { BUNDLED, bundleOf, NEWER_GLOBALS } from './bundled.mjs';
@@ -37,10 +37,35 @@ export async function bundleLibraries(root, dist) {
     lineLimit: 200,
     legalComments: 'none',
     logLevel: 'silent',
-    plugins: [leaveOut(UNUSED), leaveOut(ZOD_LANGUAGES), withoutGlobals, withAllExports(root)],
+    plugins: [
+      leaveOut(UNUSED),
+      leaveOut(ZOD_LANGUAGES),
+      withoutGlobals,
+      withoutUrlWarning,
+      withAllExports(root),
+    ],
   });
   writeFileSync(join(dist, 'libraries/LICENSES.txt'), licensesOf(root, Object.keys(metafile.inputs)));
 }
+
+/**
+ * Node.js 24 warns of `url.parse` and `url.resolve` unless the caller is in node_modules, which dist/ of a clone is not. The methods of
+ * `url.Url` do the same without a warning.
+ * @type {import('esbuild').Plugin}
+ */
+const withoutUrlWarning = {
+  name: 'without the warning of url',
+  setup(building) {
+    building.onLoad({ filter: /docker-modem.lib.\w+\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8')
+        .replaceAll('url.parse(', 'new url.Url().parse(')
+        .replaceAll(
+          'url.resolve(',
+          '((from, to) => new url.Url().parse(from, false, true).resolveObject(to).format())(',
+        ),
+    }));
+  },
+};
 
 /** Puts an empty module in place of these. @param {RegExp} names @returns {import('esbuild').Plugin} */
 export const leaveOut = (names) => ({

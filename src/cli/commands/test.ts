@@ -2,30 +2,12 @@
 import { Command } from 'commander';
 import { PACKAGE } from '../../support/project.ts';
 
-/** Projects that only run when they are named: they take long. */
-const SEPARATE = [
-  'own-backup-lab',
-  'rarely',
-  'lab',
-  'controls',
-  'options',
-  'docker',
-  'methods',
-  'disasters',
-  'scenarios',
-  'facts',
-  'jobs',
-  'pages',
-  'nights',
-  'own-backup-more',
-  'manual',
-  'compose',
-  'node-versions',
-] as const;
+/** The projects that run unless others are named: the rest takes long. */
+const USUAL = ['unit', 'programs', 'cli', 'own-backup'];
 
 export const testSubcommand = new Command('test')
   .description(
-    `run the tests of swarm-drill with vitest, e.g. "test --project unit journal"; these projects run only when named: ${SEPARATE.join(', ')}`,
+    `run the tests of swarm-drill with vitest, e.g. "test --project unit journal"; without --project: ${USUAL.join(', ')}`,
   )
   .argument('[arguments...]', 'arguments of vitest')
   .allowUnknownOption()
@@ -36,7 +18,7 @@ export const testSubcommand = new Command('test')
     const vitest = await startVitest('test', filter, {
       root: PACKAGE,
       watch: false,
-      project: ['!drills', ...SEPARATE.map((name) => `!${name}`)],
+      project: USUAL,
       ...options,
     });
     // In watch mode, vitest ends the process.

@@ -43,7 +43,8 @@ export async function findProjectFiles(
   const [first = ''] = [named].flat();
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
   const folder = isFolder ? first : dirname(first);
-  const values = await readEnvFile(join(folder, '.env')).catch((): Values => ({}));
+  const envFile = join(folder, '.env');
+  const values: Values = existsSync(envFile) ? await readEnvFile(envFile).catch(() => ({})) : {};
   const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR = delimiter } = { ...values, ...env };
   const firstOf = (names: readonly string[]): string[] =>
     names.filter((name) => existsSync(join(folder, name))).slice(0, 1);
