@@ -28,7 +28,7 @@ beforeAll(async () => {
       expect: [{ sql: 'select count(*) from orders', 'at-least': 100 }],
     },
   });
-  await shop.write('srv/shop/roles.sql', ROLES, daysAgo(1));
+  await shop.write('srv/shop/roles.sql', ROLES, daysAgo(3));
   for (const day of [3, 2, 1]) {
     const dump = dumpOfFullShop({ orders: 2000 - day, ...(day === 1 && { items: 0 }) });
     await shop.write(`srv/shop/shop-${dayOf(day)}.sql`, dump, daysAgo(day));
