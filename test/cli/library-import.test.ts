@@ -30,7 +30,7 @@ async function changedBy(imports: string): Promise<unknown> {
   const args = ['--input-type=module', '-e', compareAround(imports)];
   const { stdout, stderr } = await execa(process.execPath, args, { cwd: ROOT });
   expect(stderr).toBe('');
-  return JSON.parse(stdout);
+  return (JSON.parse(stdout) as string[]).sort();
 }
 
 test('importing it changes no global, no module of Node.js and no listener', async () => {
@@ -40,5 +40,5 @@ test('importing it changes no global, no module of Node.js and no listener', asy
 
 test('such changes would be seen', async () => {
   const changes = `Map.group = () => {}; zlib.createZip = () => {}; process.on('exit', () => {});`;
-  expect(await changedBy(changes)).toEqual(['listeners of exit', 'Map.group', 'zlib.createZip']);
+  expect(await changedBy(changes)).toEqual(['Map.group', 'listeners of exit', 'zlib.createZip']);
 });

@@ -57,7 +57,8 @@ test('leaves no private key in any file of a run, an attestation or the ledger',
   // The search finds a key in each spelling, also within a payload.
   for (const spelling of spellingsOf(ben)) {
     await writeFile(join(directory, 'leak'), `x ${spelling} y`, 'latin1');
-    expect(await findIn(reports.path, [ben]), spelling).toEqual(['leak']);
+    // Node.js 26 also lists it behind the link `latest`.
+    expect(new Set(await findIn(reports.path, [ben])), spelling).toEqual(new Set(['leak']));
   }
   const payload = Buffer.from(`{"comment":${JSON.stringify(ben.privatePem)}}`).toString('base64');
   await writeFile(join(directory, 'leak'), `{"payload":"${payload}"}`);

@@ -66,9 +66,10 @@ test('leaves all other folders, and links to real keys', async () => {
 
 test.runIf(process.platform === 'linux')('leaves one that a program works with', async () => {
   const path = await write('tmp.aaaaaaaaaa', LEFT);
-  const user = spawn('sleep', ['60'], { env: { ...process.env, GNUPGHOME: path } });
+  const user = spawn('sh', ['-c', 'echo; read -r _'], { env: { ...process.env, GNUPGHOME: path } });
   try {
-    await once(user, 'spawn');
+    // At `spawn`, the kernel may not show its environment yet.
+    await once(user.stdout, 'data');
     expect(await clean()).toEqual([[], [`${path}: a key ring that process ${user.pid} works with`]]);
   } finally {
     user.kill();

@@ -20,8 +20,10 @@ test('names path, reason and what to do, without a stack trace', async () => {
 
 test('names what a call without a path says', async () => {
   const error = await thrown(readFile(import.meta.dirname));
-  expect(describeError(explainSystemError(error))).toBe(
-    'EISDIR: illegal operation on a directory, read\nwhat to do: Name a file: this is a directory.',
+  // Node.js 26 has one.
+  Reflect.deleteProperty(error as object, 'path');
+  expect(describeError(explainSystemError(error))).toMatch(
+    /^EISDIR: illegal operation on a directory, read.*\nwhat to do: Name a file: this is a directory\.$/,
   );
   const refused = await thrown(once(connect('/nowhere/socket'), 'connect'));
   expect(describeError(explainSystemError(refused))).not.toContain('    at ');
