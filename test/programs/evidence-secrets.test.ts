@@ -29,7 +29,8 @@ async function findIn(directory: string, keys: readonly KeyPair[]): Promise<stri
     const texts = [bytes.toString('latin1'), ...decodeParts(bytes.toString('utf8'))];
     if (texts.some((text) => wanted.some((one) => text.includes(one)))) found.push(file.name);
   }
-  return found;
+  // Node.js 26 also lists the files behind the link `latest`.
+  return [...new Set(found)];
 }
 
 /** Payloads of envelopes are in base64. */
@@ -57,8 +58,7 @@ test('leaves no private key in any file of a run, an attestation or the ledger',
   // The search finds a key in each spelling, also within a payload.
   for (const spelling of spellingsOf(ben)) {
     await writeFile(join(directory, 'leak'), `x ${spelling} y`, 'latin1');
-    // Node.js 26 also lists it behind the link `latest`.
-    expect(new Set(await findIn(reports.path, [ben])), spelling).toEqual(new Set(['leak']));
+    expect(await findIn(reports.path, [ben]), spelling).toEqual(['leak']);
   }
   const payload = Buffer.from(`{"comment":${JSON.stringify(ben.privatePem)}}`).toString('base64');
   await writeFile(join(directory, 'leak'), `{"payload":"${payload}"}`);
