@@ -19,7 +19,8 @@ afterEach(() => rm(home, { recursive: true }));
 
 const START = (): string[] => [inClone('src/cli/start.mjs'), '--version'];
 const start = () => execa(process.execPath, START(), { reject: false });
-const say = (word: string) => appendFile(inClone('src/cli/command-line.ts'), `console.log('${word}' as string);\n`);
+const say = (word: string) =>
+  appendFile(inClone('src/cli/command-line.ts'), `console.log('${word}' as string);\n`);
 
 test('compiles the source that has changed and no other, and forgets one that is gone', async () => {
   await writeFile(inClone('src/cli/extra.ts'), 'export {};');
