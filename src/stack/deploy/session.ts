@@ -152,6 +152,10 @@ const pathsFrom = (base: string, paths: string | readonly string[] = []): string
 export const servicesOf = ({ stacks, leftOut }: Pick<Stacks, 'stacks' | 'leftOut'>): ServiceFacts[] =>
   stacks.flatMap(({ services }) => services).filter(({ fullName }) => !leftOut.has(fullName));
 
+/** As `servicesOf`, without those of a project that have `scale: 0`: Compose makes no container for them. */
+export const servicesToStart = (session: Pick<Stacks, 'stacks' | 'leftOut'>): ServiceFacts[] =>
+  servicesOf(session).filter(({ inProject, replicas }) => !inProject || replicas > 0);
+
 /** Returns the node with the data of these services: that of the first one. */
 export function homeOf({ swarm, nodes }: Session, services: readonly string[]): Node {
   const [home] = services.flatMap((service) => nodes.homes.get(service) ?? []);

@@ -2,7 +2,7 @@
 import type { Check } from '../../model/check.ts';
 import { seconds } from '../../support/clock.ts';
 import { awaitContainers, explainMissing, isNotRunning } from '../deploy/running.ts';
-import { servicesOf, type Session } from '../deploy/session.ts';
+import { servicesToStart, type Session } from '../deploy/session.ts';
 
 /** A container may be starting again when the check begins. */
 const LIMIT = seconds(30);
@@ -14,7 +14,7 @@ export const containersRunning = (session: Session): Check => ({
   covers: ['tasks'],
   async observe() {
     const { swarm } = session;
-    const services = servicesOf(session).filter(({ replicas }) => replicas > 0);
+    const services = servicesToStart(session);
     await awaitContainers(swarm, services, LIMIT).catch((error: unknown) => {
       if (!isNotRunning(error)) throw error;
     });

@@ -33,6 +33,7 @@ import {
   type Stacks,
   volumeOf,
   areProjects,
+  servicesToStart,
 } from '../deploy/session.ts';
 import { removeStrayVolumes } from '../deploy/strays.ts';
 import { type BackupDrillInput, parseRunbook } from '../drill-file/definition.ts';
@@ -298,10 +299,7 @@ export class StackWorkload {
   }
 
   async #start(session: Session): Promise<DeployedStacks> {
-    await this.#release(
-      session,
-      servicesOf(session).filter(({ inProject, replicas }) => !inProject || replicas > 0),
-    );
+    await this.#release(session, servicesToStart(session));
     // A task that Swarm had moved creates its volume as soon as its network is there, also if it is to end: that can take half a minute.
     await removeStrayVolumes(session);
     await constrainServices(session, false);

@@ -11,7 +11,7 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
 import { listStarted } from '../deploy/containers.ts';
 import { awaitRunning, findCrash, isNotRunning, explainMissing } from '../deploy/running.ts';
-import { servicesOf } from '../deploy/session.ts';
+import { servicesToStart } from '../deploy/session.ts';
 import { isLacking } from '../origins/find-origins.ts';
 import type { Memory } from './changes.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -41,8 +41,7 @@ export const servicesRun = (
   covers: ['services', 'tasks'],
   async observe() {
     const { swarm, missingEntries = [] } = session;
-    // Compose makes no container for `scale: 0`.
-    const services = servicesOf(session).filter(({ inProject, replicas }) => !inProject || replicas > 0);
+    const services = servicesToStart(session);
     const file = reports && contentsFile(reports, toDrillFile(drillFile).name);
     const kept = file === undefined ? [] : ((await readContents(file))[SERVICES] ?? []);
     const known = (kept.at(-1)?.definitions ?? {}) as Readonly<Record<string, Known>>;

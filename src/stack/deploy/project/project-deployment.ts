@@ -10,7 +10,7 @@ import { type Fields, isFields } from '../../compose/raw.ts';
 import { listOwn, serviceOf } from '../containers.ts';
 import { externalNetworksOf, type ReadValue } from '../externals.ts';
 import { copyFiles, createBindSources } from '../host-files.ts';
-import { type Deployment, servicesOf, type Session } from '../session.ts';
+import { type Deployment, servicesOf, type Session, servicesToStart } from '../session.ts';
 import { adaptProject, type NodeFacts, valuePathOf } from './adapt-project.ts';
 import { buildImages } from './build-images.ts';
 import { nodeOfProjects, runCompose, writeComposeFile } from './run-compose.ts';
@@ -37,10 +37,10 @@ export const projectDeployment = (session: Session): Deployment => ({
   },
 
   async release(limit, names) {
-    const released = servicesOf(session).filter(({ fullName }) => names?.includes(fullName) ?? true);
+    const released = servicesToStart(session).filter(({ fullName }) => names?.includes(fullName) ?? true);
     // In the order of the drill file: one may need a network of another.
     for (const stack of session.stacks) {
-      const own = stack.services.filter((service) => released.includes(service) && service.replicas > 0);
+      const own = stack.services.filter((service) => released.includes(service));
       await startServices(session.swarm, stack, own, limit);
     }
   },
