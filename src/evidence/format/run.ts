@@ -1,7 +1,8 @@
 // One run as it is stored: its directory with every file in it, its statement, plan and attestations. Nothing is judged here.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, join, relative, resolve, sep } from 'node:path';
 import { parseFile } from '../../support/parse-file.ts';
+import { listTree } from '../../support/list-tree.ts';
 import { type Attestation, parseAttestation } from './attestation.ts';
 import {
   ATTESTATIONS,
@@ -96,7 +97,7 @@ export function digestsOf(
 }
 
 export function listFiles(directory: string): Pick<StoredRun, 'files' | 'others'> {
-  const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
+  const entries = listTree(directory);
   const namesOf = (those: typeof entries): string[] =>
     those
       .map(({ parentPath, name }) => relative(directory, join(parentPath, name)).replaceAll(sep, '/'))

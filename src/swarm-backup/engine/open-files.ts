@@ -1,10 +1,13 @@
 // Finds the processes that have files of a directory open: an engine that no longer answers may still write.
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { listTree } from '../../support/list-tree.ts';
 
 /** @returns the processes, e.g. `dockerd (812)`; none on a system without /proc */
 export async function findOpenFileHolders(directory: string): Promise<string[]> {
-  const entries = await readdir(directory, { recursive: true, withFileTypes: true }).catch(() => []);
+  const entries = await Promise.resolve(directory)
+    .then(listTree)
+    .catch(() => []);
   const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   const nameOf = async (pid: string): Promise<string> =>
     `${(await readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '?')).trim()} (${pid})`;
