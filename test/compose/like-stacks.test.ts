@@ -5,15 +5,7 @@ import type { Report } from '../../src/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { Shop } from '../own-backup/support/shop.ts';
-import {
-  outcome,
-  postgres,
-  type Project,
-  PYTHON,
-  web,
-  writeFiles,
-  writeProject,
-} from './support/projects.ts';
+import { outcome, postgres, type Project, PYTHON, web, writeProject } from './support/projects.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -54,6 +46,23 @@ export default drill('the machine is lost', {
   restore: async ({ site }) => shop.restoreInto(await Swarm.start(site, shop.topology), stored),
   verify: ({ restored, baseline }) => restored.checks(baseline),
 });`;
+
+/** The control of the check "containers running". */
+const WITH_ENDED_CONTAINER = IN_TYPESCRIPT.replace(
+  /restore: async .*/,
+  `async restore({ site }) {
+    const swarm = await Swarm.start(site, shop.topology);
+    const restored = await shop.restoreInto(swarm, stored);
+    const { node, id } = await swarm.taskContainer('project_web');
+    await node.exec(['docker', 'kill', id]);
+    return restored;
+  },`,
+);
+
+const OF_BACKUP = `
+import { backupDrill } from 'swarm-drill';
+
+export default backupDrill(${JSON.stringify({ compose: '../project/compose.yml', from: { directory: '../srv/project' }, ...SHOP.drill })});`;
 
 const RUNBOOK = `#!/bin/bash
 set -e
@@ -98,6 +107,26 @@ const PROJECTS: Readonly<Record<string, Project>> = {
       expect: [PICTURE],
     },
   },
+  several: {
+    files: {
+      'cache.yml': {
+        services: { cache: { ...web, networks: ['shared'] } },
+        networks: { shared: { name: 'shared' } },
+      },
+      'compose.yml': {
+        services: {
+          web: { ...media, networks: ['shared'], environment: { DB_HOST: 'cache', DB_PORT: '8080' } },
+        },
+        networks: { shared: { external: true } },
+        volumes: { media: { external: true } },
+      },
+    },
+    backup: SHOP.backup,
+    drill: {
+      ...onlyFiles({}).drill,
+      compose: { base: '../several/cache.yml', site: '../several/compose.yml' },
+    },
+  },
   'host-name': onlyFiles(
     {
       cache: { ...web, container_name: 'shop-cache' },
@@ -140,8 +169,15 @@ beforeAll(async () => {
   const drills: Record<string, string> = {};
   for (const [name, project] of Object.entries(PROJECTS))
     drills[name] = await writeProject(shop, name, project);
-  await writeFiles(shop, 'drills', { 'typescript.drill.ts': IN_TYPESCRIPT });
-  reports = await runDrills({ ...drills, typescript: join(shop.path, 'drills/typescript.drill.ts') });
+  for (const [name, code] of Object.entries({
+    typescript: IN_TYPESCRIPT,
+    ended: WITH_ENDED_CONTAINER,
+    declared: OF_BACKUP,
+  })) {
+    await shop.write(`drills/${name}.drill.ts`, code);
+    drills[name] = join(shop.path, `drills/${name}.drill.ts`);
+  }
+  reports = await runDrills(drills);
 });
 
 test('the same application has the same checks as a project and as a stack', () => {
@@ -156,8 +192,14 @@ test('the restore in the report has the commands of Compose, and none of a swarm
   expect(text).not.toMatch(/docker stack|com\.docker\.swarm/);
 });
 
-test.each(['load', 'left-out', 'runbook', 'typescript'])('%s: recovers', (name) => {
+test.each(['load', 'left-out', 'runbook', 'several', 'typescript', 'declared'])('%s: recovers', (name) => {
   expect(outcomeOf(name)).toMatch(/^recovered/);
+});
+
+test('a container that has ended turns the check of a drill in TypeScript red', () => {
+  const resultIn = (name: string) =>
+    reports[name]?.checks.find((check) => check.name === 'containers running')?.result;
+  expect([resultIn('typescript'), resultIn('ended')]).toEqual(['pass', 'fail']);
 });
 
 test('a job that fails is the reason for the service that waits for it, and the others start', () => {

@@ -17,6 +17,8 @@ import { pullImage } from './skopeo.ts';
 import { progress } from '../progress.mjs';
 import { noteUseOfOurs } from '../uses.ts';
 
+const HAD_IT = "the lab's engine, which had it";
+
 /** The name for an engine: Docker ignores the tag if there is a digest. */
 const referenceOf = (name: ImageName): string =>
   name.digest === undefined ? name.local : `${repositoryOf(name)}@${name.digest}`;
@@ -30,11 +32,7 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
       const answer = await askFor(engine, info, referenceOf(name));
       return answer.state === 'unavailable' ? answer : undefined;
     },
-    async findBuilt(name) {
-      const image = await ignoreNotFound(engine.images.inspect(name.local));
-      const source = "the lab's engine, which had it";
-      return image && loadOf(name, { digest: image.Id, source }, () => engine.images.save(name.local));
-    },
+    findBuilt: (name) => findIn(engine, name, HAD_IT),
     async pull(name) {
       const reference = referenceOf(name);
       const inspect = () => engine.images.inspect(reference);
@@ -49,7 +47,7 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
       if (other !== undefined) await requireEmulation(engine, reference, other);
       const { Id, RepoDigests } = image;
       const digest = name.digest ?? RepoDigests[0]?.split('@')[1] ?? Id;
-      const source = existing === undefined ? 'registry' : "the lab's engine, which had it";
+      const source = existing === undefined ? 'registry' : HAD_IT;
       return loadOf(name, { digest, source }, () => engine.images.save(reference));
     },
   };
@@ -62,12 +60,7 @@ export const hostSource: ImageSource = {
     const { host: found } = await findEngine();
     const host = found && (addressOfContext(found) ?? found);
     if (!host?.startsWith('unix:')) return undefined;
-    const { images } = connect(host);
-    const image = await ignoreNotFound(images.inspect(name.local));
-    return (
-      image &&
-      loadOf(name, { digest: image.Id, source: 'the engine of this machine' }, () => images.save(name.local))
-    );
+    return findIn(connect(host), name, 'the engine of this machine');
   },
   async pull(name) {
     const { path, digest, unasked } = await pullImage(name);
@@ -75,6 +68,11 @@ export const hostSource: ImageSource = {
     return loadOf(name, { digest, source }, async () => createReadStream(path));
   },
 };
+
+async function findIn({ images }: Engine, name: ImageName, source: string): Promise<ImageLoad | undefined> {
+  const image = await ignoreNotFound(images.inspect(name.local));
+  return image && loadOf(name, { digest: image.Id, source }, () => images.save(name.local));
+}
 
 const loadOf = (
   { local }: ImageName,
