@@ -96,6 +96,28 @@ export default defineConfig({
       },
       {
         extends: true,
+        // One drill with the real server of each data store.
+        test: {
+          name: 'stores',
+          ...oneAtATime,
+          include: ['test/stores/*.test.ts'],
+          testTimeout: 0,
+          hookTimeout: 0,
+        },
+      },
+      {
+        extends: true,
+        // Their other backups, what can be wrong with them, and physical backups.
+        test: {
+          name: 'stores-more',
+          ...oneAtATime,
+          include: ['test/stores/more/*.test.ts'],
+          testTimeout: 0,
+          hookTimeout: 0,
+        },
+      },
+      {
+        extends: true,
         // Drills of projects of `docker compose`.
         test: {
           name: 'compose',

@@ -16,7 +16,7 @@ export function describeChanges(
 ): ChangeFact[] {
   const last = before.at(-1) ?? now;
   const described = changes.map((change) => ({
-    text: describeChange(of, change, now.takenAt),
+    text: describeChange(of, change, now),
     isLoss: change.isLoss,
     ...(change.isLoss && { accept: accept(change.name) }),
   }));
@@ -24,7 +24,7 @@ export function describeChanges(
   const explained = reasons
     .filter(({ kind }) => kind === 'flaws' || kind === 'definitions')
     .map((one) => ({ ...one, since: last.takenAt, because: `accepted: ${one.because}` }))
-    .map((one) => ({ text: describeChange(of, one, now.takenAt), isLoss: false }));
+    .map((one) => ({ text: describeChange(of, one, now), isLoss: false }));
   const known = new Set(changes.map(({ kind, name }) => `${kind} ${name}`));
   const grown = (['tables', 'folders', 'objects'] as const)
     .flatMap((kind) => differing(last.amounts[kind], now.amounts[kind]).map((one) => ({ kind, ...one })))
@@ -33,7 +33,7 @@ export function describeChanges(
     .map((one) => {
       const reason = reasons.find(({ kind, name }) => kind === one.kind && name === one.name)?.because;
       const because = reason === undefined ? {} : { because: `accepted: ${reason}` };
-      const text = describeChange(of, { ...one, ...because, since: last.takenAt }, now.takenAt);
+      const text = describeChange(of, { ...one, ...because, since: last.takenAt }, now);
       return { text, isLoss: false };
     });
   return [...described, ...explained, ...grown].slice(0, MOST);
@@ -55,13 +55,21 @@ export const describeNewer = (older: Contents, newer: Contents): string[] =>
     differing(older.amounts[kind], newer.amounts[kind])
       .filter(({ grown }) => grown > 0)
       .sort((a, b) => b.grown - a.grown)
-      .map(({ name, grown }) => `${format(grown)} ${AMOUNTS[kind]} of ${THINGS[kind](name)}`),
+      .map(({ name, grown }) =>
+        kind === 'tables' && newer.words
+          ? `${format(grown)} ${newer.words.unit} of ${newer.words.part} ${name}`
+          : `${format(grown)} ${AMOUNTS[kind]} of ${THINGS[kind](name)}`,
+      ),
   );
 
 export type Described = Pick<Change, 'kind' | 'name' | 'before' | 'now' | 'since' | 'because'>;
 
 /** `table order_items (db): 0 rows on 2026-12-21, 59,850 on 2026-12-20`. */
-export function describeChange(of: string, change: Described, takenAt: string): string {
+export function describeChange(
+  of: string,
+  change: Described,
+  { takenAt, words }: Pick<Contents, 'takenAt' | 'words'>,
+): string {
   const { kind, name, before, now, since, because } = change;
   const [then, today] = datesOf(since, takenAt);
   const reason = because === undefined ? '' : ` (${because})`;
@@ -70,8 +78,9 @@ export function describeChange(of: string, change: Described, takenAt: string): 
       ? `${name} (${of}) is gone: it was there on ${then}, but not on ${today}${reason}`
       : `${name} (${of}) has changed between ${then} and ${today}${reason}`;
   if (kind === 'flaws' && isSentence(name)) return `${name} (${of})${reason}`;
-  const thing = `${THINGS[kind](name)} (${of})`;
-  const unit = kind === 'flaws' ? '' : ` ${AMOUNTS[kind]}`;
+  const own = kind === 'tables' ? words : undefined;
+  const thing = `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;
+  const unit = kind === 'flaws' ? '' : ` ${own?.unit ?? AMOUNTS[kind]}`;
   const had = before === null ? 'none' : format(before) + (now === null ? unit : '');
   const has = now === null ? 'gone' : format(now) + unit;
   return since === takenAt

@@ -69,7 +69,8 @@ export function lowestUsual(
   const timesEmptied = drops.filter((drop) => drop === 1).length;
   if (timesEmptied > 1 || numbers.filter((one) => one === 0).length * 3 >= numbers.length) return back;
   const { number } = last;
-  if (numbers.length < KNOWN_AFTER) return Math.max(back, Math.min(number * 0.1, number - 5));
+  // A tenth is too few.
+  if (numbers.length < KNOWN_AFTER) return Math.max(back, Math.min(Math.floor(number / 10) + 1, number - 5));
   const lowest = Math.min(...numbers.filter((one) => one > 0));
   const ms = msBetween(first.at, last.at);
   // Somebody will clean it up, and jobs that do so run when a month begins.

@@ -30,6 +30,8 @@ const Counted = z.object({
    * `{ 'trigger audit of orders': … }`.
    */
   definitions: z.record(z.string(), z.string()).optional(),
+  /** What a data store has in place of tables and rows: buckets and objects. */
+  words: z.object({ part: z.string(), unit: z.string() }).optional(),
 });
 export type Counted = Fact<typeof Counted>;
 

@@ -33,6 +33,7 @@ import { needsData } from './verify/without-data.ts';
 import { filesCanBeUsed } from './verify/file-access.ts';
 import { lacksNothing } from './verify/lacks-nothing.ts';
 import { areProjects } from './deploy/session.ts';
+import { helpersOf } from './drill-file/targets.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -120,7 +121,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 }
 
 /** Returns what is known of the drill without looking into a store. */
-const describePlan = ({ drill, nodes, images, runbook, stacks }: ReadDrill) => ({
+const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDrill) => ({
   failure: 'production is gone, its backup is left',
   scope: {
     // An address may have a password.
@@ -131,7 +132,11 @@ const describePlan = ({ drill, nodes, images, runbook, stacks }: ReadDrill) => (
   topology: nodes.topology,
   objectives: { ...(drill.rto && { rto: drill.rto }), ...(drill.rpo && { rpo: drill.rpo }) },
   ...(drill.tags && { tags: drill.tags }),
-  images: [...(runbook ? [managerImage] : areProjects({ stacks }) ? [composeImage] : []), ...images],
+  images: [
+    ...(runbook ? [managerImage] : areProjects({ stacks }) ? [composeImage] : []),
+    ...helpersOf(targets),
+    ...images,
+  ],
   ...(runbook && { runbook: { file: runbook.file, sha256: runbook.digest } }),
 });
 

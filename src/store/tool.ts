@@ -88,7 +88,7 @@ const DAMAGED =
   /integrity|ciphertext|damaged|corrupt|invalid|not found in (the )?index|hash mismatch|checksum|unmarshal|unpack failed|incorrect padding|no such file.*\/data\/\d+\/\d+/i;
 /** What they say of a part that is gone or cut off, once the store is open. */
 const LOST =
-  /\bEOF\b|short read|shrank|unknown blob|no such (?:file|key)|(?:does not|doesn't) exist|not found|input\/output error/i;
+  /\bEOF\b|short read|too short|shrank|unknown blob|no such (?:file|key)|(?:does not|doesn't) exist|not found|input\/output error/i;
 /** A finding: when production is gone, this password is all that whoever recovers has. */
 const LOCKED = /wrong password|no key found|passphrase .*incorrect/i;
 /** An older state of the store, or one without encryption, took its place. */

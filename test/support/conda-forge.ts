@@ -7,12 +7,16 @@ import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import { withLock } from '../../src/support/lock.mjs';
 import { toolOrUnproven } from './tools.ts';
 
-/** Returns the folder with `node` and `npm` of a version such as `20.9` or `24`. Without micromamba, the test is unproven. */
-export async function folderOfNode(context: TestContext, version: string): Promise<string> {
+/** Returns the folder with `node` and `npm` of a version such as `20.9` or `24`. */
+export const folderOfNode = (context: TestContext, version: string): Promise<string> =>
+  folderOf(context, 'nodejs', version);
+
+/** Returns the folder with the programs of a package. Without micromamba, the test is unproven. */
+export async function folderOf(context: TestContext, name: string, version: string): Promise<string> {
   toolOrUnproven(context, 'micromamba', ['--version']);
-  const prefix = join(cacheDirectory(), 'conda-forge', `nodejs-${version}`);
+  const prefix = join(cacheDirectory(), 'conda-forge', `${name}-${version}`);
   await withLock(prefix, async () => {
-    if (existsSync(join(prefix, 'bin/node'))) return;
+    if (existsSync(join(prefix, 'bin'))) return;
     const from = ['--override-channels', '--channel', 'conda-forge'];
     await execa('micromamba', [
       'create',
@@ -21,7 +25,7 @@ export async function folderOfNode(context: TestContext, version: string): Promi
       '--prefix',
       prefix,
       ...from,
-      `nodejs=${version}`,
+      `${name}=${version}`,
     ]);
   });
   return join(prefix, 'bin');

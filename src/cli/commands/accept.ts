@@ -71,7 +71,9 @@ export const acceptSubcommand = new Command('accept')
     await writeAccepted(drill.file, [...(await readAccepted(drill.file)), ...added]);
     for (const one of added) {
       const since = one.ofProduction ? one.takenAt : (known[one.of]?.at(-2)?.takenAt ?? '');
-      console.log(`accepted: ${describeChange(one.of, { ...one, since }, one.takenAt)}`);
+      console.log(
+        `accepted: ${describeChange(one.of, { ...one, since }, { ...known[one.of]?.at(-1), takenAt: one.takenAt })}`,
+      );
     }
     console.log(
       `Commit ${relative(process.cwd(), acceptedFile(drill.file))}: the next run of ${name} reads it.`,

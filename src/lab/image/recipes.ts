@@ -78,7 +78,7 @@ const mysqlFamily = (packages: readonly string[], server: string): ImageRecipe['
 export const mariadbImage: ImageRecipe = {
   role: 'mariadb',
   registry: 'mariadb:11.8',
-  debian: mysqlFamily(['mariadb-server-core', 'mariadb-client'], 'mariadbd'),
+  debian: mysqlFamily(['mariadb-server-core', 'mariadb-client', 'mariadb-backup'], 'mariadbd'),
 };
 
 /** Only Debian's unstable release has a MySQL server. */

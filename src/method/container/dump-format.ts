@@ -14,11 +14,13 @@ export interface Dump {
   readonly stream: Readable;
 }
 
+const TAR = /^[^]{257}ustar/;
+
 /** In a tar, the name of the first entry comes first; pg_dump's own has its table of contents there, with the number of the format. */
 const KINDS: readonly (readonly [DumpKind, RegExp])[] = [
   ['pg-custom', /^PGDMP/],
   ['pg-tar', /^toc\.dat\0[^]{504}PGDMP[^]{5}\x03/],
-  ['tar', /^[^]{257}ustar/],
+  ['tar', TAR],
   ['sqlite', /^SQLite format 3\0/],
   ['rdb', /^(?:REDIS|VALKEY)\d/],
   ['aof', /^\*\d+\r\n\$/],
@@ -56,6 +58,19 @@ const BYTE_ORDER_MARK = '\xef\xbb\xbf';
  */
 export async function openDump(bytes: Readable, name = 'dump'): Promise<Dump> {
   return recognise(bytes, name, false);
+}
+
+/** As `openDump`, for a backup in any format. */
+export async function openPlain(
+  bytes: Readable,
+  name: string,
+): Promise<Omit<Dump, 'kind'> & { readonly isTar: boolean }> {
+  const { head, from } = await readStart(bytes, (cause) => explain(name, cause, false));
+  const start = head.toString('latin1');
+  const decompress = decompressorFor(start);
+  return decompress
+    ? openPlain(decompress(from(0)), name)
+    : { head, stream: from(0), isTar: TAR.test(start) };
 }
 
 /** @param hasTerminalLines whether what was decompressed to these bytes looks as if a terminal had written it */

@@ -1,5 +1,5 @@
-// All that swarm-drill knows of one kind of database: what tells it, what its backups are like, which tool restores them, how to count its data.
-import type { AmountKind } from '../../model/contents.ts';
+// All that swarm-drill knows of one kind of database: what tells it, what its dumps are like, how to count its data.
+import type { Numbers } from '../../model/contents.ts';
 
 /** Those that a service is told to be, whatever its image is called. */
 export type DatabaseKind = SqlKind | 'redis' | 'valkey' | 'mongo';
@@ -22,7 +22,7 @@ export interface Database {
   readonly images: RegExp;
   /** What the whole name of the image has, where others are called the same. */
   readonly imagesIn?: RegExp;
-  readonly variables?: Variables;
+  readonly variables?: ReadVariables;
   /** Where it keeps its own files, which are no backup while it runs. */
   readonly data: RegExp;
   /** Whether that folder alone tells the database. */
@@ -31,22 +31,16 @@ export interface Database {
   readonly dumpedBy?: RegExp;
   /** Set if a drill loads its dumps by itself. */
   readonly dumps?: Dumps;
-  /** Names of files and folders that its own tool writes. */
-  readonly backup?: RegExp;
-  /** What writes them, for the comment of a line whose path is not known. */
-  readonly writtenBy?: string;
-  /** Returns how its own tool restores them; undefined where no single command does it. @param backup its path in the store, if it is known */
-  line?(service: Described, backup: string | undefined): ToolLine | undefined;
   /** Set if it answers SQL: how a backup job counts the rows of each table. */
   readonly rows?: { readonly sql: string; readonly client: string };
-  /** Has its own client count what came back. */
+  /** Has its own client count what came back. Those that answer SQL are counted by `countDatabase`. */
   readonly count?: Count;
-  /** What `init` proposes to ask. Default: what `count` counts. */
-  readonly question?: Question;
+  /** Returns the variables with which its tools sign in. */
+  login?(container: RunningContainer, service: Described): Promise<Variables>;
 }
 
 /** Environment variables that its image reads. */
-interface Variables {
+interface ReadVariables {
   /** Nobody else reads these. */
   readonly own: RegExp;
   /** Applications may read these, too. */
@@ -64,25 +58,34 @@ export interface Dumps {
   readonly ofPgDump?: true;
 }
 
-/** Fields of an entry of `restore`. */
-export interface ToolLine {
-  readonly with: string | readonly string[];
-  readonly stopped?: true;
+export type Variables = Readonly<Record<string, string>>;
+
+/** Never print what it returns. */
+export interface RunningContainer {
+  /** Returns the first of these variables that has a value, itself or in the file that `<name>_FILE` names; empty if none has. */
+  setting(...names: readonly string[]): Promise<string>;
+  /** Returns a file without the line break at its end; empty if there is none. */
+  read(path: string): Promise<string>;
 }
 
 export interface Count {
+  /** A line for the shell, or a program with its arguments. It has the variables of `login`. */
   readonly command: string | readonly string[];
-  readonly kind: AmountKind;
-  /** Has a number, and a name if there are several. Default: each line has a number, then a name. */
-  readonly read?: RegExp;
-  /** What is counted, where it has no name. */
-  readonly what?: string;
+  /** `tables`: parts that people have named, and of which none may vanish. */
+  readonly kind: 'tables' | 'objects';
+  /** What is counted: `documents`. */
+  readonly unit: string;
+  /** Of `tables`, what each is: `collection`. */
+  readonly part?: string;
+  /** Returns the number of each part. Default: each line has a number, then a name. */
+  read?(printed: string): Numbers;
 }
 
-interface Question {
-  readonly command: string | readonly string[];
-  /** With placeholders, which no drill accepts. */
-  readonly expected: object;
-  /** What takes their place. */
-  readonly todo: string;
-}
+/** For a store that prints one number. @param pattern finds it */
+export const oneNumber = (unit: string, command: Count['command'], pattern = /(\d+)/): Count => ({
+  ...{ command, unit, kind: 'objects' },
+  read(printed) {
+    const [, number] = pattern.exec(printed) ?? [];
+    return number === undefined ? {} : { [unit]: Number(number) };
+  },
+});

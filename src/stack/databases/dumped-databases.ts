@@ -1,5 +1,6 @@
 // Databases whose dumps a drill loads by itself.
 import type { Database } from './database.ts';
+import { COUNT_KEYS, signInToRedis } from './redis.ts';
 
 /** Of each table; there is no statement that counts several. */
 const COUNT_POSTGRES =
@@ -80,24 +81,18 @@ const MYSQL: Database = {
   isToldByData: true,
 };
 
-const OF_REDIS: Pick<Database, 'data' | 'dumps'> = {
+const OF_REDIS: Pick<Database, 'data' | 'dumps' | 'login' | 'count'> = {
   data: /^\/data\/?$|^\/bitnami\//,
   dumps: { family: 'redis', version: /(?:redis|valkey)-ver.([\d.]+)/s },
+  login: signInToRedis,
+  count: COUNT_KEYS,
 };
-const askForKeys = (client: string): Required<Pick<Database, 'question'>> => ({
-  question: {
-    command: `${client} dbsize`,
-    expected: { 'at-least': 'TODO-number' },
-    todo: 'its minimum number of keys',
-  },
-});
 
 const REDIS: Database = {
   name: 'Redis',
   kind: 'redis',
   images: /^(?:redis|redis-stack|redis-stack-server)$/,
   ...OF_REDIS,
-  ...askForKeys('redis-cli'),
 };
 
 const VALKEY: Database = {
@@ -105,7 +100,6 @@ const VALKEY: Database = {
   kind: 'valkey',
   images: /^valkey(?:-bundle)?$/,
   ...OF_REDIS,
-  ...askForKeys('valkey-cli'),
 };
 
 /** Whoever reads variables or folders takes the first that fits. */

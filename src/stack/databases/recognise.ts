@@ -1,6 +1,7 @@
 // Tells by image, variables and command which database a service is, and where it keeps its data.
 import { shortNameOf } from '../../lab/named/name.ts';
-import { DATA_STORES, type DataStore } from './data-stores.ts';
+import type { DataStore } from './data-store.ts';
+import { DATA_STORES } from './data-stores.ts';
 import type { Database, DatabaseKind, Described, Dumps, SqlKind } from './database.ts';
 import { DUMPED_DATABASES } from './dumped-databases.ts';
 
@@ -19,9 +20,19 @@ const isOfImage = ({ images, imagesIn }: Database, image: string): boolean =>
 export const kindOfImage = (image: string): DatabaseKind | undefined =>
   findKind((one) => isOfImage(one, image));
 
-/** Returns the data store that the service is, if its image is a known one. */
-export const dataStoreOf = ({ image }: Pick<Described, 'image'>): DataStore | undefined =>
-  DATA_STORES.find((one) => isOfImage(one, image));
+/** Returns the data store that the service is, by its image or by what else has told its kind. */
+export const dataStoreOf = ({ image, database }: Told): DataStore | undefined =>
+  DATA_STORES.find((one) => isOfImage(one, image) || (database !== undefined && one.kind === database));
+
+/** Returns what is known of the service, whichever kind of database it is. */
+export const databaseOf = (service: Told): Database | undefined =>
+  databaseOfKind(service.database) ?? dataStoreOf(service);
+
+/** Whether a drill can count what the service has. */
+export const isCountable = (service: Told): boolean =>
+  runsSql(service) || databaseOf(service)?.count !== undefined;
+
+type Told = Pick<Described, 'image'> & { readonly database: DatabaseKind | undefined };
 
 /** Applications that read the variables of a database have another one with its address. */
 const ADDRESS = /(?:^|_)(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|URL|URI|DSN|CONNECTION)$/i;

@@ -87,8 +87,18 @@ export const RestoreEntry = z.union([
     at: text.describe('its path in the service'),
     from,
   }),
-  z.strictObject({ valkey: text.describe('pattern of the RDB file'), from }),
-  z.strictObject({ redis: text.describe('pattern of the RDB file'), from }),
+  z.strictObject({ valkey: text.describe('pattern of the RDB file, or of the AOF'), from }),
+  z.strictObject({ redis: text.describe('pattern of the RDB file, or of the AOF'), from }),
+  z.strictObject({
+    pgbackrest: text.describe('path of the repository in the backup'),
+    stanza: text.optional().describe('if the repository has several'),
+    from,
+  }),
+  z.strictObject({ barman: text.describe('path of the folder that Barman has for this server'), from }),
+  z.strictObject({
+    'mariadb-backup': text.describe('path of the folder with the full backup and its increments'),
+    from,
+  }),
   z.strictObject({
     files: text.describe('path of the directory in the backup'),
     'read-only': z
@@ -99,9 +109,12 @@ export const RestoreEntry = z.union([
   }),
   z.strictObject({
     load: text.describe('pattern of the file or folder that a tool of the service restores'),
-    with: command.describe(
-      'the command, as a line for a shell or a list of arguments; it reads the file from its input, or at the path $BACKUP',
-    ),
+    into: text.optional().describe('the bucket or database, for a backup of only one'),
+    with: command
+      .optional()
+      .describe(
+        'the command, as a line for a shell or a list of arguments; it reads the file from its input, or at the path $BACKUP. Default: the tool that swarm-drill knows for the image',
+      ),
     stopped: z.boolean().optional().describe('runs the command before the service starts'),
     from,
   }),
@@ -141,6 +154,15 @@ export const Expectation = z.union([
     in: text.describe('the service'),
     contains: text.optional(),
     ...bounds,
+  }),
+  z.strictObject({
+    count: text.describe(
+      'pattern of the tables, collections, buckets or vhosts whose contents are added up; `*` for all',
+    ),
+    in: text.describe('the service of the database'),
+    'at-least': bounds['at-least'],
+    'at-most': bounds['at-most'],
+    equals: bounds.equals,
   }),
   z.strictObject({ tcp: text.describe('`:5432` of a published port, or `service:port`') }),
 ]);

@@ -16,7 +16,7 @@ export function isAbout(target: Target, place: KeptPlace, { volumes }: StackFact
     case 'files':
       return isNamed || target.source === volume || name.startsWith(posix.join(target.source, '/'));
     case 'load':
-      return isFilledByTool(target.service, place);
+      return place.server?.fullName === target.service.fullName || isFilledByTool(target.service, place);
     case 'dump':
       return (
         isOfDump(target, place, [volume, name]) ||

@@ -1,5 +1,6 @@
 // What a drill restores: each entry of `restore`, with the service, volume or directory of the stacks that it names.
 import { posix } from 'node:path';
+import type { ImageRecipe } from '../../lab/lab.ts';
 import type { StoreSource } from '../../store/source.ts';
 import { usage } from '../../support/errors.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
@@ -7,6 +8,7 @@ import { familyOf, runsSql } from '../databases/recognise.ts';
 import { anonymousVolume, findPath, findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { BackupDrill, RestoreEntry, Source } from './definition.ts';
 import { type DumpPatterns, listDumps } from './several-dumps.ts';
+import { findLoadTarget, isForTool, type LoadTarget, isTyped } from './load-target.ts';
 
 const DUMPS = ['postgres', 'mariadb', 'mysql', 'sqlite', 'valkey', 'redis'] as const;
 export type DumpField = (typeof DUMPS)[number];
@@ -57,21 +59,6 @@ export interface DatabaseFile {
   readonly path: string;
 }
 
-/** A file or folder that a command of the user's restores, with the tools of the service's own image. */
-export interface LoadTarget extends Common {
-  readonly kind: 'load';
-  readonly service: ServiceFacts;
-  /** Pattern of the file or folder in the backup. */
-  readonly path: string;
-  /** A line for a shell, or a program with its arguments. */
-  readonly command: string | readonly string[];
-  /** Whether it runs before the service starts. */
-  readonly isStopped: boolean;
-  /** Full name of the volume with a copy for a command that names `$BACKUP`; undefined for one that reads its input. */
-  readonly copy: string | undefined;
-  readonly from: StoreSource;
-}
-
 /** Something with data that is not restored. */
 export interface EmptyTarget extends Common {
   readonly kind: 'empty';
@@ -90,9 +77,6 @@ export type Target = StoredKind | EmptyTarget | ProjectTarget;
 
 export const isFromBackup = (target: Target): target is StoredKind =>
   target.kind !== 'empty' && target.kind !== 'project';
-
-/** Where the service finds the copy. */
-export const BACKUP_FOLDER = '/swarm-drill-backup';
 
 /** Returns the drill with full paths in place of those beside a compose file, which are others in each checkout: `./uploads`. */
 export function withFullPaths<T extends Pick<BackupDrill, 'restore' | 'expect'>>(
@@ -163,24 +147,7 @@ function findTarget(
       ...(entry['read-only'] && { isReadOnly: true }),
     };
   }
-  if ('load' in entry) {
-    const service = findService(name, stacks, `restore.${name}`);
-    const { load: path, with: command, stopped: isStopped = false } = entry;
-    const copy = [command].flat().some((word) => /\bBACKUP\b/.test(word))
-      ? anonymousVolume(service.fullName, BACKUP_FOLDER)
-      : undefined;
-    return {
-      kind: 'load',
-      name,
-      service,
-      path,
-      command,
-      isStopped,
-      copy,
-      from,
-      services: [service.fullName],
-    };
-  }
+  if (isForTool(entry)) return findLoadTarget(name, entry, from, stacks);
   const database = DUMPS.find((kind) => kind in entry) as DumpField;
   const service = findService(name, stacks, `restore.${name}`);
   const found = service.database;
@@ -241,7 +208,7 @@ export function addedVolumes(targets: readonly Target[]): AddedVolumes {
     const [, path] = target.name.split(':');
     if (owner === undefined) continue;
     if (target.kind === 'files' && path?.startsWith('/')) add(owner, target.source, path);
-    if (target.kind === 'load' && target.copy !== undefined) add(owner, target.copy, BACKUP_FOLDER);
+    if (target.kind === 'load' && target.copy) add(owner, target.copy.volume, target.copy.at);
     if (target.kind !== 'dump' || !target.file) continue;
     const { volume, mountedAt } = target.file;
     const isMounted = target.service.mounts.some(
@@ -257,3 +224,12 @@ export function copiesOf(target: Target): readonly string[] {
   if (target.kind === 'files') return [target.source];
   return target.kind === 'dump' && target.file ? [target.file.volume] : [];
 }
+
+/** Returns the images with tools that those of the services may lack. */
+export const helpersOf = (targets: readonly Target[]): ImageRecipe[] => [
+  ...new Set(
+    targets.flatMap((target) =>
+      target.kind === 'load' && !isTyped(target.by) ? (target.by.helper ?? []) : [],
+    ),
+  ),
+];

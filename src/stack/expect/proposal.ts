@@ -1,44 +1,43 @@
 // Proposes an expectation that a service can only meet with its data: for `init`, and for drills in which none does.
 import { yamlLine } from '../../support/yaml.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
-import { databaseOfKind, dataStoreOf, runsSql } from '../databases/recognise.ts';
+import { databaseOf, isCountable, runsSql } from '../databases/recognise.ts';
 
 interface Proposal {
-  /** An entry of `expect` with placeholders, which no drill accepts. */
+  /** An entry of `expect`, mostly with placeholders, which no drill accepts. */
   readonly value: object;
-  /** What takes their place. */
-  readonly todo: string;
+  /** What is left to write. */
+  readonly todo: string | undefined;
 }
 
 export function proposeQuestion(service: ServiceFacts): Proposal {
-  const { name, database } = service;
+  const { name } = service;
   if (runsSql(service))
     return {
       value: { sql: 'select count(*) from TODO-table', in: name, 'at-least': 1 },
       todo: 'a table, and its minimum number of rows',
     };
+  if (isCountable(service)) return proposeCount(service);
   const address = addressOfPages(service);
   if (address !== undefined)
     return {
       value: { http: `${address}/TODO-page`, contains: 'TODO-text' },
       todo: 'a page that shows some of the data, and a text on it',
     };
-  const store = dataStoreOf(service);
-  const question = databaseOfKind(database)?.question ?? store?.question;
-  if (question)
-    return { value: { command: question.command, in: name, ...question.expected }, todo: question.todo };
-  const count = store?.count;
-  // It prints one number.
-  if (count?.what !== undefined && typeof count.command === 'string')
-    return {
-      value: { command: count.command, in: name, 'at-least': 'TODO-number' },
-      todo: `its minimum number of ${count.what}`,
-    };
   return {
     value: { command: 'TODO-command', in: name, 'at-least': 1 },
     todo: `a command that asks ${name} how much data it has, and prints the number`,
   };
 }
+
+/** @param least undefined if only the user knows it */
+export const proposeCount = (service: ServiceFacts, least?: number): Proposal => ({
+  value: { count: '*', in: service.name, 'at-least': least ?? 1 },
+  todo:
+    least === undefined
+      ? `raise it to the least number of ${databaseOf(service)?.count?.unit ?? 'rows'} that production has`
+      : undefined,
+});
 
 /** Returns the service whose answer shows most: a database, then one with pages. */
 export const mostTelling = (services: readonly ServiceFacts[]): ServiceFacts | undefined =>

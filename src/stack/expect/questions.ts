@@ -7,11 +7,13 @@ import { type DatabaseRef, queryDatabase } from '../../method/query.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { commandName, commandReason } from '../../support/program/command-reason.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { runsSql } from '../databases/recognise.ts';
+import { runsSql, databaseOf, isCountable } from '../databases/recognise.ts';
 import { servicesOf, type Session, volumeOf } from '../deploy/session.ts';
 import type { Expectation } from '../drill-file/definition.ts';
 import { findService, sourceOf } from '../places/lookup.ts';
 import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
+import { countService } from '../restore/load/count-service.ts';
+import { matches } from '../../store/find.ts';
 import { connectTo, type Endpoint, get, type Page } from './http.ts';
 import {
   allowsZero,
@@ -40,6 +42,7 @@ function create(expectation: Expectation, session: Session, measured: Measured):
   if ('http' in expectation) return askPage(expectation, session);
   if ('files' in expectation) return countFiles(expectation, session, measured);
   if ('command' in expectation) return runCommand(expectation, session, measured);
+  if ('count' in expectation) return countData(expectation, session, measured);
   return askPort(expectation, session);
 }
 
@@ -279,6 +282,33 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
       if (Object.values(bounds).every((bound) => bound === undefined))
         return { holds: true, found: 'it succeeded' };
       return compareCount(output, bounds, measured);
+    },
+  };
+}
+
+function countData(expectation: Of<'count'>, session: Session, measured: Measured): Question {
+  const { count: pattern, in: name, ...bounds } = expectation;
+  const service = findService(name, session.stacks, `expect: count ${pattern}`);
+  if (!isCountable(service))
+    throw usage(
+      `expect: count ${pattern}: swarm-drill knows no client that counts the data of ${service.image}`,
+      'Ask it with `command`.',
+    );
+  const { unit = 'rows', kind = 'tables' } = databaseOf(service)?.count ?? {};
+  const expected = Object.keys(bounds).length === 0 ? { 'at-least': 1 } : bounds;
+  return {
+    name: named(
+      `${name}: ${pattern === '*' ? `all ${unit}` : `${unit} of ${pattern}`}`,
+      describeBounds(expected),
+    ),
+    services: [service],
+    about: [service.fullName],
+    async ask() {
+      const { amounts } = await countService(session, service);
+      const own = Object.entries(amounts[kind] ?? {}).filter(([part]) =>
+        matches(pattern, part.replace(/^keys in /, '')),
+      );
+      return compareCount(String(own.reduce((sum, [, number]) => sum + number, 0)), expected, measured);
     },
   };
 }

@@ -1,6 +1,18 @@
 // Writes a proposed drill file line by line, with a mark where only the user knows the value.
 import { yamlLine } from '../../support/yaml.ts';
-import type { Entry } from './restore-entries.ts';
+
+/** A line of the drill file: a field, or an entry of one. */
+export interface Entry {
+  /** Undefined in a list. */
+  readonly name?: string;
+  readonly value: unknown;
+  /** What only the user knows. The value has a placeholder then, which a drill refuses. */
+  readonly todo?: string | undefined;
+  /** A line above it. */
+  readonly comment?: string | undefined;
+  /** Of an entry of `restore`: how many objects its backup lists. */
+  readonly number?: number | undefined;
+}
 
 export interface Todo {
   readonly line: number;
@@ -17,7 +29,8 @@ export class DrillText {
     this.#lines = [`# ${title}`];
   }
 
-  add({ name, value, todo }: Entry, parent?: string): void {
+  add({ name, value, todo, comment }: Entry, parent?: string): void {
+    if (comment !== undefined) this.#lines.push(`${parent === undefined ? '' : '  '}# ${comment}`);
     const line = yamlLine(name === undefined ? [value] : { [name]: value });
     this.#lines.push(
       `${parent === undefined ? '' : '  '}${line}${todo === undefined ? '' : ` # TODO: ${todo}`}`,

@@ -1,21 +1,43 @@
 // Proposes expectations: rows, pages and files that only the backup has, and ports that answer.
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { addressOf, mostTelling, proposeQuestion } from '../expect/proposal.ts';
+import { addressOf, mostTelling, proposeQuestion, proposeCount } from '../expect/proposal.ts';
 import { fullPath, usersOf } from '../places/lookup.ts';
 import { primariesOf } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
 import { DAY_MS } from '../stored/search/newest-row.ts';
-import type { Entry } from './restore-entries.ts';
+import { isCountable, runsSql } from '../databases/recognise.ts';
+import { isForTool } from '../drill-file/load-target.ts';
+import type { RestoreEntry } from '../drill-file/definition.ts';
+import type { Entry } from './drill-text.ts';
 
 export function proposeExpectations(
   stack: StackFacts,
   restored: readonly Entry[],
   sources: Sources,
 ): Entry[] {
-  const servers = primariesOf(stack).filter(({ name }) => isLoaded(name, restored));
+  const byTool = stack.services.flatMap((service) => {
+    const entry = restored.find(({ name }) => name === service.name || name === service.fullName);
+    return entry && isForTool(entry.value as RestoreEntry) && isCountable(service)
+      ? [{ service, entry }]
+      : [];
+  });
+  const counts = byTool.map(({ service, entry: { number } }) =>
+    proposeCount(service, number === undefined ? undefined : mostOf(number)),
+  );
+  // Keys expire: nobody knows how many there have to be.
+  const keys = stack.services
+    .filter(({ name, database }) =>
+      restored.some((one) => one.name === name && `${database}` in (one.value as object)),
+    )
+    .filter((service) => !runsSql(service))
+    .map((service) => proposeCount(service, 1));
+  const servers = primariesOf(stack).filter(
+    (server) => isLoaded(server.name, restored) && !byTool.some(({ service }) => service === server),
+  );
+  const isOneOfSeveral = servers.length + byTool.filter(({ service }) => runsSql(service)).length > 1;
   const rows = servers.map((server): Entry => {
     const { largest, tables = [] } = sources.dumpOf(server) ?? {};
-    const service = servers.length > 1 && { in: server.name };
+    const service = isOneOfSeveral && { in: server.name };
     if (largest) {
       const { name, rows: count, database } = largest;
       const other = database !== undefined &&
@@ -38,9 +60,9 @@ export function proposeExpectations(
     return found ? [{ value: { files: `${name}/${found.pattern}`, 'at-least': mostOf(found.count) } }] : [];
   });
   const ports = new Map(stack.services.flatMap(portOf));
-  const asked = rows.length === 0 ? askForFiles(stack, restored) : [];
-  const ages = servers.flatMap((server) => askForAge(server, sources, servers.length > 1));
-  return [...rows, ...ages, ...asked, ...ports.values(), ...files];
+  const asked = rows.length + counts.length + keys.length === 0 ? askForFiles(stack, restored) : [];
+  const ages = servers.flatMap((server) => askForAge(server, sources, isOneOfSeveral));
+  return [...rows, ...ages, ...counts, ...keys, ...asked, ...ports.values(), ...files];
 }
 
 /** A long weekend. */

@@ -3,7 +3,7 @@ import type { StackFacts } from '../compose/facts.ts';
 import { isFields } from '../compose/raw.ts';
 import { primariesOf } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
-import type { Entry } from './restore-entries.ts';
+import type { Entry } from './drill-text.ts';
 
 const ADD_OPTIONS =
   'procedures, functions and events are in no backup. Add `--routines --triggers --events` to the job';

@@ -4,10 +4,10 @@ import { type PlaceWithoutEntry, sortPlaces } from '../origins/sort.ts';
 import { readArchive } from '../stored/search/archive.ts';
 import type { Sources } from '../stored/search/sources.ts';
 import { countLines } from './count-lines.ts';
-import { DrillText } from './drill-text.ts';
+import { DrillText, type Entry } from './drill-text.ts';
 import { findElsewhere } from './elsewhere.ts';
 import { proposeExpectations } from './expect.ts';
-import { type Entry, proposeRestore } from './restore-entries.ts';
+import { proposeRestore } from './restore-entries.ts';
 import { noteGaps } from './gaps.ts';
 
 const OTHER_STACK = 'TODO-stack';

@@ -1,7 +1,6 @@
 // Proposes the entries of `restore`: one for each database, and one for each other place with data.
 import { posix } from 'node:path';
-import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import type { DataStore } from '../databases/data-stores.ts';
+import type { StackFacts } from '../compose/facts.ts';
 import { dataStoreOf, familyOf, runsSql } from '../databases/recognise.ts';
 import { isFilledByTool } from '../drill-file/is-about.ts';
 import { nameInDrill } from '../origins/missing-entries.ts';
@@ -12,15 +11,9 @@ import { isReplica } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
 import { NOTHING_IN_BACKUP } from '../origins/came-back-empty.ts';
 import { BACK_UP_TARGET, ONLY_A_LINK } from '../../store/links.ts';
-
-/** A line of the drill file: a field, or an entry of one. */
-export interface Entry {
-  /** Undefined in a list. */
-  readonly name?: string;
-  readonly value: unknown;
-  /** What only the user knows. The value has a placeholder then, which a drill refuses. */
-  readonly todo?: string | undefined;
-}
+import { findRedisBackups } from '../databases/redis.ts';
+import type { Entry } from './drill-text.ts';
+import { proposePhysical, proposeTool } from './tool-entries.ts';
 
 /** @param withoutEntry places that need an entry */
 export function proposeRestore(
@@ -42,6 +35,8 @@ export function proposeRestore(
           todo: `the backup has no dump of ${undumped.join(', ')}, which the stack uses: add it to the backup job`,
         }),
       };
+    const physical = proposePhysical(service, sources);
+    if (physical) return { name, ...physical };
     // Without a dump, the backup is a copy of the database's own files: the drill shows whether it starts with them.
     const copied =
       sources.missing !== undefined &&
@@ -81,21 +76,6 @@ export function proposeRestore(
   return entries;
 }
 
-/** The files of a server that runs are no backup: its own tool writes one, and restores it. */
-function proposeTool(service: ServiceFacts, store: DataStore, sources: Sources): Omit<Entry, 'name'> {
-  const path = sources.backupNamed?.(store.backup);
-  const line = store.line(service, path);
-  const todos = [
-    ...(path === undefined ? [`path of the backup that ${store.writtenBy} wrote`] : []),
-    ...(line === undefined ? [`the command that restores it into ${store.name}`] : []),
-    ...(JSON.stringify(line ?? {}).includes('TODO-database') ? ['the name of the database'] : []),
-  ];
-  return {
-    value: { load: path ?? 'TODO-backup', ...(line ?? { with: 'TODO-command' }) },
-    todo: todos.length === 0 ? undefined : todos.join('; '),
-  };
-}
-
 /** Its own entry, since a copy of a volume may have a torn database: loading it shows that. */
 function databaseIn(place: KeptPlace, sources: Sources): object | undefined {
   const folder = sources.folderOf(place);
@@ -111,6 +91,11 @@ function proposePlace(one: PlaceWithoutEntry, sources: Sources): Entry {
   const server = place?.server;
   const path = sources.folderOf(place ?? { kind: 'bind', name: one.name });
   const isSeen = path !== undefined && sources.has !== undefined;
+  const isRedis = server?.database !== undefined && familyOf(server.database) === 'redis';
+  const dump = path === undefined ? undefined : posix.join(path, 'dump.rdb');
+  const hasDump = dump !== undefined && sources.has?.(dump) !== false;
+  const snapshot = isRedis && (hasDump ? dump : sources.backupOf?.(server, findRedisBackups)?.path);
+  if (snapshot && (isSeen || !hasDump)) return { name: server.name, value: { [server.database]: snapshot } };
   if (!isSeen && place?.guess !== undefined)
     return { name, value: isCommitted ? { project: place.guess } : { empty: place.guess } };
   if (!isSeen && isCommitted) return { name, value: { project: 'TODO-why' }, todo: OF_PROJECT };
@@ -126,9 +111,8 @@ function proposePlace(one: PlaceWithoutEntry, sources: Sources): Entry {
         todo: 'it is empty in the backup: repair the job, or write why it may be',
       }),
     };
-  const dump = posix.join(path, 'dump.rdb');
-  return server?.database && familyOf(server.database) === 'redis' && sources.has?.(dump) !== false
-    ? { name: server.name, value: { [server.database]: dump } }
+  return snapshot
+    ? { name: server.name, value: { [server.database]: snapshot } }
     : { name, value: { files: path } };
 }
 

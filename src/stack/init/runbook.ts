@@ -6,11 +6,11 @@ import { placeholdersOf } from '../compose/read-stack.ts';
 import { readArchive } from '../stored/search/archive.ts';
 import { primariesOf } from '../stored/search/dump-jobs.ts';
 import type { Sources } from '../stored/search/sources.ts';
-import { DrillText } from './drill-text.ts';
+import { DrillText, type Entry } from './drill-text.ts';
 import { proposeExpectations } from './expect.ts';
 import { type FoundRunbook, isBackup } from './find-runbook.ts';
 import { findMissingEntries } from './propose.ts';
-import { type Entry, proposeRestore } from './restore-entries.ts';
+import { proposeRestore } from './restore-entries.ts';
 
 const SECRET = /pass(?:word|phrase|wd)?|secret|token|key|credential|\.env$/i;
 

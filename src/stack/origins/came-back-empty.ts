@@ -3,6 +3,7 @@ import { yamlLine } from '../../support/yaml.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import type { Target } from '../drill-file/targets.ts';
 import type { Tops } from '../stored/top-folders.ts';
+import { isPhysical } from '../drill-file/load-target.ts';
 import { nameInDrill } from './missing-entries.ts';
 
 export interface EmptyPart {
@@ -42,6 +43,7 @@ export function findEmptyParts(
   if (target.kind === 'empty') return target.reason === NOTHING_IN_BACKUP ? [part(target.name)] : [];
   if (!tops || (target.kind === 'files' && target.isForRunbook)) return [];
   if (!tops.hasData && !tops.areLinks) return [part(target.name)];
+  if (target.kind === 'load' && (isPhysical(target) || target.into !== undefined)) return [];
   // In what a tool restores, each folder is a bucket or a database.
   return tops.emptyFolders
     .filter((folder) => (target.kind === 'load' ? !folder.startsWith('.') : OF_PEOPLE.test(folder)))

@@ -6,7 +6,7 @@ import { loadSqlite } from '../../method/container/load-sqlite.ts';
 import { findServer, selectRow, withImageAccount } from '../../method/postgres/server.ts';
 import { emptyDatabase, outsideOf } from '../../method/postgres/database-definition.ts';
 import { loadPostgresDump } from '../../method/postgres/load-dump.ts';
-import { fileNamesIn, loadRdb, modulesIn } from '../../method/valkey/load-rdb.ts';
+import { fileNamesIn, loadAof, loadRdb, modulesIn } from '../../method/valkey/load-rdb.ts';
 import type { Counted } from '../../model/contents.ts';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
 import type { StoredItem } from '../../store/store.ts';
@@ -24,6 +24,7 @@ import { createDestination } from './files.ts';
 import { judgeOf } from './replaced.ts';
 import type { StoredTarget } from '../stored/find-stored.ts';
 import { findLockedOut } from './sign-in.ts';
+import { unpackCommand } from './unpack.ts';
 
 /** What a dump brought. */
 export interface Loaded {
@@ -66,7 +67,7 @@ async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never>
 async function judged(
   { swarm }: Session,
   service: ServiceFacts,
-  { head }: Dump,
+  { head }: Pick<Dump, 'head'>,
   load: () => Promise<Loaded>,
 ): Promise<Loaded> {
   const { replaced, unproven, explain } = judgeOf(service.image, swarm.site.lab.images, head);
@@ -156,22 +157,35 @@ export async function putDump(
   session: Session,
   { service, services, database }: DumpTarget,
   { volume: name, mountedAt, path }: DatabaseFile,
-  stored: Readable | Pick<StoredItem, 'open' | 'decrypt' | 'beside'>,
+  stored: Readable | StoredItem,
 ): Promise<Loaded> {
   const destination = await createDestination(session, services, name);
   const volume = { ...destination, image: service.image.split('@')[0] ?? '', mountedAt };
   const isItem = 'beside' in stored;
+  const settings = database === 'sqlite' ? '' : await readSettings(session, service);
+  const options = { ...fileNamesIn(settings), modules: modulesIn(settings) };
+  const ofKeys = ({ keys, counted }: Awaited<ReturnType<typeof loadRdb>>): Loaded => ({
+    tables: 1,
+    rows: keys,
+    counted,
+    warnings: [],
+  });
+  if (isItem && stored.kind === 'directory') {
+    const packed = await stored.packed();
+    const unpack = (folder: string): string[] => unpackCommand(folder, packed);
+    return judged(session, service, { head: Buffer.alloc(0) }, async () =>
+      ofKeys(await loadAof(volume, await stored.open(), unpack, options)),
+    );
+  }
   const dump = await openDump(isItem ? await openDecrypted(stored) : stored);
   if (database === 'sqlite') {
     const log = isItem ? await stored.beside('-wal') : undefined;
     return { ...(await loadSqlite({ ...volume, path }, dump.stream, log)), warnings: [] };
   }
-  return judged(session, service, dump, async () => {
-    const settings = await readSettings(session, service);
-    const options = { ...fileNamesIn(settings), modules: modulesIn(settings) };
-    const { keys, counted } = await loadRdb(volume, dump.stream, options);
-    return { tables: 1, rows: keys, counted, warnings: [] };
-  });
+  const isAof = isItem && /\.aof\b[^/]*$/i.test(stored.path);
+  return judged(session, service, dump, async () =>
+    ofKeys(await loadRdb(volume, dump.stream, { ...options, isAof })),
+  );
 }
 
 /** Returns the configuration files that the service mounts, and its command, which wins. */

@@ -1,26 +1,22 @@
 // The order of a restore. Most stacks have nothing that holds a service back: started at once, an application would set up an empty
 // database, and the dump would then fail on it.
 import type { ProofRow } from '../../model/disaster.ts';
-import { minutes, seconds, type Seconds } from '../../support/clock.ts';
-import { count } from '../../support/count.ts';
+import { seconds, type Seconds } from '../../support/clock.ts';
 import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { type ReadValue } from '../deploy/externals.ts';
-import { awaitRunning, awaitServers, isNotRunning } from '../deploy/running.ts';
 import { homeOf, type Session, areProjects } from '../deploy/session.ts';
-import type { DumpTarget, LoadTarget } from '../drill-file/targets.ts';
+import type { LoadTarget } from '../drill-file/load-target.ts';
+import type { DumpTarget } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { type OnArtifact, type StoredTarget, withRecord } from '../stored/find-stored.ts';
 import type { Unused } from '../stored/unused.ts';
-import { groupBy } from '../../support/backports/backports.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { listStarted } from '../deploy/containers.ts';
-import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
-import { reasonOf, usage } from '../../support/errors.ts';
-import { loadDump, putDump } from './load-dumps.ts';
+import { putDump } from './load-dumps.ts';
 import { compareArrived, createDestination } from './files.ts';
-import { loadWithTool } from './load/load-with-tool.ts';
+import { fillServers } from './fill-servers.ts';
 import { putFiles } from './bring-files.ts';
 import type { RestoredData, RestoredEntry } from './restored-data.ts';
 import { withoutKnown } from './swarm/swarm-contents.ts';
@@ -28,9 +24,6 @@ import type { SwarmFile } from './swarm/file.ts';
 
 /** How long a recovery may take if the drill has no RTO. */
 export const DEFAULT_LIMIT = seconds(600);
-
-/** For the crashes of a database server: no other service runs that it could be waiting for. */
-const PATIENCE = minutes(1);
 
 /** What a drill restores, found before any node starts. */
 export interface FoundInStores {
@@ -90,9 +83,8 @@ async function hasFiles(
 
 /**
  * 1. Creates what the files call external, and deploys them with every service held back; meanwhile fills volumes and directories.
- * 2. Runs the tools that need their service to be stopped.
- * 3. Starts the servers, and loads their dumps.
- * 4. Starts everything else.
+ * 2. Brings back the data of the servers.
+ * 3. Starts everything else.
  * @param options.limit how long database servers may take to start
  */
 export async function restoreStacks(
@@ -137,31 +129,11 @@ export async function restoreStacks(
   );
   const [differences] = await Promise.all([deploying, ...filling.values()]);
 
-  const runTool = async (one: StoredTarget<LoadTarget>): Promise<void> => {
-    const { name } = one.target;
-    const loaded = await step(`restore ${name} with its own tool`, () => loadWithTool(session, one, limit));
-    entries.set(name, { ...loaded, kind: 'load', counted: { amounts: {}, flaws: {} } });
-  };
-  await Promise.all(loads.filter(({ target }) => target.isStopped).map(runTool));
-  const running = loads.filter(({ target }) => !target.isStopped);
-  const servicesOf = (all: readonly StoredTarget<DumpTarget | LoadTarget>[]): ServiceFacts[] =>
-    all.map(({ target }) => target.service);
-  await startServers(session, servicesOf(servers), limit, servicesOf(running));
-  await Promise.all([
-    // One after the other in each server: they create the same roles.
-    ...[...groupBy(servers, ({ target }) => target.service).values()].map(async (dumps) => {
-      for (const one of dumps) {
-        const { name } = one.target;
-        const loaded = await step(`load the dump of ${name}`, () => loadDump(session, one));
-        entries.set(name, { ...loaded, kind: 'dump' });
-      }
-    }),
-    ...running.map(runTool),
-  ]);
+  const { entries: ofServers, started } = await fillServers(session, { dumps: servers, loads }, limit);
   await step('let the other services start', () => deployment.release(limit));
   return {
-    entries,
-    differences: [...differences, ...startedEarly(servicesOf([...servers, ...running]), session)],
+    entries: new Map([...entries, ...ofServers]),
+    differences: [...differences, ...startedEarly(started, session)],
   };
 }
 
@@ -175,27 +147,3 @@ const startedEarly = (servers: readonly ServiceFacts[], { leftOut }: Session): s
           `${other.name}: starts before the backup of ${name} is loaded, since ${name} depends on it`,
       ),
   );
-
-/**
- * Starts database servers, and nothing that could write to them.
- * @param others servers that have no client here which could ask whether they are ready: their own tools say that
- */
-export async function startServers(
-  session: Session,
-  servers: readonly ServiceFacts[],
-  limit: Seconds,
-  others: readonly ServiceFacts[] = [],
-): Promise<void> {
-  const { swarm } = session;
-  const all = [...servers, ...others];
-  const names = [...new Set(all.map(({ fullName }) => fullName))];
-  if (names.length === 0) return;
-  await deploymentOf(session).release(limit, names);
-  await step(`start ${count(names.length, 'database server')}`, async () => {
-    await awaitRunning(swarm, all, { limit, patience: PATIENCE });
-    await awaitServers(swarm, servers, limit);
-  }).catch((error: unknown) => {
-    const change = isNotRunning(error) && findBreaking(session.stacks, names);
-    throw change ? usage(`${change.reason}: ${reasonOf(error)}`, USE_COMPOSE) : error;
-  });
-}

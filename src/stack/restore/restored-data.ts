@@ -9,8 +9,10 @@ export type RestoredEntry =
 
 interface RestoredByTool extends LoadedByTool {
   readonly kind: 'load';
-  /** Nothing: only the size of the backup is known, until a check asks the data store. */
+  /** Right after the restore, before any application writes to it. */
   readonly counted: Counted;
+  /** Why that has nothing. */
+  readonly uncounted?: string;
 }
 
 export interface RestoredData {

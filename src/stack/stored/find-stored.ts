@@ -11,7 +11,9 @@ import type { Store, StoredFile, StoredItem } from '../../store/store.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
 import { databaseOfKind } from '../databases/recognise.ts';
-import { isFromBackup, type StoredKind, type Target } from '../drill-file/targets.ts';
+import { isFromBackup, type StoredKind, type Target, type DumpTarget } from '../drill-file/targets.ts';
+import { isTyped } from '../drill-file/load-target.ts';
+import { iterate } from '../../support/backports/backports.ts';
 import { findMountedFile } from './find-mounted-file.ts';
 import { requireWhole } from './split-dump.ts';
 
@@ -63,8 +65,7 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
       ? splitAtTar(`${path}/`) !== undefined
       : target.kind === 'load' || target.file === undefined;
   const item = await findItem(from, path, { ...options, isWrittenEachTime });
-  const isOneFile = target.kind === 'dump' && !databaseOfKind(target.database)?.dumps?.ofPgDump;
-  if (isOneFile && item.kind === 'directory')
+  if (target.kind === 'dump' && item.kind === 'directory' && !mayBeFolder(target, item))
     throw usage(
       `${target.name}: ${item.path} is a directory, and no dump`,
       'Name a file, as mariadb-dump, mysqldump, sqlite3 or valkey-cli write it. Only myloader can join what mydumper writes.',
@@ -74,9 +75,19 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
   const roles = pattern === undefined ? undefined : await findItem(from, pattern, options);
   const store = await options.open(from);
   const mounted = target.kind === 'files' ? await findMountedFile(target, item, store) : undefined;
-  // A mounted file comes back as it is, and `load` hands the file over.
-  if (target.kind !== 'load' && !mounted) await Promise.all([item, roles].map(requireKey));
+  // A mounted file comes back as it is, and a command of the user's gets the file as it is.
+  if (!(target.kind === 'load' && isTyped(target.by)) && !mounted)
+    await Promise.all([item, roles].map(requireKey));
   return { target, item, roles, mounted, store };
+}
+
+/** pg_dump writes folders, and an AOF is one. */
+function mayBeFolder({ database }: DumpTarget, { entries }: StoredItem): boolean {
+  const { ofPgDump, family } = databaseOfKind(database)?.dumps ?? {};
+  return (
+    ofPgDump ??
+    (family === 'redis' && iterate(entries).some(({ path }) => /^[^/]+\.(?:manifest|aof)$/.test(path)))
+  );
 }
 
 /** @throws DrillError as `findItem`; for what the store does not have, with the target's name */

@@ -16,7 +16,7 @@ import { reasonOf } from '../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
 import type { StoredTarget } from '../stored/find-stored.ts';
 import { countedServices } from './counted-services.ts';
-import { countNights, hasMoreThanSize } from './earlier.ts';
+import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
 import type { RestoredStacks } from './restored.ts';
 
 export interface Memory {
@@ -71,9 +71,20 @@ async function compareAll(
     const problem = production.problems.get(name);
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [problem ?? [], isCut ? `smaller than before (${name}): ${smaller.join(', ')}` : []].flat();
+    const isBySize =
+      restored.data.entries.get(name)?.kind === 'load' &&
+      before.length > 0 &&
+      compared.production === undefined &&
+      !before.some((one) => isCountedAlike(one, now)) &&
+      !changes.some(({ isLoss }) => isLoss);
     const observed: Observation = isUnknown
       ? { unproven: `the backups before can't be read: ${unknown}` }
-      : observeChanges(words, compared, changes, notes);
+      : isBySize
+        ? {
+            unproven: 'only its size was compared: nothing has counted what it and an earlier backup have',
+            isOpen: true,
+          }
+        : observeChanges(words, compared, changes, notes);
     const excluded = unknown === undefined ? [] : [{ what: unknown, count: 1 }];
     observations.set(name, 'unproven' in observed ? observed : { ...observed, excluded });
     // It is missing in the store, and not in the backup that is left.

@@ -1,66 +1,56 @@
-// Counts what a tool of the user's has restored, with the data store's own client: a tool may restore nothing, and end without an error.
-import type { Check } from '../../model/check.ts';
-import { AMOUNTS, type Counted } from '../../model/contents.ts';
-import { finding, reasonOf } from '../../support/errors.ts';
-import type { Count } from '../databases/database.ts';
-import { dataStoreOf, runsSql } from '../databases/recognise.ts';
+// Says how much a data store has, after a tool or a runbook has restored it: both may restore nothing, and end without an error.
+import type { Check, Observation } from '../../model/check.ts';
+import type { Counted } from '../../model/contents.ts';
+import type { ServiceFacts } from '../compose/facts.ts';
+import { databaseOf, runsSql } from '../databases/recognise.ts';
+import { countWhenReady } from '../restore/load/count-service.ts';
 import { countedServices } from './counted-services.ts';
 import type { RestoredStacks } from './restored.ts';
 
-/** Keeps what was counted for the comparison with earlier backups. */
-export const storesHaveData = (restored: RestoredStacks): Check[] => {
-  const { session, targets, servers } = restored;
-  const loaded = targets.flatMap((target) => (target.kind === 'load' ? target : []));
-  const ofRunbook = countedServices(restored).filter(({ service }) => !runsSql(service));
-  return [...loaded, ...ofRunbook].map(({ name, service }) => {
-    const store = dataStoreOf(service);
-    const check: Pick<Check, 'name' | 'required' | 'doesNotProve' | 'covers'> = {
-      name: `${name}: what its tool has restored is counted`,
-      required: false,
-      doesNotProve: 'that it has all that production had',
-      covers: [],
-    };
-    const count = store?.count;
-    if (!count)
-      return {
-        ...check,
-        observe: async () => ({
-          unproven: `nothing has counted what came back: swarm-drill knows no client of ${store?.name ?? service.image} that can`,
-        }),
-      };
-    return {
-      ...check,
-      async observe() {
-        const { command } = count;
-        const argv = typeof command === 'string' ? ['sh', '-c', command] : command;
-        const printed = await session.swarm.execInTask(service.fullName, argv).catch((error: unknown) => {
-          // It may want an account that nobody here knows.
-          throw new Error(`${store.name} can’t be asked: ${reasonOf(error)}`);
-        });
-        const counted = readCounts(count, printed);
-        const numbers = Object.values(counted.amounts[count.kind] ?? {});
-        if (numbers.length === 0)
-          throw finding(`${name}: ${store.name} is empty`, { code: 'nothing-restored' });
-        servers.set(name, counted);
-        const all = numbers.reduce((sum, one) => sum + one, 0);
-        return {
-          compared: numbers.length,
-          differences: all > 0 ? [] : [`${name}: ${store.name} has no ${count.what ?? AMOUNTS[count.kind]}`],
-          detail: `${all.toLocaleString('en')} ${count.what ?? AMOUNTS[count.kind]}`,
-        };
-      },
-    };
+export function storesHaveData(restored: RestoredStacks): Check[] {
+  const { session, targets, servers, data } = restored;
+  const ofTools = targets.flatMap((target) => {
+    const entry = data.entries.get(target.name);
+    if (target.kind !== 'load' || entry?.kind !== 'load') return [];
+    const { counted, uncounted } = entry;
+    return checkOf(target.name, async () =>
+      uncounted === undefined
+        ? judge(target, counted)
+        : { unproven: `nothing has counted what came back: ${uncounted}` },
+    );
   });
-};
+  const ofRunbook = countedServices(restored)
+    .filter(({ service }) => !runsSql(service))
+    .map((one) =>
+      checkOf(one.name, async () => {
+        const counted = await countWhenReady(session, one.service);
+        // For the comparison with earlier backups.
+        servers.set(one.name, counted);
+        return judge(one, counted);
+      }),
+    );
+  return [...ofTools, ...ofRunbook];
+}
 
-function readCounts({ kind, read, what = '' }: Count, printed: string): Counted {
-  const lines = read
-    ? [[what, read.exec(printed)?.[1]] as const]
-    : [...printed.matchAll(/^\s*(\d+)\s+(\S.*?)\s*$/gm)].map(
-        ([, number, name = '']) => [name, number] as const,
-      );
-  const numbers = lines.flatMap(([name, number]) =>
-    number === undefined ? [] : [[name, Number(number)] as const],
-  );
-  return { amounts: { [kind]: Object.fromEntries(numbers) }, flaws: {} };
+const checkOf = (name: string, observe: () => Promise<Observation>): Check => ({
+  name: `${name}: what its tool has restored is counted`,
+  required: false,
+  doesNotProve: 'that it has all that production had',
+  covers: [],
+  observe,
+});
+
+function judge(
+  { name, service }: { readonly name: string; readonly service: ServiceFacts },
+  { amounts }: Counted,
+): Observation {
+  const database = databaseOf(service);
+  const { kind = 'tables', unit = 'rows' } = database?.count ?? {};
+  const numbers = Object.values(amounts[kind] ?? {});
+  const all = numbers.reduce((sum, one) => sum + one, 0);
+  return {
+    compared: Math.max(1, numbers.length),
+    differences: all > 0 ? [] : [`${name}: ${database?.name} has no ${unit}`],
+    detail: `${all.toLocaleString('en')} ${unit}`,
+  };
 }

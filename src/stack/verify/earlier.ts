@@ -11,10 +11,12 @@ import { reasonOf } from '../../support/errors.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { step } from '../../support/trace.ts';
 import { servicesOf } from '../deploy/session.ts';
-import type { DatabaseFile, DumpTarget } from '../drill-file/targets.ts';
-import { loadDump, putDump } from '../restore/load-dumps.ts';
-import { DEFAULT_LIMIT, startServers } from '../restore/restore-stacks.ts';
+import type { DumpTarget } from '../drill-file/targets.ts';
+import { putDump } from '../restore/load-dumps.ts';
+import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import type { StoredTarget } from '../stored/find-stored.ts';
+import { fillServers } from '../restore/fill-servers.ts';
+import { isPhysical, type LoadTarget } from '../drill-file/load-target.ts';
 import { countedServices } from './counted-services.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -63,14 +65,17 @@ export async function countNights(
     if (!counted) continue;
     const now = ofBackup(item, counted);
     const before = (known[name] ?? []).filter(({ takenAt }) => takenAt < now.takenAt);
-    const isKnown = server !== undefined || (target.kind === 'dump' && before.some(hasMoreThanSize));
+    const isKnown =
+      server !== undefined ||
+      (target.kind === 'load' && isPhysical(target)) ||
+      (target.kind !== 'files' && before.some((earlier) => isCountedAlike(earlier, now)));
     try {
       const own = accepted.filter(({ of }) => of === name);
       const items = isKnown ? [item] : await listWithEarlier(one, before, own);
       if (target.kind === 'files') nights.push({ name, ...compareListings(items, now, ofBackup) });
       else {
         nights.push({ name, ...compareSizes(items, now, ofBackup) });
-        if (items.length > 1 && target.kind === 'dump')
+        if (items.length > 1 && hasMoreThanSize(now))
           dumps.push({ one: { ...one, target }, items: items.slice(1) });
       }
     } catch (error) {
@@ -98,6 +103,10 @@ export async function countNights(
 /** Of a dump that no drill has loaded, only the size is known. */
 export const hasMoreThanSize = ({ amounts }: Contents): boolean =>
   Object.keys(amounts).some((kind) => kind !== 'bytes');
+
+/** Whether both have numbers of the same things. */
+export const isCountedAlike = (one: Contents, other: Contents): boolean =>
+  Object.keys(one.amounts).some((kind) => kind !== 'bytes' && kind in other.amounts);
 
 /** Returns the item, then the same of the backups before, newest first. @param known what drills have counted, the oldest first */
 async function listWithEarlier(
@@ -157,7 +166,7 @@ function compareSizes(items: readonly StoredItem[], now: Contents, ofBackup: OfB
 }
 
 interface EarlierDumps {
-  readonly one: StoredTarget<DumpTarget>;
+  readonly one: StoredTarget<DumpTarget | LoadTarget>;
   /** The same of the backups before, newest first. */
   readonly items: readonly StoredItem[];
 }
@@ -183,21 +192,22 @@ async function loadEarlier(
     const { session } = emptied;
     await emptyStacks(emptied);
     const end = monotonic() + Math.max(seconds, PATIENCE);
+    const inServers = { dumps: [] as StoredTarget<DumpTarget>[], loads: [] as StoredTarget<LoadTarget>[] };
     for (const { one, items } of dumps) {
       const { target } = one;
-      const found: Counted[] = [];
-      for (const item of target.file ? items : [])
-        if (found.length === 0 || monotonic() < end)
-          found.push((await putDump(session, target, target.file as DatabaseFile, item)).counted);
-      counted.set(target.name, found);
+      const [newest = one.item] = items;
+      if (target.kind === 'load') inServers.loads.push({ ...one, target, item: newest });
+      else if (!target.file) inServers.dumps.push({ ...one, target, item: newest });
+      else {
+        const found: Counted[] = [];
+        for (const item of items)
+          if (found.length === 0 || monotonic() < end)
+            found.push((await putDump(session, target, target.file, item)).counted);
+        counted.set(target.name, found);
+      }
     }
-    const inServers = dumps.filter(({ one }) => !one.target.file);
-    const services = inServers.map(({ one }) => one.target.service);
-    await startServers(session, services, DEFAULT_LIMIT);
-    for (const { one, items } of inServers) {
-      const [item = one.item] = items;
-      counted.set(one.target.name, [(await loadDump(session, { ...one, item })).counted]);
-    }
+    const { entries } = await fillServers(session, inServers, DEFAULT_LIMIT);
+    for (const [name, entry] of entries) counted.set(name, [entry.counted]);
   });
   return counted;
 }

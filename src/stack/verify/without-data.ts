@@ -11,9 +11,10 @@ import { runsSql } from '../databases/recognise.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
-import { DEFAULT_LIMIT, startServers } from '../restore/restore-stacks.ts';
+import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import { startWithoutData } from '../runbook/without-backup.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
+import { startServers } from '../restore/fill-servers.ts';
 import { emptyStacks } from './empty-stacks.ts';
 import { everyPlaceHasEntry } from './every-place.ts';
 import { keepProof, readProof } from './kept-proof.ts';
@@ -161,6 +162,6 @@ async function startEmpty(restored: RestoredStacks): Promise<void> {
   if (runbook) return startWithoutData(session, runbook.broughtAlong);
   await emptyStacks(restored);
   const servers = targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
-  await startServers(session, servers, DEFAULT_LIMIT);
+  await startServers(session, servers, DEFAULT_LIMIT, servers);
   await deploymentOf(session).release(PATIENCE.silence);
 }

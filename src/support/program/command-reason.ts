@@ -66,6 +66,9 @@ const COMPLAINTS: readonly Complaint[] = [
   { program: 'rabbitmqctl', pattern: /^Error(?: \([^)]*\))?:\s*(\S.*)$/m },
   // How many documents it has restored comes last.
   { program: 'mongorestore', pattern: /Failed: (.+)$/m },
+  { program: 'pgbackrest', pattern: /ERROR: \[\d+\]: (.+)$/m },
+  { program: 'barman', pattern: /^(?:ERROR|EXCEPTION): (.+)$/m },
+  { program: 'mariadb-backup', pattern: /(?:\[ERROR\]|[Ee]rror:) (.+)$/m },
   {
     program: 'rclone',
     pattern:

@@ -1,5 +1,5 @@
 // Data stores that have a tool of their own: one line in the drill runs it, in the service or before the service starts.
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -9,6 +9,7 @@ import { stringify } from 'yaml';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
 import type { Report } from '../../../src/report/schema.ts';
 import { hasPrograms } from '../../programs/store/tools.ts';
+import { makeBackups } from '../../stores/support/production.ts';
 import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';
 
@@ -102,6 +103,13 @@ async function snapshotOfEtcd(keys: number, file: string): Promise<void> {
   }
 }
 
+/** As the image of osixia: a script of the first start runs a server that then ends, and only after it is the configuration of use. */
+const FIRST_START = `
+mkdir -p /run/slapd /container/run/startup
+echo 'slapd -h ldap:///; sleep 4; kill $(cat /run/slapd/slapd.pid); sleep 1; rm /var/lib/ldap/*.mdb; touch /etc/ldap/slapd.d/ready' >/container/run/startup/slapd
+[ -e /etc/ldap/slapd.d/ready ] || sh /container/run/startup/slapd
+exec slapd -d 0 -h ldap:///`;
+
 const LDIF = `dn: dc=nodomain
 objectClass: top
 objectClass: dcObject
@@ -193,7 +201,7 @@ const EXPECT = [
 
 describe.skipIf(!(await hasPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client' })))('a drill', () => {
   let shop: Shop;
-  let reports: Readonly<Record<'stores' | 'folder' | keyof typeof MISTAKES, Report>>;
+  let reports: Readonly<Record<'stores' | 'known' | 'folder' | keyof typeof MISTAKES, Report>>;
   beforeAll(async () => {
     shop = await Shop.open();
     const volumes = { kv: {}, people: {}, broker: {}, metrics: {} };
@@ -205,6 +213,20 @@ describe.skipIf(!(await hasPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client
         base: bases[name as keyof typeof bases],
       })),
     );
+    const people = {
+      ...SERVICES.people,
+      entrypoint: ['sh', '-c', FIRST_START.replaceAll('$', '$$$$')],
+      command: undefined,
+      volumes: ['people:/var/lib/ldap', 'settings:/etc/ldap/slapd.d'],
+    };
+    const services = { kv: SERVICES.kv, people, metrics: SERVICES.metrics };
+    await shop.write(
+      'deploy/known.yml',
+      stringify({ services, volumes: { kv: {}, people: {}, settings: {}, metrics: {} } }),
+    );
+    await cp(await makeBackups(influxdb, 'influxdb', { POINTS }), join(shop.path, 'backup/influxdb'), {
+      recursive: true,
+    });
     await shop.write('backup/definitions.json', DEFINITIONS);
     await shop.write('backup/points.txt', POINTS);
     await shop.write('backup/etcd/.keep', '');
@@ -241,6 +263,17 @@ describe.skipIf(!(await hasPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client
         expect: EXPECT,
         rpo: '36500d',
       }),
+      known: await shop.writeDrill('known', {
+        stack: { shop: '../deploy/known.yml' },
+        from: { directory: '../backup' },
+        restore: {
+          kv: { load: RESTORE.kv.load },
+          people: { load: RESTORE.people.load },
+          metrics: { load: '/influxdb' },
+        },
+        expect: EXPECT.filter((one) => one.in !== 'broker'),
+        rpo: '36500d',
+      }),
       folder: await drillOfPeople('folder', FOLDER),
       ...(Object.fromEntries(await Promise.all(mistakes)) as Record<keyof typeof MISTAKES, string>),
     });
@@ -256,6 +289,10 @@ describe.skipIf(!(await hasPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client
       '1 queues',
       expect.stringContaining('nothing has counted what came back') as string,
     ]);
+  });
+
+  test('restores three of them with the tools that swarm-drill knows', () => {
+    expect(`${reports.known.verdict}: ${reports.known.reason}`).toMatch(/^recovered/);
   });
 
   test('restores a folder of an archive', () => {

@@ -16,17 +16,19 @@ import { copyValues } from './values.ts';
 /** As shells have it. */
 const NOT_STARTED = 127;
 
-/** @throws DrillError `not-loaded`, a finding with the end of what it printed */
+/** @returns its standard output @throws DrillError `not-loaded`, a finding with the end of what it printed */
 export async function runBeforeStart(
   session: Session,
   service: ServiceFacts,
   { argv, env, program }: Command,
-  { input, silence }: RunOptions,
-): Promise<void> {
+  { input, silence, image, user }: RunOptions,
+): Promise<string> {
   const node = homeOf(session, [service.fullName]);
   const { settings, spec } = await readSettings(session, service);
   const id = await node.engine.containers.create({
     ...settings,
+    ...(image !== undefined && { Image: session.swarm.imageOf(image), User: '0:0', WorkingDir: '/' }),
+    ...(user !== undefined && { User: user }),
     Entrypoint: [...argv],
     Cmd: [],
     Env: [...(settings.Env ?? []), ...asSettings(env)],
@@ -41,9 +43,10 @@ export async function runBeforeStart(
       throw notLoaded(program, NOT_STARTED, reasonOf(error));
     });
     stopOnAbort(node.engine, id, running);
-    await endWhenSilent(running.io, { program, input, silence, printed, node, id });
+    const output = await endWhenSilent(running.io, { program, input, silence, printed, node, id });
     const exitCode = await running.exitCode();
     if (exitCode !== 0) throw notLoaded(program, exitCode, [...printed, running.stderr()].join('\n'));
+    return output;
   } finally {
     await removeTool(node.engine, id);
   }

@@ -33,12 +33,22 @@ export function commandFor(written: string | readonly string[], path: string | u
 const DECOMPRESSES =
   /^(?:z|bz|xz|zstd|lz4)?cat$|^(?:gunzip|gzip|bzip2|bunzip2|xz|unxz|zstd|unzstd|lz4|tar|sudo|exec|env)$/;
 
-/** Returns the first program of a line that restores something, and not only decompresses it. */
+const PREPARES = /^(?:while|until|for|if|fi|done|export|set|cd|sleep|rm|mkdir|cp|install|echo|printf)$/;
+
+/** `until pg_isready; do sleep 1; done`. */
+const WAITS = /\b(?:while|until)\b.*?\bsleep\b.*?\bdone\b/gs;
+
+/** Whether the line waits for its server by itself: what it has printed meanwhile is not why it failed. */
+export const waitsByItself = (written: string | readonly string[]): boolean =>
+  [written].flat().join(' ').search(WAITS) >= 0;
+
+/** Returns the first program of a line that restores something, and not only prepares that. */
 function programIn(line: string): string {
   const programs = line
+    .replaceAll(WAITS, '')
     .split(/\|\|?|&&|;|\n/)
-    .map((part) => /^\s*(?:\w+=\S*\s+)*(\S+)/.exec(part)?.[1] ?? '')
+    .map((part) => /^\s*(?:(?:do|then|else|!|\w+=\S*)\s+)*(\S+)/.exec(part)?.[1] ?? '')
     .map((word) => commandName([word]))
     .filter((word) => /^[\w.-]+$/.test(word));
-  return programs.find((word) => !DECOMPRESSES.test(word)) ?? programs[0] ?? 'sh';
+  return programs.find((word) => !DECOMPRESSES.test(word) && !PREPARES.test(word)) ?? programs[0] ?? 'sh';
 }

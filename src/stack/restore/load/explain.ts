@@ -1,17 +1,19 @@
 // Says why a tool has not restored a backup.
 import { DrillError, finding, usage } from '../../../support/errors.ts';
 import { commandReason } from '../../../support/program/command-reason.ts';
-import type { LoadTarget } from '../../drill-file/targets.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import { dataStoreOf } from '../../databases/recognise.ts';
+import { isTyped, type LoadTarget } from '../../drill-file/load-target.ts';
 
 /** What clients say of a server that still starts. A message about the data has none of it. */
-const NOT_READY =
-  /connection refused|connect(?:ion)? (?:failed|error)|can(?:no|')t (?:contact|connect)|could not connect|failed to connect|unable to connect|no reachable servers|server selection (?:error|timeout)|not (?:yet )?(?:ready|running|available)|service unavailable|starting up|context deadline exceeded|nodedown|app to be running|no primary/i;
+export const NOT_READY =
+  /connection refused|connect(?:ion)? (?:failed|error)|can(?:no|')t (?:contact|connect)|could not connect|failed to connect|unable to connect|no reachable servers|server selection (?:error|timeout)|not (?:yet )?(?:ready|running|available)|service unavailable|starting up|context deadline exceeded|no primary/i;
 
 /** Whether the same command may succeed a little later. */
-export const isNotReady = (error: unknown): boolean =>
+export const isNotReady = (error: unknown, service: ServiceFacts): boolean =>
   error instanceof DrillError &&
   error.code === 'not-loaded' &&
-  NOT_READY.test(`${error.message}\n${error.output}`);
+  [NOT_READY, dataStoreOf(service)?.notReady].some((said) => said?.test(`${error.message}\n${error.output}`));
 
 /** What the engine and shells say of a program that the image does not have. */
 const NO_PROGRAM =
@@ -23,9 +25,18 @@ export const notLoaded = (program: string, exitCode: number, printed: string): D
   finding(commandReason(program, exitCode, printed), { code: 'not-loaded', output: printed });
 
 /** Nothing of what the tool printed is kept but its reason. */
-export function explainTool(error: DrillError, { name, service }: LoadTarget): DrillError {
-  const { code, blame, message, output = '', hint } = error;
+export function explainTool(error: DrillError, { name, service, by }: LoadTarget): DrillError {
+  const { code, blame, message, output = '' } = error;
   const all = `${message}\n${output}`;
+  const known = isTyped(by) ? dataStoreOf(service)?.tool?.(service) : undefined;
+  const hint =
+    error.hint ??
+    (known && `If the backup is good, remove \`with\`: swarm-drill then runs ${known.name} itself.`);
+  if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all)))
+    return usage(
+      `restore.${name}: a program that ${by.name} needs is missing: ${message}`,
+      `Write { load: <its path>, with: <a command that the image ${service.image} has> }.`,
+    );
   if (NO_SHELL.test(all))
     return usage(
       `restore.${name}: the image ${service.image} has no shell`,

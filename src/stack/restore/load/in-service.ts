@@ -4,34 +4,37 @@ import { execInTask, findTask } from '../../../method/container/task.ts';
 import type { Seconds } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
+import type { Run } from '../../databases/tool.ts';
 import type { Session } from '../../deploy/session.ts';
 import { asSettings } from '../../../support/program/typed-command.ts';
 import type { Command } from './command.ts';
-import { notLoaded } from './explain.ts';
+import { notLoaded, NOT_READY } from './explain.ts';
 import { endWhenSilent } from './silence.ts';
 
-export interface RunOptions {
+export interface RunOptions extends Pick<Run, 'image' | 'user'> {
   readonly input: PassThrough;
   /** It is ended if it reads, prints and computes nothing for so long. */
   readonly silence: Seconds;
 }
 
-/** @throws DrillError `not-loaded`, a finding with the end of what it printed */
+/** @returns its standard output @throws DrillError `not-loaded`, a finding with the end of what it printed */
 export async function runInService(
   { swarm }: Session,
   { fullName }: ServiceFacts,
   { argv, env, program }: Command,
   { input, silence }: RunOptions,
-): Promise<void> {
+): Promise<string> {
   const task = await findTask({ swarm, service: fullName });
   const printed: string[] = [];
   try {
-    await execInTask(task, argv, {
+    const { output } = await execInTask(task, argv, {
       input,
       env: asSettings(env),
       code: 'not-loaded',
+      ownFailure: NOT_READY,
       read: (stdout) => endWhenSilent(stdout, { program, input, silence, printed, ...task }),
     });
+    return output;
   } catch (error) {
     if (!(error instanceof DrillError) || error.code !== 'not-loaded') throw error;
     const exitCode = Number(/exit code (\d+)/.exec(error.message)?.[1] ?? 1);

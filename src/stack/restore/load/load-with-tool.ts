@@ -1,20 +1,20 @@
-// Restores a backup with a command of the user's, which runs a tool of the service's own image: most data stores have one.
-import { posix } from 'node:path';
+// Restores a backup with the tool that swarm-drill knows for it, or with a command of the user's: most data stores have such a tool.
 import { PassThrough } from 'node:stream';
-import { runAsRoot, runInVolume } from '../../../method/container/volume.ts';
-import { outputOrThrow } from '../../../method/container/sidecar.ts';
 import { minutes, monotonic, type Seconds, seconds } from '../../../support/clock.ts';
 import { DrillError, usage } from '../../../support/errors.ts';
-import { waitUntil } from '../../../support/poll.ts';
-import { BACKUP_FOLDER, type LoadTarget } from '../../drill-file/targets.ts';
+import { retryWhile, waitUntil } from '../../../support/poll.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import type { Restoring, Run, Tool } from '../../databases/tool.ts';
 import type { Session } from '../../deploy/session.ts';
-import { createDestination, fill } from '../files.ts';
+import { isTyped, type LoadTarget } from '../../drill-file/load-target.ts';
 import type { StoredTarget } from '../../stored/find-stored.ts';
-import { commandFor } from './command.ts';
-import { explainTool, isNotReady } from './explain.ts';
 import { runBeforeStart } from './before-start.ts';
+import { commandFor, waitsByItself } from './command.ts';
+import { explainTool, isNotReady } from './explain.ts';
+import { copyBackup, fileFor, readBeginning } from './hand-over.ts';
 import { runInService } from './in-service.ts';
 import { sendBackup } from './send.ts';
+import { isSetUp, readLogin } from './server-state.ts';
 
 /** What a tool has restored, as far as its end tells. */
 export interface LoadedByTool {
@@ -28,6 +28,28 @@ const UNTIL_READY = minutes(5);
 /** Longest time in which a tool reads nothing, prints nothing and computes nothing. */
 const LONGEST_SILENCE = minutes(10);
 
+/** A command of the user's is a tool, too. */
+export function toolOf({ by, copy: volume }: LoadTarget): Tool {
+  if (!isTyped(by)) return by;
+  return {
+    name: commandFor(by.with, undefined).program,
+    needs: by.stopped ? 'stopped' : 'running',
+    async restore({ copy, run }) {
+      if (volume) await copy();
+      await run({ command: by.with, readsBackup: !volume });
+    },
+  };
+}
+
+/** @throws DrillError `wait-timeout`, a finding */
+export const awaitSetUp = (session: Session, service: ServiceFacts, limit: Seconds): Promise<unknown> =>
+  waitUntil(
+    `the server of ${service.name}`,
+    async () =>
+      (await isSetUp(session, service)) ? { done: true } : { notYet: 'its first start is not over' },
+    { limit, blame: 'finding' },
+  );
+
 /**
  * @param limit how long the recovery may take
  * @throws DrillError `not-loaded`, a finding with the tool's own reason; `usage` for a command that the image can't run
@@ -38,70 +60,65 @@ export async function loadWithTool(
   limit: Seconds,
 ): Promise<LoadedByTool> {
   const { target, item } = one;
-  const { name, copy, isStopped } = target;
-  if (item.kind === 'directory' && copy === undefined)
+  if (item.kind === 'directory' && !target.copy)
     throw usage(
-      `restore.${name}: ${item.path} is a folder, and a command can read only a file from its input`,
+      `restore.${target.name}: ${item.path} is a folder, and a command can read only a file from its input`,
       'Name its path in `with`: $BACKUP.',
     );
-  const path = copy === undefined ? undefined : await copyBackup(session, one, copy);
-  const command = commandFor(target.command, path);
-  const run = isStopped ? runBeforeStart : runInService;
-  const began = monotonic();
-  const attempt = async (): Promise<void> => {
-    const input = new PassThrough();
-    const running = run(session, target.service, command, {
-      input,
-      silence: seconds(Math.min(limit, LONGEST_SILENCE)),
-    });
-    if (path !== undefined) {
-      input.end();
-      return running;
-    }
-    return sendBackup(item, input, running, isNotReady);
-  };
+  const tool = toolOf(target);
   try {
-    await waitUntil(
-      `${command.program} of ${name}`,
-      () =>
-        attempt().then(
-          () => ({ done: true }),
-          (error: unknown) => {
-            if (!isStopped && isNotReady(error)) throw error;
-            return { done: error };
-          },
-        ),
-      { limit: seconds(Math.min(limit, UNTIL_READY)), blame: 'finding' },
-    ).then((ended) => {
-      if (ended !== true) throw ended;
-    });
+    const restoring = await prepare(session, one, tool, limit);
+    const began = monotonic();
+    await tool.restore(restoring);
+    return { program: tool.name, seconds: monotonic() - began };
   } catch (error) {
     throw error instanceof DrillError ? explainTool(error, target) : error;
   }
-  return { program: command.program, seconds: monotonic() - began };
 }
 
-/** Puts the file or folder where the service finds it, readable for every user. @returns its path there */
-async function copyBackup(session: Session, one: StoredTarget<LoadTarget>, copy: string): Promise<string> {
-  const { target, item } = one;
-  const volume = await createDestination(session, target.services, copy);
-  // A second attempt, or an earlier backup.
-  await runInVolume(volume, '/volume', ['find', '/volume', '-mindepth', '1', '-delete'], 'volume-unwritable');
-  if (item.kind === 'directory') {
-    await fill(volume, item);
-    await runInVolume(volume, '/volume', ['chmod', '-R', 'a+rX', '/volume'], 'volume-unwritable');
-    return BACKUP_FOLDER;
-  }
-  const file = posix.basename(item.path);
-  const input = new PassThrough();
-  const writing = runAsRoot(
-    volume,
-    '/volume',
-    ['sh', '-ec', 'cat >"$0"; chmod 644 "$0"', `/volume/${file}`],
-    {
+async function prepare(
+  session: Session,
+  one: StoredTarget<LoadTarget>,
+  tool: Tool,
+  limit: Seconds,
+): Promise<Restoring> {
+  const { name, service, into, copy } = one.target;
+  const isRunning = tool.needs === 'running';
+  if (isRunning) await awaitSetUp(session, service, limit);
+  const login = isRunning ? await readLogin(session, service) : {};
+  const silence = seconds(Math.min(limit, LONGEST_SILENCE));
+  let copied: string | undefined;
+
+  const attempt = async (run: Run, mayPass: (error: unknown) => boolean): Promise<string> => {
+    const { argv, env } = commandFor(run.command, copied);
+    const command = { argv, env: { ...login, ...run.env, ...env }, program: run.program ?? tool.name };
+    const input = new PassThrough();
+    const running = (isRunning ? runInService : runBeforeStart)(session, service, command, {
+      ...run,
       input,
+      silence,
+    });
+    if (!run.readsBackup) input.end();
+    else
+      await sendBackup(
+        fileFor(one),
+        input,
+        running.then(() => undefined),
+        mayPass,
+      );
+    return running;
+  };
+  return {
+    ...{ service, into, path: one.item.path, entries: one.item.entries },
+    start: () => readBeginning(one),
+    copy: async () => (copied ??= copy && (await copyBackup(session, one, copy))) ?? '',
+    run(run) {
+      const mayPass = (error: unknown): boolean =>
+        isRunning && !(isTyped(one.target.by) && waitsByItself(run.command)) && isNotReady(error, service);
+      return retryWhile(`${tool.name} of ${name}`, () => attempt(run, mayPass), mayPass, {
+        limit: seconds(Math.min(limit, UNTIL_READY)),
+        blame: 'finding',
+      });
     },
-  ).then((ended) => void outputOrThrow('cat', volume.node, 'volume-unwritable', ended));
-  await sendBackup(item, input, writing);
-  return posix.join(BACKUP_FOLDER, file);
+  };
 }

@@ -18,7 +18,14 @@ export async function sendBackup(
   running: Promise<void>,
   isOver: (error: unknown) => boolean = () => false,
 ): Promise<void> {
-  const { head, from } = await readStart(await item.open());
+  const { head, from } = await item
+    .open()
+    .then(readStart)
+    .catch(async (error: unknown) => {
+      input.destroy();
+      await running.catch(() => undefined);
+      throw error;
+    });
   const decompress = decompressorFor(head.toString('latin1'));
   const test = new PassThrough();
   const tested = decompress ? finished(decompress(test).resume()) : undefined;

@@ -19,14 +19,17 @@ interface Watched {
 const BETWEEN_LOOKS_MS = 5000;
 /** Characters: enough for a reason. */
 const KEPT = 4000;
+/** Characters: enough for the names of 100,000 collections. */
+const RETURNED = 2 ** 24;
 /** Share of a core: servers that have nothing to do take some. */
 const BUSY = 0.1;
 
-/** Reads the output to its end. @throws DrillError `tool-hangs`, a finding */
+/** Returns the output, or its beginning if it is very long. @throws DrillError `tool-hangs`, a finding */
 export async function endWhenSilent(
   stdout: Readable,
   { program, input, silence, printed, node, id }: Watched,
-): Promise<void> {
+): Promise<string> {
+  let output = '';
   let last = monotonic();
   const move = (): void => void (last = monotonic());
   input.on('data', move);
@@ -51,8 +54,10 @@ export async function endWhenSilent(
   try {
     for await (const chunk of stdout) {
       move();
+      if (output.length < RETURNED) output += String(chunk);
       printed.splice(0, printed.length, `${printed.join('')}${String(chunk)}`.slice(-KEPT));
     }
+    return output;
   } finally {
     clearInterval(timer);
     input.off('data', move);

@@ -12,7 +12,7 @@ import type { StackFacts } from '../../compose/facts.ts';
 import { databaseOfKind } from '../../databases/recognise.ts';
 import { isWithin } from '../../places/project.ts';
 import { groupBy, iterate } from '../../../support/backports/backports.ts';
-import { readPaths } from './dated-paths.ts';
+import { pickBackup } from './pick-backup.ts';
 import { type Files, findFolder, findPlace } from './folders.ts';
 import { findInstead } from './instead.ts';
 import { findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
@@ -99,17 +99,13 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
       const [own, other] = ofRoles.filter((path) => posix.dirname(path) === posix.dirname(dump.pattern));
       return { ...dump, roles: other === undefined && own !== undefined ? own : roles };
     },
-    backupNamed(name) {
-      const all = iterate(files.values()).map(({ file }) => file);
-      // Of a folder and what is in it, the folder is meant.
-      const found = all
-        .filter(({ path, type, bytes }) => name.test(path) && (type === 'directory' || bytes > 0))
-        .toArray()
-        .filter(({ path }, _, named) => !named.some((other) => path.startsWith(`${other.path}/`)));
-      const names = readPaths(found.map(({ path }) => path));
-      const [newest] = found.toSorted((a, b) => b.changedAt - a.changedAt);
-      return newest && names[found.indexOf(newest)]?.series;
-    },
+    backupOf: (service, find) =>
+      pickBackup(
+        service,
+        find,
+        [...files.values()].map(({ file }) => file),
+        stack,
+      ),
     guess,
     inOwnArchive: (path) => inOwnArchive(path, archives),
     linkTo(place) {

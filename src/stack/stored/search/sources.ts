@@ -1,5 +1,6 @@
 // What a store has for a whole stack: what every way to look into it returns.
 import type { ServiceFacts } from '../../compose/facts.ts';
+import type { BackupInStore, FindBackups } from '../../databases/data-store.ts';
 import type { DataPlace } from '../../places/data.ts';
 import type { ReadDump } from './read-dump.ts';
 
@@ -27,8 +28,8 @@ export interface Sources {
   /** Returns the dumps and the volumes of the stack that none of these patterns matches. */
   unusedBy?(patterns: readonly string[]): string[];
   has?(path: string): boolean;
-  /** Returns the newest file or folder with such a name, with `*` for its date. */
-  backupNamed?(name: RegExp): string | undefined;
+  /** Returns the newest of what this finds for the service, with `*` for its date. */
+  backupOf?(service: ServiceFacts, find: FindBackups): BackupInStore | undefined;
   /** Returns the path in the folder of the only SQLite database there. */
   databaseIn?(folder: string): string | undefined;
   /** Returns what most files of a folder are, as `**` and their ending, and how many there are. */

@@ -117,16 +117,10 @@ test('marks data whose place in the backup no file shows', async () => {
 const bind = (device: string): object => ({ driver_opts: { type: 'none', o: 'bind', device } });
 
 test.for([
-  [
-    'registry.example/infra/valkey:8',
-    { command: 'valkey-cli dbsize', in: 'keys', 'at-least': 'TODO-number' },
-  ],
-  [
-    'quay.io/coreos/etcd:v3.5.16',
-    { command: ['etcdctl', 'get', 'TODO-key'], in: 'keys', contains: 'TODO-value' },
-  ],
-  ['osixia/openldap', { command: 'slapcat -n 1 | grep -c ^dn:', in: 'keys', 'at-least': 'TODO-number' }],
-  ['couchdb:3', { command: 'TODO-command', in: 'keys', 'at-least': 1 }],
+  ['registry.example/infra/valkey:8', { count: '*', in: 'keys', 'at-least': 1 }],
+  ['quay.io/coreos/etcd:v3.5.16', { count: '*', in: 'keys', 'at-least': 1 }],
+  ['osixia/openldap', { count: '*', in: 'keys', 'at-least': 1 }],
+  ['nats:2', { command: 'TODO-command', in: 'keys', 'at-least': 1 }],
 ] as const)('asks %s with its own client', async ([image, expected]) => {
   const keys = { image, volumes: ['keys:/data'], ports: ['389:389'] };
   const { drill } = await propose({ keys }, { keys: {} });
@@ -234,7 +228,7 @@ test('says what it needs for a data store with a tool of its own, and for a shar
   const { todos } = await proposeDrill(stack, { files: ['shop.yml'], envFile: undefined });
   expect(todos.map(({ where, what }) => `${where}: ${what}`)).toEqual([
     expect.stringContaining('from:'),
-    'restore.mongo: path of the backup that mongodump --archive wrote',
+    'restore.mongo: path of the backup that mongodump wrote',
     'restore.nfs: its path in the backup: it is on a share (nfs)',
     expect.stringContaining('expect:'),
   ]);

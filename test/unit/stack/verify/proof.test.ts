@@ -156,7 +156,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     required: false,
     detail:
       'no expectation asks etcd for its data. ' +
-      'Add to `expect`, and fill in: - { command: [ etcdctl, get, TODO-key ], in: etcd, contains: TODO-value }',
+      'Add to `expect`, and fill in: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
   expect((await judge([PAGE, KEY]))[SERVICES_ASKED]).toMatchObject({ result: 'pass' });

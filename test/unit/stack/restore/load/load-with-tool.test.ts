@@ -4,10 +4,10 @@ import { text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { commandFor } from '../../../../../src/stack/restore/load/command.ts';
+import { commandFor, waitsByItself } from '../../../../../src/stack/restore/load/command.ts';
 import { explainTool, isNotReady, notLoaded } from '../../../../../src/stack/restore/load/explain.ts';
 import { sendBackup } from '../../../../../src/stack/restore/load/send.ts';
-import type { LoadTarget } from '../../../../../src/stack/drill-file/targets.ts';
+import type { LoadTarget } from '../../../../../src/stack/drill-file/load-target.ts';
 import { finding } from '../../../../../src/support/errors.ts';
 
 describe('a line for a shell', () => {
@@ -33,7 +33,7 @@ describe('a line for a shell', () => {
       ['zcat | slapadd -q', 'PGPASSWORD=x psql shop', 'rm -f /data/*; /usr/bin/mongorestore --drop'].map(
         nameOf,
       ),
-    ).toEqual(['slapadd', 'psql', 'rm']);
+    ).toEqual(['slapadd', 'psql', 'mongorestore']);
   });
 });
 
@@ -99,7 +99,7 @@ describe('a backup', () => {
 describe('a failure', () => {
   const target = {
     name: 'people',
-    command: 'slapadd',
+    by: { with: 'slapadd' },
     service: { image: 'openldap', environment: { LDAP_ADMIN_PASSWORD: 'very-secret' } },
   } as unknown as LoadTarget;
   const said = (message: string): string =>
@@ -135,11 +135,24 @@ describe('a failure', () => {
     expect(explainTool(missing, target)).toMatchObject({ blame: 'usage' });
   });
 
-  test('of a server that still starts is no answer', () => {
-    const refused = finding('dial tcp 127.0.0.1:27017: connection refused', { code: 'not-loaded' });
-    expect([
-      isNotReady(refused),
-      isNotReady(finding('E11000 duplicate key', { code: 'not-loaded' })),
-    ]).toEqual([true, false]);
+  test.for([
+    ['mongo:8', 'dial tcp 127.0.0.1:27017: connection refused', true],
+    ['mongo:8', '(NotPrimaryOrSecondary) node is not in primary or recovering state', true],
+    ['hashicorp/consul', 'Unexpected response code: 500 (No cluster leader)', true],
+    ['mssql/server', 'Sqlcmd: Error: Login timeout expired.', true],
+    ['mongo:8', 'E11000 duplicate key', false],
+    ['mongo:8', 'No cluster leader', false],
+  ] as const)('of %s with "%s" may pass by itself: %s', ([image, said, isTriedAgain]) => {
+    const service = { ...target.service, image };
+    expect(isNotReady(notLoaded('tool', 1, said), service)).toBe(isTriedAgain);
+  });
+
+  test('keeps its reason behind a loop that waits', () => {
+    const line = 'while ! mongosh --eval 1; do sleep 1; done; mongorestore --archive';
+    const printed = 'connection refused\nFailed: unexpected EOF\n0 document(s) restored successfully.';
+    expect([waitsByItself(line), waitsByItself('mongorestore --archive')]).toEqual([true, false]);
+    expect(notLoaded(commandFor(line, undefined).program, 1, printed).message).toBe(
+      'mongorestore: unexpected EOF',
+    );
   });
 });

@@ -1,0 +1,118 @@
+// MongoDB, from an archive or a folder of mongodump.
+import { posix } from 'node:path';
+import { called, type DataStore, foldersWith, listensToOthers } from '../data-store.ts';
+import type { Tool } from '../tool.ts';
+
+/** Returns a line that runs a script in the shell of the image: `mongo` before version 6, which reads variables in another way. */
+const inShell = (script: string): string => `file=$(mktemp -d)/script.js
+cat >"$file" <<'END'
+const setting = (name) => (typeof process === 'object' ? process.env[name] : _getEnv(name)) || '';
+const admin = db.getSiblingDB('admin');
+if (setting('MONGO_USER') && !admin.auth(setting('MONGO_USER'), setting('MONGO_PASSWORD'))) throw new Error('Authentication failed');
+const databases = () =>
+  admin.runCommand({ listDatabases: 1, nameOnly: true }).databases.map((one) => one.name).filter((name) => !/^(admin|config|local)$/.test(name));
+${script}
+END
+"$(command -v mongosh || echo mongo)" --quiet --norc --port "$MONGO_PORT" "$file"`;
+
+/**
+ * A replica set takes no write before somebody has initiated it, which is often a job that starts after the restore. And scripts of the image
+ * may have filled databases. `--drop` can't remove those: it also replaces the user who is signed in.
+ */
+const PREPARE = `
+const state = admin.runCommand({ isMaster: 1 });
+if (state.isreplicaset) {
+  const name = admin.runCommand({ getCmdLineOpts: 1 }).parsed.replication;
+  const members = [{ _id: 0, host: setting('MONGO_SERVICE') + ':' + setting('MONGO_PORT') }];
+  const initiate = (replSetInitiate) => { try { return admin.runCommand({ replSetInitiate }).ok; } catch (refused) { return 0; } };
+  if (!initiate({ _id: (name.replSet || name.replSetName).split('/')[0], members })) initiate({});
+}
+if (!state.ismaster) throw new Error('no primary yet');
+for (const name of databases()) db.getSiblingDB(name).dropDatabase();`;
+
+/** A view has no documents of its own, and a time series no estimate. */
+const COUNT = `
+for (const name of databases())
+  for (const one of db.getSiblingDB(name).getCollectionInfos({}, { nameOnly: true })) {
+    if (one.type === 'view' || one.name.startsWith('system.')) continue;
+    const collection = db.getSiblingDB(name).getCollection(one.name);
+    print((one.type === 'collection' ? collection.estimatedDocumentCount() : collection.countDocuments({})) + ' ' + name + '.' + one.name);
+  }`;
+
+/** Its tools take a password from a file, and from no variable. */
+const RESTORE = `
+if [ -n "$MONGO_USER" ]; then
+  settings=$(mktemp)
+  printf 'password: |2-\\n  %s\\n' "$MONGO_PASSWORD" >"$settings"
+  set -- "$@" --username "$MONGO_USER" --authenticationDatabase admin --config "$settings"
+fi
+mongorestore --port "$MONGO_PORT" --stopOnError "$@"`;
+
+/** The folder may be that of all databases or of one, also further down in a tar. */
+const OF_FOLDER = `
+first=$(find "$BACKUP" -mindepth 1 -name '*.bson*' ! -name 'oplog.bson*' -print -quit)
+[ -n "$first" ] || { echo 'the folder has no collection' >&2; exit 1; }
+case $first in *.gz) set -- --gzip ;; esac
+folder=$(dirname "$first")
+if [ "$folder" = "$BACKUP" ]; then set -- "$@" --db "$DATABASE"; else folder=$(dirname "$folder"); fi
+if [ -f "$folder/oplog.bson" ] || [ -f "$folder/oplog.bson.gz" ]; then set -- "$@" --oplogReplay; fi
+set -- "$@" --dir "$folder"`;
+
+/** An archive begins with the list of its collections, in BSON. The oplog is in no database. */
+const OPLOG = '\x02db\0\x01\0\0\0\0\x02collection\0\x06\0\0\0oplog\0';
+
+const MONGORESTORE: Tool = {
+  name: 'mongorestore',
+  needs: 'running',
+  async restore({ service, path, into, start, copy, run }) {
+    const archive = await start();
+    await run({ program: 'mongosh', command: inShell(PREPARE), env: { MONGO_SERVICE: service.name } });
+    if (archive) {
+      const options = archive.includes(OPLOG, 0, 'latin1') ? '--archive --oplogReplay' : '--archive';
+      await run({ command: `set -- ${options}${RESTORE}`, readsBackup: true });
+      return;
+    }
+    await copy();
+    await run({ command: OF_FOLDER + RESTORE, env: { DATABASE: into ?? posix.basename(path) } });
+  },
+};
+
+const ARCHIVES = called(
+  /\.(?:archive|mongodump|agz)(?:\.(?:gz|zst|xz|bz2))?$|mongo[^/]*\.(?:t?gz|zst|tar|dump)$/i,
+);
+
+export const MONGODB: DataStore = {
+  name: 'MongoDB',
+  kind: 'mongo',
+  images: /^(?:mongo|mongodb|mongodb-(?:community|enterprise)-server|percona-server-mongodb)$/,
+  variables: { own: /^MONGO_INITDB_/ },
+  data: /^(?:\/data\/(?:config)?db|\/bitnami\/mongodb)\/?$/,
+  isToldByData: true,
+  dumpedBy: /mongo/,
+  findBackups: (files, services) => [
+    ...ARCHIVES(files, services),
+    ...foldersWith(files, /(?<!\/oplog)\.bson(?:\.gz)?$/, 2).filter(({ path }) =>
+      files.some((file) => file.path.startsWith(path) && /\.metadata\.json(?:\.gz)?$/.test(file.path)),
+    ),
+  ],
+  writtenBy: 'mongodump',
+  tool: () => MONGORESTORE,
+  isSetUp: listensToOthers,
+  notReady:
+    /NotPrimaryOrSecondary|NotWritablePrimary|not primary|not master|InterruptedDueToReplStateChange|ShutdownInProgress|ECONNREFUSED/,
+  async login(container, { run }) {
+    // The second names are those of the makers' own image, the third those of Bitnami.
+    const password = await container.setting(
+      ...['MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD', 'MONGODB_ROOT_PASSWORD'],
+    );
+    const user = await container.setting(
+      ...['MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER'],
+    );
+    return {
+      MONGO_USER: password && (user || 'root'),
+      MONGO_PASSWORD: password,
+      MONGO_PORT: /--port[= ]+(\d+)/.exec(run)?.[1] ?? '27017',
+    };
+  },
+  count: { command: inShell(COUNT), kind: 'tables', part: 'collection', unit: 'documents' },
+};

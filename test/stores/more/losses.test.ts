@@ -1,0 +1,102 @@
+// Backups of real data stores that are cut off, or lack what the night before had. No drill has run before.
+import { cp, rename, stat, truncate } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Report } from '../../../src/report/schema.ts';
+import { runDrills } from '../../own-backup/support/drills.ts';
+import {
+  backupsOfStores,
+  initDrill,
+  openProject,
+  outcome,
+  saidOf,
+  SERVICES,
+  storeNight,
+  writeStack,
+} from '../support/project.ts';
+
+const shop = await openProject();
+afterAll(() => shop[Symbol.asyncDispose]());
+
+/** The service, its entry, the file that is cut, and the reason. */
+const CUT = {
+  archive: [
+    'mongo',
+    { load: '/whole/mongo.archive.gz' },
+    'whole/mongo.archive.gz',
+    /is damaged or ends too early/,
+  ],
+  plain: ['mongo', { load: '/forms/mongo-oplog.archive' }, 'forms/mongo-oplog.archive', /^mongorestore: /],
+  folder: [
+    'mongo',
+    { load: '/forms/mongo-folder' },
+    'forms/mongo-folder/shop/orders.bson.gz',
+    /^mongorestore: /,
+  ],
+  mirror: ['minio', { load: '/whole/minio' }, 'whole/minio/photos/2026/7.jpg', /only a part of 1 object/],
+  definitions: ['broker', { load: '/whole/definitions.json' }, 'whole/definitions.json', /^rabbitmqctl: /],
+  documents: ['couchdb', { load: '/whole/couchdb' }, 'whole/couchdb/notes.json', /ends too early/],
+  snapshot: ['etcd', { load: '/whole/etcd.db' }, 'whole/etcd.db', /^etcdctl: /],
+  rdb: ['sessions', { redis: '/whole/redis.rdb' }, 'whole/redis.rdb', /does not load the snapshot/],
+  aof: [
+    'sessions',
+    { redis: '/forms/appendonlydir' },
+    'forms/appendonlydir/appendonly.aof.1.incr.aof',
+    /end of file/,
+  ],
+  mysqldump: ['mysql', { mysql: '/whole/mysql.sql.gz' }, 'whole/mysql.sql.gz', /ends too early/],
+  dumpall: [
+    'postgres',
+    { postgres: '/whole/postgres.sql' },
+    'whole/postgres.sql',
+    /ends too early|cut off|incomplete/,
+  ],
+} as const;
+
+let reports: Readonly<Record<string, Report>>;
+beforeAll(async () => {
+  const backups = await backupsOfStores();
+  await writeStack(shop, 'lacking', SERVICES);
+  await storeNight(shop, join(backups, 'whole'), 'nights', 1.01);
+  await storeNight(shop, join(backups, 'lacking'), 'nights', 0.01);
+  const drills: Record<string, string> = { lacking: (await initDrill(shop, 'lacking', 'nights')).file };
+
+  await cp(backups, join(shop.path, 'cut'), { recursive: true });
+  for (const [name, [service, entry, file]] of Object.entries(CUT)) {
+    const path = join(shop.path, 'cut', file);
+    await truncate(path, Math.floor((await stat(path)).size * 0.8) - 3);
+    // As mc leaves an object that it has not got to the end of.
+    if (service === 'minio') await rename(path, `${path}.part.minio`);
+    await writeStack(shop, name, { [service]: SERVICES[service] });
+    drills[name] = await shop.writeDrill(name, {
+      ...{ stack: { shop: `../deploy/${name}.yml` }, from: { directory: '../cut' } },
+      ...{ restore: { [service]: entry }, expect: [{ count: '*', in: service }] },
+    });
+  }
+  reports = await runDrills(drills);
+});
+
+test.each(Object.entries(CUT).map(([name, [service, , , reason]]) => [service, name, reason] as const))(
+  '%s: is not recovered from its %s that was cut off',
+  (_, name, reason) => {
+    expect(outcome(reports[name] as Report)).toMatch(/^not-recovered/);
+    expect(reports[name]?.reason).toMatch(reason);
+  },
+);
+
+test.each([
+  ['mongo', /collection shop\.orders \(mongo\): 600 documents on \S+ 6,000 on/],
+  ['mongo', /collection shop\.reviews \(mongo\): gone on \S+ 40 documents on/],
+  ['minio', /bucket invoices \(minio\): gone on \S+ 4 objects on/],
+  ['broker', /vhost mail \(broker\): gone on/],
+  ['couchdb', /database tags \(couchdb\): gone on \S+ 7 documents on/],
+  ['etcd', /keys \(etcd\): 10 objects on \S+ 100 on/],
+  ['sessions', /keys in db0 \(sessions\): 50 objects on \S+ 500 on/],
+  ['mysql', /table posts \(mysql\): 90 rows on \S+ 900 on/],
+  ['postgres', /table notes \(postgres\): gone on/],
+])('%s: names what the night before had: %s', (name, loss) => {
+  const report = reports['lacking'] as Report;
+  expect(outcome(report)).toMatch(/^not-recovered/);
+  const failed = { ...report, checks: report.checks.filter(({ result }) => result === 'fail') };
+  expect(saidOf(failed, name)).toMatch(loss);
+});

@@ -1,0 +1,114 @@
+// Databases without a dump: pgBackRest, Barman and mariadb-backup have their files, and what changed since.
+import { rm, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { execa } from 'execa';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { mariadbImage, postgresImage } from '../../../src/lab/image/recipes.ts';
+import type { Report } from '../../../src/report/schema.ts';
+import { globSync } from '../../../src/support/backports/glob.ts';
+import { runDrills } from '../../own-backup/support/drills.ts';
+import { Shop } from '../../own-backup/support/shop.ts';
+import { makeBackups } from '../support/production.ts';
+import { initDrill, outcome, saidOf, writeStack } from '../support/project.ts';
+
+const shop = await Shop.open();
+afterAll(() => shop[Symbol.asyncDispose]());
+
+const WITH_TOOLS = {
+  ...postgresImage,
+  role: 'postgres-production',
+  debian: { ...postgresImage.debian, packages: [...postgresImage.debian.packages, 'pgbackrest', 'barman'] },
+};
+/** Of a kilobyte each. */
+const [GIBIBYTE, FEW] = [1_100_000, 2000];
+
+const postgres = {
+  image: 'postgres:17',
+  environment: { POSTGRES_PASSWORD: 'tulip-secret-5', POSTGRES_DB: 'shop' },
+  volumes: ['db:/var/lib/postgresql/data'],
+};
+const mariadb = {
+  image: 'mariadb:11.8',
+  environment: { MARIADB_ROOT_PASSWORD: 'tulip-secret-5', MARIADB_DATABASE: 'shop' },
+  volumes: ['db:/var/lib/mysql'],
+};
+
+const drills: Record<string, string> = {};
+const proposed: Record<string, unknown> = {};
+const lost: Record<string, string> = {};
+
+/** @param harm changes the backup, and returns the name of what it has taken away */
+async function addDrill(
+  name: string,
+  db: typeof postgres | typeof mariadb,
+  from: string,
+  harm?: (backup: string) => Promise<string>,
+) {
+  const backup = join(shop.path, name, basename(from));
+  await shop.write(`${name}/.keep`, '');
+  await execa('cp', ['--recursive', from, backup]);
+  if (harm) lost[name] = await harm(backup);
+  await writeStack(shop, name, { db });
+  const { file, fields } = await initDrill(shop, name, name);
+  drills[name] = file;
+  proposed[name] = fields['restore'];
+}
+
+/** The third file from the end: later ones are there. */
+function walIn(backup: string, pattern: string): { readonly path: string; readonly name: string } {
+  const files = globSync(pattern, { cwd: backup }).filter((path) => /\/[\dA-F]{24}(?:-|$)/.test(path));
+  const path = join(backup, files.sort().at(-3) ?? '');
+  return { path, name: basename(path).slice(0, 24) };
+}
+const without = (pattern: string) => async (backup: string) => {
+  const { path, name } = walIn(backup, pattern);
+  await rm(path);
+  return name;
+};
+
+let reports: Readonly<Record<string, Report>>;
+beforeAll(async () => {
+  await shop.write('deploy/password', 'unused');
+  await shop.writeImages({ names: [mariadb.image], base: mariadbImage });
+  const [large, small, ofMariadb] = await Promise.all([
+    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(GIBIBYTE) }),
+    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(FEW) }),
+    makeBackups(mariadbImage, 'mariadb'),
+  ]);
+  await addDrill('pgbackrest', postgres, join(large, 'pgbackrest'));
+  await addDrill('pgbackrest-gap', postgres, join(small, 'pgbackrest'), without('archive/*/*/*/*'));
+  await addDrill('barman', postgres, join(small, 'barman'));
+  await addDrill('barman-gap', postgres, join(small, 'barman'), without('db/wals/*/*'));
+  await addDrill('barman-zeros', postgres, join(small, 'barman'), async (backup) => {
+    const { path, name } = walIn(backup, 'db/wals/*/*');
+    await writeFile(path, gzipSync(Buffer.alloc(2 ** 24)));
+    return name;
+  });
+  await addDrill('folders', mariadb, join(ofMariadb, 'folders'));
+  await addDrill('streams', mariadb, join(ofMariadb, 'streams'));
+  await addDrill('folders-gap', mariadb, join(ofMariadb, 'folders'), async (backup) => {
+    await rm(join(backup, 'inc-1'), { recursive: true });
+    return 'inc-1';
+  });
+  reports = await runDrills(drills);
+});
+
+test.each([
+  ['pgbackrest', { pgbackrest: '/pgbackrest' }, GIBIBYTE + 4],
+  ['barman', { barman: '/barman/db' }, FEW + 4],
+  ['folders', { 'mariadb-backup': '/folders' }, 5003],
+  ['streams', { 'mariadb-backup': '/streams' }, 5003],
+])('%s: init finds it, and the drill recovers up to the newest change', (name, entry, rows) => {
+  expect(proposed[name]).toEqual({ db: entry });
+  expect(outcome(reports[name] as Report)).toMatch(/^recovered/);
+  expect(saidOf(reports[name] as Report, 'db')).toContain(`${rows.toLocaleString('en')} rows`);
+});
+
+test.each(['pgbackrest-gap', 'barman-gap', 'barman-zeros', 'folders-gap'])(
+  '%s: is not recovered, with the name',
+  (name) => {
+    expect(outcome(reports[name] as Report)).toMatch(/^not-recovered/);
+    expect(reports[name]?.reason).toContain(lost[name]);
+  },
+);
