@@ -125,7 +125,7 @@ export function describeServices(
       ...facts,
       name,
       fullName: `${stack}_${name}`,
-      database: backsUp === undefined ? kindOfService(facts, kinds) : undefined,
+      database: backsUp === undefined ? kindOfService({ ...facts, name }, kinds) : undefined,
       networks: service.networks.length > 0 ? service.networks : ['default'],
       mode: (service.mode || 'replicated') as ServiceFacts['mode'],
       replicas: service.replicas ?? 1,

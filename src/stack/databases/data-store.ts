@@ -8,6 +8,8 @@ export interface DataStore extends Database {
   readonly findBackups: FindBackups;
   /** What writes them, for the comment of a line whose path is not known. */
   readonly writtenBy: string;
+  /** Whether its makers call a copy of its folder a backup, also while it runs. */
+  readonly mayBeCopied?: true;
   /** Returns what restores them; undefined unless that was tried with such a server. */
   tool?(service: Described): Tool | undefined;
   /** Returns what its manual says, where nothing was tried. @param backup its path in the store, if it is known */

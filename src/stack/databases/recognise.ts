@@ -63,11 +63,12 @@ export function isDataDirectory(
 /** @param others the kinds that the stack's images already name: an application of the same stack uses one of these */
 export function kindOfService(
   {
+    name: service,
     image,
     environment,
     mounts,
     run,
-  }: Described & { readonly mounts: readonly { readonly target: string }[] },
+  }: Described & { readonly name: string; readonly mounts: readonly { readonly target: string }[] },
   others: readonly DatabaseKind[],
 ): DatabaseKind | undefined {
   const ofImage = kindOfImage(image);
@@ -85,7 +86,11 @@ export function kindOfService(
     findKind(
       ({ data, isToldByData }) => isToldByData === true && mounts.some(({ target }) => data.test(target)),
     ) ??
-    findKind(({ kind, variables }) => !isClient && !isThere(kind) && has(variables?.shared))
+    findKind(({ kind, variables }) => !isClient && !isThere(kind) && has(variables?.shared)) ??
+    // The image alone may be that of an application for this database: `umami:postgresql-latest`.
+    findKind(
+      ({ images }) => !isClient && images.test(service) && image.includes(service) && startsServer(run),
+    )
   );
 }
 

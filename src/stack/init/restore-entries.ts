@@ -49,8 +49,14 @@ export function proposeRestore(
   });
   const stores = stack.services.flatMap((service) => {
     const store = service.backsUp === undefined && !runsSql(service) ? dataStoreOf(service) : undefined;
+    const isCopied =
+      store?.mayBeCopied &&
+      !sources.backupOf?.(service, store.findBackups) &&
+      withoutEntry.some(
+        ({ place }) => place && isFilledByTool(service, place) && sources.folderOf(place) !== undefined,
+      );
     // Agents and clients have the same image, and no data.
-    return store && service.mounts.some(({ readOnly }) => !readOnly) ? [{ service, store }] : [];
+    return store && !isCopied && service.mounts.some(({ readOnly }) => !readOnly) ? [{ service, store }] : [];
   });
   const rest = withoutEntry.filter(
     ({ place, mend }) =>

@@ -91,8 +91,8 @@ test.each([
   ['broker', /vhost mail \(broker\): gone on/],
   ['couchdb', /database tags \(couchdb\): gone on \S+ 7 documents on/],
   ['etcd', /keys \(etcd\): 10 objects on \S+ 100 on/],
-  ['sessions', /keys in db0 \(sessions\): 50 objects on \S+ 500 on/],
-  ['mysql', /table posts \(mysql\): 90 rows on \S+ 900 on/],
+  ['sessions', /keys in db0 \(sessions\): 50 objects on [^,]+, 500 on/],
+  ['mysql', /table posts \(mysql\): 90 rows on [^,]+, 900 on/],
   ['postgres', /table notes \(postgres\): gone on/],
 ])('%s: names what the night before had: %s', (name, loss) => {
   const report = reports['lacking'] as Report;

@@ -31,7 +31,7 @@ open && /^[{]"id"/ {
 /./ && !/^[{]"(name|version)"/ { problem = "has none of the known formats"; exit }
 END {
   if (open && !problem) problem = "ends too early"
-  if (problem) { print ENVIRON["NAME"] ": " problem >"/dev/stderr"; exit 1 }
+  if (problem) { print "a file " problem >"/dev/stderr"; exit 1 }
   if (rows) print "]"
 }`;
 
@@ -39,11 +39,11 @@ END {
 const LOAD = `${ASK}
 lists=$(mktemp)
 load() {
-  gzip -dcf "$1" | NAME=$(basename "$1") awk '${TO_LISTS}' >"$lists"
+  gzip -dcf "$1" | awk '${TO_LISTS}' >"$lists"
   ask "$2" --head >/dev/null 2>&1 || ask "$2" --request PUT >/dev/null
   while IFS= read -r list || [ -n "$list" ]; do
     refused=$(printf '{"new_edits":false,"docs":%s}' "$list" | ask "$2/_bulk_docs" --data-binary @-) || refused=all
-    [ "$refused" = '[]' ] || { echo "$(basename "$1"): the server refused documents" >&2; exit 1; }
+    [ "$refused" = '[]' ] || { echo "the server refused documents" >&2; exit 1; }
   done <"$lists"
 }
 if [ -f "$BACKUP" ]; then load "$BACKUP" "$DATABASE"; else
@@ -62,7 +62,11 @@ const BULK_DOCS: Tool = {
   needs: 'running',
   async restore({ path, into, copy, run }) {
     await copy();
-    await run({ command: LOAD, env: { DATABASE: encodeURIComponent(into ?? databaseOf(path)) } });
+    await run({
+      program: 'CouchDB',
+      command: LOAD,
+      env: { DATABASE: encodeURIComponent(into ?? databaseOf(path)) },
+    });
   },
 };
 
@@ -76,6 +80,7 @@ export const COUCHDB: DataStore = {
       files.every((file) => !(file.path.startsWith(`${path}/`) && file.path.endsWith('.couch'))),
     ),
   writtenBy: 'couchbackup, or _all_docs?include_docs=true',
+  mayBeCopied: true,
   tool: () => BULK_DOCS,
   notReady: /returned error: 503|Empty reply|Connection reset/,
   async login(container) {

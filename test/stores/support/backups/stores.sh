@@ -100,6 +100,8 @@ redis() {
   seq -f 'set session:%g example' 500 | redis-cli
   redis-cli --rdb /out/whole/redis.rdb
   cp -r /tmp/redis/appendonlydir /out/forms/
+  # A snapshot has the second in which it was taken.
+  sleep 1
   seq -f 'del session:%g' 450 | redis-cli
   redis-cli --rdb /out/lacking/redis.rdb
 }

@@ -77,6 +77,13 @@ test.for([
   expect((await propose(await stackOf(image, data), files)).restore).toEqual({ store: entry });
 });
 
+test('a copy of the files of CouchDB is a backup', async () => {
+  const { restore } = await propose(await stackOf('couchdb:3', '/opt/couchdb/data'), [
+    'couchdb/shop_data/_data/_dbs.couch',
+  ]);
+  expect(restore).toEqual({ data: { files: '/couchdb/shop_data/_data' } });
+});
+
 test('the folder of a bucket that the compose file names is that bucket', async () => {
   const stack = await stackOf('minio/minio', '/data', { MINIO_DEFAULT_BUCKETS: 'photos' });
   expect((await propose(stack, ['photos/2026/a.jpg'])).restore).toEqual({

@@ -36,6 +36,12 @@ test('knows a database in a custom image by its variables, or by where its data 
   expect(await recognise({ image, volumes: ['db:/var/lib/postgresql/data'] })).toBe('postgres');
 });
 
+test('knows a database that is called so, and whose image has the same word', async () => {
+  expect(await recognise({ image: 'acme/shop:shop-postgresql-3.4' }, 'postgresql')).toBe('postgres');
+  expect(await recognise({ image: 'acme/shop:postgresql-latest' }, 'web')).toBe(undefined);
+  expect(await recognise({ image: 'acme/pooler' }, 'postgres')).toBe(undefined);
+});
+
 test('an application that shares the env file of its server is none', async () => {
   const environment = { MARIADB_ROOT_PASSWORD: 'x', WORDPRESS_DB_HOST: 'db' };
   expect(await recognise({ image: 'wordpress', environment }, 'web', { db: { image: 'mariadb' } })).toBe(
