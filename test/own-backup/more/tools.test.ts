@@ -151,7 +151,7 @@ const RESTORE = {
     stopped: true,
   },
   broker: { load: '/definitions.json', with: 'rabbitmqctl import_definitions "$BACKUP"' },
-  metrics: { load: '/points.txt', with: 'influx -import -path=/dev/stdin -precision=s' },
+  metrics: { load: '/points-*.txt', with: 'influx -import -path=/dev/stdin -precision=s' },
 };
 
 const ENTRIES = {
@@ -228,7 +228,7 @@ describe.skipIf(!(await hasPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client
       recursive: true,
     });
     await shop.write('backup/definitions.json', DEFINITIONS);
-    await shop.write('backup/points.txt', POINTS);
+    for (const day of ['20', '21']) await shop.write(`backup/points-2026-12-${day}.txt`, POINTS);
     await shop.write('backup/etcd/.keep', '');
     await snapshotOfEtcd(100, join(shop.path, 'backup/etcd/snapshot.db'));
     await shop.write('backup/people-2026-12-21.ldif.gz', gzipSync(LDIF));
@@ -289,6 +289,14 @@ describe.skipIf(!(await hasPrograms({ etcd: 'etcd-server', etcdctl: 'etcd-client
       '1 queues',
       expect.stringContaining('nothing has counted what came back') as string,
     ]);
+  });
+
+  test('does not say that nothing is lost where nothing was counted', () => {
+    const compared = reports.stores.checks.find(({ name }) => name.startsWith('metrics: has all'));
+    expect(compared).toMatchObject({
+      result: 'unproven',
+      detail: expect.stringContaining('only its size was compared') as string,
+    });
   });
 
   test('restores three of them with the tools that swarm-drill knows', () => {
