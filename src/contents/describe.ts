@@ -81,8 +81,10 @@ export function describeChange(
   const own = kind === 'tables' ? words : undefined;
   const thing = `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;
   const unit = kind === 'flaws' ? '' : ` ${own?.unit ?? AMOUNTS[kind]}`;
-  const had = before === null ? 'none' : format(before) + (now === null ? unit : '');
-  const has = now === null ? 'gone' : format(now) + unit;
+  const withUnit = (number: number): string =>
+    format(number) + (number === 1 ? unit.replace(/s$/, '') : unit);
+  const had = before === null ? 'none' : now === null ? withUnit(before) : format(before);
+  const has = now === null ? 'gone' : withUnit(now);
   return since === takenAt
     ? `${thing}: ${has}, production had ${had}`
     : `${thing}: ${has} on ${today}, ${had} on ${then}${reason}`;

@@ -29,11 +29,11 @@ export interface Restoring {
   /** The database or bucket that the entry names. */
   readonly into: string | undefined;
   /** Returns the first bytes of a file, without encryption and compression; undefined for a folder, and for a tar of one. */
-  start(): Promise<Buffer | undefined>;
+  readonly start: () => Promise<Buffer | undefined>;
   /** Puts the file or folder where the programs find it. @returns its path there, which they also have as `$BACKUP` */
-  copy(): Promise<string>;
+  readonly copy: () => Promise<string>;
   /** @returns its standard output @throws DrillError `not-loaded` with the program's own reason */
-  run(run: Run): Promise<string>;
+  readonly run: (run: Run) => Promise<string>;
 }
 
 export interface Run {
