@@ -9,6 +9,10 @@ export const RunbookFact = z.object({
   digest: hex64.describe('SHA-256 of the file, hexadecimal: which procedure was rehearsed'),
   exitCode: z.int().nullable().describe('null if it did not end by itself'),
   seconds: duration.describe('from its first line to its end'),
+  programs: z
+    .array(z.string())
+    .optional()
+    .describe('what it has started on the manager, besides the programs that every machine has'),
   steps: z
     .array(
       z.object({

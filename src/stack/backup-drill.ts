@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Drill } from '../drill/plan.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
-import { composeImage, managerImage } from '../lab/image/recipes.ts';
+import { composeImage, managerWith } from '../lab/image/recipes.ts';
 import { usage } from '../support/errors.ts';
 import { readText } from '../support/read-text.ts';
 import { sha256 } from '../support/sha256.ts';
@@ -133,7 +133,7 @@ const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDr
   objectives: { ...(drill.rto && { rto: drill.rto }), ...(drill.rpo && { rpo: drill.rpo }) },
   ...(drill.tags && { tags: drill.tags }),
   images: [
-    ...(runbook ? [managerImage] : areProjects({ stacks }) ? [composeImage] : []),
+    ...(runbook ? [managerWith(runbook.fields.packages)] : areProjects({ stacks }) ? [composeImage] : []),
     ...helpersOf(targets),
     ...images,
   ],

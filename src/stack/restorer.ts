@@ -15,6 +15,8 @@ import type { PlannedRunbook } from './runbook/plan.ts';
 import { type FollowedRunbook, followRunbook, proveNothingRuns } from './runbook/follow-runbook.ts';
 import { onlyNamed } from './runbook/runbook-targets.ts';
 import type { OnArtifact } from './stored/find-stored.ts';
+import { checkTyped } from './runbook/check-typed.ts';
+import { commandToStart } from './runbook/start-empty.ts';
 
 export interface FoundBackup extends FoundInStores {
   /** What people bring to the manager before they follow the runbook: nothing without one. */
@@ -56,10 +58,16 @@ const bySwarmDrill = ({ stacks, nodes, drill }: ReadDrill): Restorer => ({
   }),
 });
 
-const byRunbook = ({ stacks, knownStacks, drill, base }: ReadDrill, runbook: PlannedRunbook): Restorer => {
-  const options = { base, stacks: knownStacks };
+const byRunbook = (
+  { stacks, knownStacks, drill, base, env }: ReadDrill,
+  runbook: PlannedRunbook,
+): Restorer => {
+  const options = { base, stacks: knownStacks, env };
   return {
-    check: () => checkRunbook(runbook, drill, options),
+    async check() {
+      await commandToStart(runbook.fields, options);
+      return [...checkTyped(runbook), ...(await checkRunbook(runbook, drill, options))];
+    },
     needingValues: () => onlyNamed(stacks, drill),
     readBroughtAlong: () => readBroughtAlong(runbook.fields, options),
     // The labels of the nodes are the business of the runbook, too.
@@ -70,6 +78,7 @@ const byRunbook = ({ stacks, knownStacks, drill, base }: ReadDrill, runbook: Pla
     async restore(session, found, onArtifact) {
       const followed = await followRunbook(session, found, {
         ...{ runbook, broughtAlong: found.broughtAlong, onArtifact, limit: drill.rto },
+        starts: await commandToStart(runbook.fields, options),
         foreign: findForeign(runbook, drill, knownStacks),
       });
       return { data: followed.data, runbook: followed };

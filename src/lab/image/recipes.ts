@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ImageRecipe } from '../lab.ts';
+import { sha256 } from '../../support/sha256.ts';
 
 const entrypointOf = (software: string) => ({
   'usr/local/bin/docker-entrypoint.sh': readFileSync(
@@ -95,8 +96,8 @@ export const composeImage: ImageRecipe = {
   debian: { packages: ['docker-cli', 'docker-compose'] },
 };
 
-/** What a manager has when people restore on it: a shell, Docker with `docker compose`, backup programs, and what unpacks and fetches. */
-export const managerImage: ImageRecipe = {
+/** What a manager has when people restore on it: a shell, Docker with its plugins, backup programs, clients of databases, and what unpacks and fetches. */
+const managerImage: ImageRecipe = {
   role: 'manager',
   registry: { base: 'debian:trixie-slim' },
   debian: {
@@ -106,20 +107,29 @@ export const managerImage: ImageRecipe = {
       'bzip2',
       'ca-certificates',
       'curl',
+      'docker-buildx',
       'docker-cli',
       'docker-compose',
       'gettext-base',
+      'git',
       'gpg',
       'gpg-agent',
       'hostname',
       'iproute2',
       'jq',
       'less',
+      'make',
+      'mariadb-client',
+      'mariadb-client-compat',
       'openssh-client',
+      'postgresql-client',
       'procps',
+      'python-is-python3',
       'python3',
+      'rclone',
       'restic',
       'rsync',
+      'sqlite3',
       'sudo',
       'unzip',
       'wget',
@@ -128,3 +138,14 @@ export const managerImage: ImageRecipe = {
     ],
   },
 };
+
+/** Returns the image of a manager with these Debian packages, too. Each has its own role: the drills of a run share one lab. */
+export function managerWith(packages: readonly string[] = []): ImageRecipe {
+  const more = [...new Set(packages)].sort();
+  if (more.length === 0) return managerImage;
+  return {
+    ...managerImage,
+    role: `manager-${sha256(more.join(' ')).slice(0, 8)}`,
+    debian: { packages: [...managerImage.debian.packages, ...more] },
+  };
+}

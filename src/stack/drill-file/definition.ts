@@ -168,6 +168,8 @@ export const Expectation = z.union([
 ]);
 export type Expectation = z.infer<typeof Expectation>;
 
+const typed = z.union([z.string(), z.number(), z.boolean()]).transform(String);
+
 /** The procedure that people follow, rehearsed as it is. */
 const RunbookEntry = z.strictObject({
   run: text.describe(
@@ -180,10 +182,21 @@ const RunbookEntry = z.strictObject({
       'what the runbook needs on the manager, by path there: a file or folder of this machine, or where a value is',
     ),
   pulls: texts.default([]).describe('images that the runbook starts itself, and that belong to no service'),
-  answers: z
-    .array(z.union([z.string(), z.number(), z.boolean()]).transform(String))
-    .default([])
-    .describe('what to type when the runbook asks, in this order'),
+  answers: z.array(typed).default([]).describe('what to type when the runbook asks, in this order'),
+  arguments: z
+    .array(typed)
+    .optional()
+    .describe('what people type behind the name of the script; a pattern stands for the files that match it'),
+  section: texts.optional().describe('of a page: the heading of the part that restores. Default: all of it'),
+  values: z.record(text, typed).optional().describe('what people type in place of each placeholder'),
+  'starts-empty': z
+    .union([z.boolean(), text])
+    .optional()
+    .describe('the services run, without data, before the runbook begins; or the command that starts them'),
+  packages: z
+    .array(text.regex(/^[a-z0-9][a-z0-9+.-]+$/, 'expected the name of a Debian package'))
+    .optional()
+    .describe('Debian packages that the manager needs besides the usual ones'),
   'may-fail': texts.default([]).describe('lines that contain one of these texts may fail'),
 });
 

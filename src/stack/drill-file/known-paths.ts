@@ -2,7 +2,8 @@
 import type { BackupDrill } from './definition.ts';
 
 /** They have values, commands and answers. */
-const HAS_VALUES = /^(?:with|command|fetch|env|secrets|configs|contains|equals|sql|http|answers)$/;
+const HAS_VALUES =
+  /^(?:with|command|fetch|env|secrets|configs|contains|equals|sql|http|answers|arguments|values|starts-empty)$/;
 
 export function pathsIn(drill: Partial<BackupDrill>): string[] {
   const find = (value: unknown): string[] => {

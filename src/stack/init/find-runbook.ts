@@ -1,16 +1,21 @@
 // Finds in a project what a runbook expects on the manager: compose files, settings and passwords.
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { basename, dirname, join, posix, relative } from 'node:path';
+import { basename, dirname, join, posix, relative, resolve } from 'node:path';
 import { readText } from '../../support/read-text.ts';
 import { isWithin } from '../places/project.ts';
 import { OF_EACH_HOST } from '../runbook/foreign.ts';
-import { readRunbook } from '../runbook/read-runbook.ts';
+import { readRunbook, type Runbook, findCommandBlocks } from '../runbook/read-runbook.ts';
+import { findRestoreSections } from '../runbook/typed.ts';
 import { readScript, type ScriptFacts } from './read-script.ts';
+import { OWN_FOLDER } from './known-values.ts';
 
 export interface FoundRunbook {
   /** Absolute path. */
   readonly file: string;
+  readonly runbook: Runbook;
+  /** The part that restores, of a page that has others, too. */
+  readonly section: string | undefined;
   readonly script: ScriptFacts;
   /** The first stack that it deploys. */
   readonly stack: string | undefined;
@@ -26,10 +31,11 @@ const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-comp
 
 /** @param project directory where the files are that people bring along */
 export async function findRunbook(file: string, project: string): Promise<FoundRunbook> {
-  const script = readScript(readRunbook(basename(file), await readText(file)).script);
+  const [name, text] = [basename(file), await readText(file)];
+  const section = chooseSection(name, text);
+  const runbook = readRunbook(name, text, { section });
   const files = await listProject(project);
-  const place: Record<string, string> = {};
-  const composeFiles: string[] = [];
+  const { script, place, composeFiles } = placeBesideScript(readScript(runbook.script), file, project);
   const others: string[] = [];
   const ofStacks = Object.values(script.stacks).flat();
   const isPlaced = (path: string): boolean => Object.keys(place).some((one) => isWithin(path, one));
@@ -40,12 +46,12 @@ export async function findRunbook(file: string, project: string): Promise<FoundR
   };
   for (const path of ofStacks) {
     const found = findLike(path, files, file);
-    if (found !== undefined) placeFolder(path, found);
+    if (found !== undefined && !isPlaced(path)) placeFolder(path, found);
   }
   for (const path of script.reads) {
-    if (isPlaced(path) || OF_EACH_HOST.some((one) => isWithin(path, one))) continue;
+    if (isOfEachHost(path) || (isPlaced(path) && !isBackup(path))) continue;
     const found = isBackup(path) ? undefined : findLike(path, files, file);
-    const usual = USUAL.map((name) => findLike(`${path}/${name}`, files, file)).find(Boolean);
+    const usual = USUAL.map((one) => findLike(`${path}/${one}`, files, file)).find(Boolean);
     if (found !== undefined && /\.ya?ml$/.test(found) && script.composes) placeFolder(path, found);
     else if (found !== undefined) place[path] = found;
     // `cd /opt/shop`, and then `docker compose up`.
@@ -54,8 +60,51 @@ export async function findRunbook(file: string, project: string): Promise<FoundR
     else others.push(path);
   }
   return {
-    ...{ file, script, place, composeFiles, stack: Object.keys(script.stacks)[0] },
-    others: others.filter((path) => !isPlaced(path)),
+    ...{ file, runbook, section, script, place, composeFiles, stack: Object.keys(script.stacks)[0] },
+    others: others.filter((path) => isBackup(path) || !isPlaced(path)),
+  };
+}
+
+/** In a section, blocks without a language run, too. */
+function chooseSection(name: string, text: string): string | undefined {
+  const { lines, skipped = [] } = readRunbook(name, text);
+  const [first, ...others] = skipped.length > 0 ? findCommandBlocks(name, lines) : [];
+  const ofAll = first?.headings.findLast((heading) =>
+    others.every(({ headings }) => headings.includes(heading)),
+  );
+  return findRestoreSections(name, lines)[0] ?? ofAll;
+}
+
+/** People bring files with settings and passwords to /etc, too. */
+const isOfEachHost = (path: string): boolean =>
+  OF_EACH_HOST.some((one) => isWithin(path, one)) &&
+  !/^\/etc\/.*(?:\.env$|restic|borg|rclone|backup)/i.test(path);
+
+/** A script that looks beside itself needs its project around it. Returns its facts with the paths that this has on the manager. */
+function placeBesideScript(read: ScriptFacts, file: string, project: string) {
+  const isBeside = (path: string): boolean =>
+    path.startsWith(OWN_FOLDER.slice(0, OWN_FOLDER.indexOf('/', 1)));
+  const here = (path: string): string => resolve(dirname(file), posix.relative(OWN_FOLDER, path));
+  const beside = [...read.reads, ...read.projects].filter(isBeside).map(here);
+  // The smallest folder that has all of it.
+  let folder = dirname(file);
+  while (folder !== project && isWithin(folder, project) && !beside.every((path) => isWithin(path, folder)))
+    folder = dirname(folder);
+  const root = `/opt/${basename(folder)}`;
+  const there = (path: string): string =>
+    isBeside(path) ? posix.join(root, relative(folder, here(path))) : path;
+  const started = [...read.projects, ...Object.values(read.stacks).flat()].filter(isBeside).map(here);
+  const composeFiles = started.flatMap(
+    (path) =>
+      (/\.ya?ml$/.test(path) ? [path] : USUAL.map((one) => join(path, one))).find((one) => existsSync(one)) ??
+      [],
+  );
+  const isNeeded = composeFiles.length > 0 || read.reads.some(isBeside);
+  const stacks = Object.entries(read.stacks).map(([name, paths]) => [name, paths.map(there)] as const);
+  return {
+    script: { ...read, reads: read.reads.map(there), stacks: Object.fromEntries(stacks) },
+    place: (isNeeded ? { [root]: folder } : {}) as Record<string, string>,
+    composeFiles: [...new Set(composeFiles)],
   };
 }
 

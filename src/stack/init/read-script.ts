@@ -1,11 +1,14 @@
 // Reads a runbook as far as `init` needs it: what it expects on the manager, what it starts, and what it asks.
 import { posix } from 'node:path';
+import { OWN_FOLDER, withKnownValues } from './known-values.ts';
 
 export interface ScriptFacts {
-  /** Absolute paths of the manager that it reads before a line writes them, in this order. */
+  /** Absolute paths of the manager that it reads before a line writes them, in this order. They may begin at `OWN_FOLDER`. */
   readonly reads: readonly string[];
   /** Files of `docker stack deploy`, by the name of the stack. */
   readonly stacks: Readonly<Record<string, readonly string[]>>;
+  /** The files that `docker compose` is given, or the folders that it runs in. */
+  readonly projects: readonly string[];
   /** Whether it uses `docker compose`. */
   readonly composes: boolean;
   /** Of `docker run`, `create` and `pull`. */
@@ -18,6 +21,9 @@ export interface ScriptFacts {
 const FLAGS =
   /^(?:-[itdP]+|--(?:rm|init|interactive|tty|detach|privileged|publish-all|read-only|no-healthcheck|quiet))$/;
 const PATH = String.raw`/[\w.@+-][\w.@+/-]*`;
+/** The program of sed and the words of echo have slashes, too. */
+const TEXTS =
+  /(?<=\b(?:sed|awk|[ef]?grep|jq|tr|echo|printf)\s+(?:-\w+\s+)*)(?:'[^']*'|"(?:[^"$]|\$(?!\())*"|s\/\S+)/g;
 const WRITES = new RegExp(
   String.raw`(?:\bmkdir\s+(?:-\S+\s+)*|\btouch\s+|\btee\s+(?:-a\s+)?|>>?\s*|--target[\s=]|\bmktemp\b.*\s)["']?(?<path>${PATH})`,
   'g',
@@ -26,22 +32,27 @@ const WRITES = new RegExp(
 /** @param script as bash runs it: see `readRunbook` */
 export function readScript(script: string): ScriptFacts {
   // A command may be on several lines.
-  const commands = script
-    .replaceAll(/\\\n\s*/g, ' ')
-    .split('\n')
-    .map((line) => line.replace(/(?:^|\s)#.*/, ''));
+  const commands = withKnownValues(
+    script
+      .replaceAll(/\\\n\s*/g, ' ')
+      .split('\n')
+      .map((line) => line.replace(/(?:^|\s)#.*/, '')),
+  );
   const reads: string[] = [];
   const written: string[] = [];
   const images: string[] = [];
   const stacks: Record<string, string[]> = {};
   const typed: (string | undefined)[] = [];
-  let folder = '/root';
+  const projects: string[] = [];
+  let folder = OWN_FOLDER;
   for (const [index, command] of commands.entries()) {
     const [, to] = /^\s*cd\s+["']?(\/[^\s"';&]+)/.exec(command) ?? [];
     if (to !== undefined) folder = to;
+    const [, file] = /\bdocker[ -]compose\b.*?\s(?:-f|--file)[\s=]+["']?([^\s"'$]+)/.exec(command) ?? [];
+    if (/\bdocker[ -]compose\b/.test(command)) projects.push(posix.resolve(folder, file ?? ''));
     const own = [...command.matchAll(WRITES)].flatMap(({ groups }) => groups?.['path'] ?? []);
-    const onManager = withoutContainers(command, images);
-    const named = [...onManager.matchAll(new RegExp(String.raw`(?<![\w.:/$}*@-])${PATH}`, 'g'))];
+    const onManager = withoutContainers(command, images).replaceAll(TEXTS, '');
+    const named = [...onManager.matchAll(new RegExp(String.raw`(?<![\w.:/$})*@-]|[\w})]["'])${PATH}`, 'g'))];
     reads.push(
       ...named.flatMap(({ 0: path, index }) => {
         const known = [...written, ...own].some((one) => `${path}/`.startsWith(`${one.replace(/\/$/, '')}/`));
@@ -67,6 +78,7 @@ export function readScript(script: string): ScriptFacts {
   }
   return {
     reads: [...new Set(reads)],
+    projects: [...new Set(projects)],
     stacks,
     composes: /\bdocker[ -]compose\b/.test(commands.join('\n')),
     images: [...new Set(images)],

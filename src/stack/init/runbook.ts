@@ -11,6 +11,7 @@ import { proposeExpectations } from './expect.ts';
 import { type FoundRunbook, isBackup } from './find-runbook.ts';
 import { findMissingEntries } from './propose.ts';
 import { proposeRestore } from './restore-entries.ts';
+import { proposeTyped } from './typed-entries.ts';
 
 const SECRET = /pass(?:word|phrase|wd)?|secret|token|key|credential|\.env$/i;
 
@@ -104,8 +105,9 @@ export async function proposeRunbookDrill(
   if (envFile !== undefined) text.add({ name: 'env', value: envFile });
   else text.addAll('env', proposeVariables(stack, variables));
   text.add({ name: 'from', value: sources.from, todo: sources.todo });
-  text.addAll('restore', proposed.restore);
-  text.addAll('runbook', proposed.runbook);
+  const typed = proposeTyped(found, sources);
+  text.addAll('restore', [...typed.restore, ...proposed.restore]);
+  text.addAll('runbook', [...proposed.runbook, ...typed.runbook]);
   // What a drill would restore by itself shows what can be asked.
   const restored = proposeRestore(stack, sources, await findMissingEntries(stack, stored));
   const expected = proposeExpectations(stack, restored, sources).map((one) => guess(one, stack, sources));

@@ -7,17 +7,23 @@ import type { PlannedRunbook } from './plan.ts';
 import type { Ended } from './run.ts';
 import { shownRunbook } from './shown-line.ts';
 
+const SKIPPED: Readonly<Record<string, string>> = {
+  'another section': 'this block did not run: it is in another section',
+  'no language': 'this block did not run: it names no language',
+};
+
 export function factOf(
   runbook: PlannedRunbook,
-  { exitCode, seconds, traced }: Ended,
+  { exitCode, seconds, traced, needed }: Ended,
   trouble: readonly Trouble[],
   foreign: readonly Foreign[],
 ): RunbookFact {
-  const { name: file, digest, steps, lines } = runbook;
+  const { name: file, digest, steps, lines, skipped = [] } = runbook;
   const written = shownRunbook(runbook).slice(0, lines.at(-1) === '' ? -1 : undefined);
   return {
     ...{ file, digest, exitCode, steps: [...steps] },
     seconds: roundToThousandths(seconds),
+    ...(needed && { programs: [...needed] }),
     lines: written.map((text, index) => {
       const line = index + 1;
       const run = traced.lines.find((one) => one.line === line);
@@ -25,7 +31,8 @@ export function factOf(
       const names = foreign.filter((one) => one.line === line).map(({ what }) => what);
       const note =
         trouble.find((one) => one.line === line)?.note ??
-        (names.length > 0 ? `it names ${names.join('; and ')}` : undefined);
+        (names.length > 0 ? `it names ${names.join('; and ')}` : undefined) ??
+        SKIPPED[skipped.find((one) => one.line === line)?.because ?? ''];
       return {
         ...{ line, text, times: run?.times ?? 0 },
         seconds: run ? roundToThousandths(run.seconds) : null,

@@ -17,6 +17,7 @@ import type { BroughtAlong } from './brought-along.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { type Ended, runOnManager } from './run.ts';
 import { withoutPlaced } from './said.ts';
+import { startEmpty } from './start-empty.ts';
 
 export interface FollowedRunbook {
   readonly runbook: PlannedRunbook;
@@ -31,7 +32,8 @@ const LONGEST_SILENCE = minutes(10);
 
 /**
  * 1. Puts the backup where the runbook looks for it, and what people bring to the manager.
- * 2. Runs it.
+ * 2. Starts the services, if it expects them to run.
+ * 3. Runs it.
  * @param options.limit RTO of the drill, if it has one
  * @throws DrillError `runbook-stopped`: a finding, unless the lab can't do what a line wants
  */
@@ -44,12 +46,15 @@ export async function followRunbook(
     foreign,
     limit,
     onArtifact,
+    starts,
   }: {
     readonly runbook: PlannedRunbook;
     readonly broughtAlong: BroughtAlong;
     readonly foreign: readonly Foreign[];
     readonly limit: Seconds | undefined;
     readonly onArtifact: OnArtifact;
+    /** As `commandToStart` returns it. */
+    readonly starts: string | undefined;
   },
 ): Promise<FollowedRunbook> {
   const entries = new Map<string, RestoredEntry>();
@@ -65,14 +70,16 @@ export async function followRunbook(
   await bring(session, runbook, broughtAlong);
   const limits = { patience: seconds(Math.min(LONGEST_SILENCE, limit ?? LONGEST_SILENCE)), limit };
   const paths = [...stored.flatMap(({ target }) => pathOf(target)), ...Object.keys(runbook.fields.place)];
-  const follow = async (): Promise<Ended> =>
-    withoutSaid(await runOnManager(session, runbook, { paths, limits }), broughtAlong);
-  const ended = await step(`follow ${runbook.name}`, follow);
+  const follow = async (script = runbook): Promise<Ended> =>
+    withoutSaid(await runOnManager(session, script, { paths, limits }), broughtAlong);
+  if (starts !== undefined)
+    await step('start the services without data', () => startEmpty(session, runbook, starts, follow));
+  const ended = await step(`follow ${runbook.name}`, () => follow());
   const trouble = findTrouble(runbook, ended);
   reportFact({ event: 'runbook', ...factOf(runbook, ended, trouble, foreign) });
   const worksAgain = async (): Promise<boolean> => {
     if (ended.stopped !== undefined || trouble.some(({ isOfLab }) => isOfLab)) return false;
-    const again = await step(`follow ${runbook.name} a second time`, follow);
+    const again = await step(`follow ${runbook.name} a second time`, () => follow());
     return isComplete(runbook, again) && findTrouble(runbook, again).length === 0;
   };
   if (!isComplete(runbook, ended)) {
@@ -89,6 +96,7 @@ function withoutSaid(ended: Ended, { secrets }: BroughtAlong): Ended {
   const failures = traced.failures.map((one) => ({
     ...one,
     ...(one.said !== undefined && { said: withoutPlaced(one.said, secrets) }),
+    ...(one.told !== undefined && { told: withoutPlaced(one.told, secrets) }),
   }));
   return { ...ended, said: withoutPlaced(said, secrets), traced: { ...traced, failures } };
 }
@@ -121,13 +129,13 @@ export async function proveNothingRuns(session: Session): Promise<ProofRow[]> {
 /** Also where the drill does not say so, the runbook itself is there. */
 async function bring(
   { swarm }: Session,
-  { path, file, script, steps }: PlannedRunbook,
+  { path, file, script, steps, fields }: PlannedRunbook,
   { files, values }: BroughtAlong,
 ): Promise<void> {
-  const isPage = steps.length > 0;
-  const own = isPage ? [] : [{ path, from: file, mode: 0o755 }];
-  await copyFiles(swarm.nodes[0] as Node, [...files, ...own], {
+  const isAsWritten = steps.length === 0 && fields.values === undefined;
+  const own = isAsWritten ? [{ path, from: file, mode: 0o755 }] : [];
+  await copyFiles(swarm.nodes[0] as Node, [...files.filter((one) => one.path !== path), ...own], {
     ...values,
-    ...(isPage && { [path]: script }),
+    ...(!isAsWritten && { [path]: script }),
   });
 }

@@ -1,12 +1,14 @@
 // Says what went wrong in a runbook, line by line, and whether that is its own fault or one of the lab.
 import { formatSeconds } from '../../support/clock.ts';
 import { DrillError, finding } from '../../support/errors.ts';
+import { yamlLine } from '../../support/yaml.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { limitOfLab } from './limits.ts';
 import type { Ended } from './run.ts';
-import { reasonSaid } from './said.ts';
-import { quoteLine, shownRunbook } from './shown-line.ts';
+import { reasonSaid, reasonTold } from './said.ts';
+import { quoteLine, shownLines, shownRunbook } from './shown-line.ts';
 import type { Failure } from './trace.ts';
+import { ScriptText } from './asked.ts';
 
 export interface Trouble {
   readonly line: number;
@@ -35,13 +37,12 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
   const where = (line: number): string => `line ${line}: ${quoteLine(shown[line - 1])}`;
   const known = traced.failures.filter(({ line }) => !mayFail(runbook, line));
   const last = traced.last ?? 1;
-  const hasFailed = exitCode !== null && exitCode !== 0;
+  const hasFailed = exitCode !== null && exitCode !== 0 && !traced.isComplete;
   const found = known.map((failure, index): Trouble => {
-    const own = runbook.lines[failure.line - 1] ?? '';
     const isEnd = hasFailed && index === known.length - 1 && failure.line === last;
     const note = isEnd ? 'the runbook ended here' : 'the script went on';
     return {
-      ...describe(failure, { where: where(failure.line), own, more: isEnd ? '' : `, and ${note}` }),
+      ...describe(runbook, failure, where(failure.line), isEnd ? '' : `, and ${note}`),
       note,
     };
   });
@@ -58,30 +59,40 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
   const isExplained = found.at(-1)?.note === 'the runbook ended here' || mayFail(runbook, last);
   if (hasFailed && !isExplained)
     found.push({
-      ...describe(
-        { line: last, exitCode, said: ended.said },
-        { where: where(last), own: runbook.lines[last - 1] ?? '', more: '' },
-      ),
+      ...describe(runbook, { line: last, exitCode, said: ended.said }, where(last), ''),
       note: 'the runbook ended here',
     });
   return found;
 }
 
-/** @param options.own the line itself */
+const IN_CONTAINER = /(?:\bdocker\b|\$\{?\w*(?:DC|COMPOSE|DOCKER)\w*)[^|;&]*\s(?:exec|run)\s/i;
+const REMOVES =
+  /\bdocker\s+(?:(?:container|image|volume|network|secret|config|service|stack)\s+)?(?:rm|rmi|remove|stop|kill)\b/;
+const NEVER_THERE =
+  /no such (?:volume|container|image|network|secret|config|service)|not found|nothing found in stack/i;
+
+/** @param where its line, for people @param more what the script did then */
 function describe(
-  { line, exitCode, said = '', inside }: Failure,
-  { where, own, more }: { readonly where: string; readonly own: string; readonly more: string },
+  { lines, path }: PlannedRunbook,
+  { line, exitCode, said = '', told = '', inside, command }: Failure,
+  where: string,
+  more: string,
 ): Omit<Trouble, 'note'> {
-  const limit = limitOfLab(exitCode, said);
-  const reason = limit ?? reasonSaid(said, own);
-  const script = inside === undefined ? '' : ` (${inside})`;
-  const text = `${where} ended with ${exitCode}${script}${more}${reason === undefined ? '' : `: ${reason}`}`;
+  const own = command ?? new ScriptText(lines).whole(line).text;
+  const limit = limitOfLab(exitCode, said, IN_CONTAINER.test(own) && !said.includes(`${path}: `));
+  const reason = limit ?? reasonSaid(said, own) ?? reasonTold(told);
+  const [removes] = (NEVER_THERE.test(said) && REMOVES.exec(own)) || [];
+  const advice =
+    removes &&
+    `. A new machine does not have it either: if that is fine, add \`${yamlLine({ 'may-fail': [removes] })}\` to \`runbook\``;
+  const place = inside ?? (command && quoteLine(shownLines([command])[0]));
+  const text = `${where} ended with ${exitCode}${place ? ` (${place})` : ''}${more}${reason === undefined ? '' : `: ${reason}`}${advice ?? ''}`;
   return { line, text, exitCode, isOfLab: limit !== undefined };
 }
 
 /** Whether the runbook came to its end. */
 export const isComplete = (runbook: PlannedRunbook, { exitCode, traced }: Ended): boolean =>
-  exitCode === 0 || (exitCode !== null && mayFail(runbook, traced.last ?? 1));
+  exitCode === 0 || traced.isComplete === true || (exitCode !== null && mayFail(runbook, traced.last ?? 1));
 
 /** Something was not ready yet, such as a database server that was still starting. */
 export const WORKS_AGAIN = 'no line fails when it is followed a second time';

@@ -24,8 +24,9 @@ const KILLED = [130, 137, 143];
 /**
  * Returns why the error says nothing about the runbook, with what to do; undefined if it does.
  * @param said what the command has printed
+ * @param isInContainer whether it is about a container that the runbook has started: that is the same in production
  */
-export function limitOfLab(exitCode: number, said = ''): string | undefined {
+export function limitOfLab(exitCode: number, said = '', isInContainer = false): string | undefined {
   const { image, other = image } = IMAGE.exec(said)?.groups ?? {};
   if (other !== undefined)
     return `the lab does not have the image ${other}: add it to \`pulls\` in \`runbook\``;
@@ -34,10 +35,11 @@ export function limitOfLab(exitCode: number, said = ''): string | undefined {
     if (found)
       return `there is no way out of the lab${found.groups?.['host'] ? ` to ${found.groups['host']}` : ''}`;
   }
-  const { program } = (exitCode === 127 && PROGRAM.exec(said)?.groups) || {};
-  if (program !== undefined) return `the lab does not have the program ${program}`;
+  const { program } = (exitCode === 127 && !isInContainer && PROGRAM.exec(said)?.groups) || {};
+  if (program !== undefined)
+    return `the lab does not have the program ${program}: add its Debian package to \`packages\` in \`runbook\``;
   if (ENGINE.test(said)) return 'no engine answers there in the lab';
-  if (KERNEL.test(said))
+  if (KERNEL.test(said) && !isInContainer)
     return 'the lab lets nobody change the machine itself, such as its kernel or its systemd';
   if (isOfMachine(said)) return 'the machine of the lab is full';
   return KILLED.includes(exitCode) ? 'it was ended from outside' : undefined;

@@ -29,16 +29,33 @@ export async function planRunbook(fields: RunbookFields, base: string): Promise<
     throw usage(`runbook.run: ${fields.run}: ${systemReason(error)}`, 'Correct the path.');
   });
   const name = posix.basename(file);
-  const runbook = readRunbook(name, text);
+  const runbook = readRunbook(name, text, fields);
   const isPage = runbook.steps.length > 0;
   const path = isPage ? `/root/${name}.sh` : ((await findPlaced(file, fields, base)) ?? `/root/${name}`);
-  // Where `sh` is another shell than bash, it would leave no trace.
-  const isForShell = !/^#!/.test(runbook.script) || /^#!.*\b(?:ba|da)?sh\b/.test(runbook.script);
-  return { ...runbook, fields, file, name, path, argv: isForShell ? ['bash', path] : [path] };
+  return {
+    ...runbook,
+    fields,
+    file,
+    name,
+    path,
+    argv: [...(isPage ? ['bash'] : interpreterOf(name, text)), path],
+  };
 }
 
-/** Returns where `place` puts the script: it may look for other files beside itself. */
-async function findPlaced(file: string, { place }: RunbookFields, base: string): Promise<string | undefined> {
+/** Returns what runs a script, as the kernel reads its first line: a program, and all the rest as one argument. */
+export function interpreterOf(name: string, text: string): string[] {
+  const [, program, argument] = /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(text) ?? [];
+  if (program !== undefined) return argument ? [program, argument] : [program];
+  if (/^(?:GNU)?makefile$|\.mk$/i.test(name)) return ['make', '-f'];
+  return name.endsWith('.py') ? ['python3'] : ['bash'];
+}
+
+/** Returns where `place` puts a file of this machine. A script may look for other files beside itself. */
+export async function findPlaced(
+  file: string,
+  { place }: RunbookFields,
+  base: string,
+): Promise<string | undefined> {
   const real = await realpath(file);
   for (const [path, from] of Object.entries(place)) {
     if (typeof from !== 'string') continue;

@@ -1,7 +1,7 @@
 // Notices a runbook that hangs: no command has ended, no service has changed, and nothing on the node moves data.
 import { monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import type { Node } from '../../swarm/node/node.ts';
-import type { TraceEvent } from './trace.ts';
+import type { TraceEvent } from './events.ts';
 
 /** In bytes between two looks. An engine that only waits moves less. */
 const MOVES_DATA = 5_000_000;

@@ -11,9 +11,11 @@ import { hasEsp, hasIpvs } from '../../swarm/node/kernel.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { isWithin } from '../places/project.ts';
 import type { Session } from '../deploy/session.ts';
+import { managerWith } from '../../lab/image/recipes.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { type Limits, Progress } from './progress.ts';
-import { type Traced, readTrace, TraceReader } from './trace.ts';
+import { TraceReader } from './events.ts';
+import { readTrace, type Traced } from './trace.ts';
 
 export interface Ended {
   /** Null if it was stopped. */
@@ -24,6 +26,8 @@ export interface Ended {
   readonly said: string;
   /** Why it was stopped: it hung, or asked for an answer that the drill does not have. */
   readonly stopped?: 'hangs' | 'asks';
+  /** Programs that it has started on the manager, and that not every machine has. */
+  readonly needed?: readonly string[];
   /** What is not as the runbook wants it, one sentence each. */
   readonly differences: readonly string[];
 }
@@ -35,7 +39,7 @@ const SHARED = [
 ];
 
 const OWN = '/run/drill';
-const FILES = ['engine.py', 'terminal.py', 'trace.sh'];
+const FILES = ['engine.py', 'programs.py', 'terminal.py', 'trace.sh'];
 const readOwn = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
 
 const BETWEEN_LOOKS = seconds(5);
@@ -55,13 +59,14 @@ export async function runOnManager(
     nodes: swarm.nodes.map(({ name }) => name),
     leftOut: [...leftOut],
     tool: TOOL_LABEL,
-    answers: runbook.fields.answers,
+    socket: `${OWN}/engine.sock`,
+    ...settingsOf(runbook),
   };
   const id = await createTool(
     engine,
     {
-      image: swarm.imageOf('manager'),
-      argv: ['python3', `${OWN}/terminal.py`, ...runbook.argv],
+      image: swarm.imageOf(managerWith(runbook.fields.packages).role),
+      argv: ['python3', `${OWN}/terminal.py`],
       network: 'host',
       volumes: {
         ...Object.fromEntries([...SHARED, ...others].map((path) => [path, path])),
@@ -91,6 +96,12 @@ export async function runOnManager(
     await removeTool(engine, id);
   }
 }
+
+/** What terminal.py needs to know of a runbook. */
+export const settingsOf = ({ argv, path, fields }: PlannedRunbook): object => ({
+  ...{ argv, path },
+  ...{ answers: fields.answers, arguments: fields.arguments ?? [] },
+});
 
 async function follow(node: Node, id: string, runbook: PlannedRunbook, limits: Limits): Promise<Ended> {
   const { containers } = node.engine;
@@ -125,21 +136,30 @@ async function follow(node: Node, id: string, runbook: PlannedRunbook, limits: L
   currentSignal().throwIfAborted();
   if (hangs) await watching;
   const taken = monotonic() - began;
-  const facts = readFacts(running.stderr());
-  const asks = facts.some((fact) => 'asks' in fact);
-  if (!hangs && !asks && !facts.some((fact) => 'ended' in fact))
+  const reported = running.stderr();
+  if (!hangs && !readFacts(reported).some((fact) => 'ended' in fact || 'asks' in fact))
     throw labFailure(`the lab could not run ${runbook.name} to its end (exit code ${exitCode})`, {
       code: 'runbook-not-run',
       node: node.name,
-      output: running.stderr(),
+      output: reported,
     });
-  const first = reader.events[0]?.at ?? 0;
+  return readEnd(runbook, reader, { reported, exitCode: hangs ? null : exitCode, seconds: taken });
+}
+
+/** @param ran.reported what terminal.py wrote to its standard error @param ran.exitCode null if it hung */
+export function readEnd(
+  { path, script }: Pick<PlannedRunbook, 'path' | 'script'>,
+  { events, said }: TraceReader,
+  ran: Pick<Ended, 'exitCode' | 'seconds'> & { readonly reported: string },
+): Ended {
+  const facts = readFacts(ran.reported);
+  const stopped = ran.exitCode === null ? 'hangs' : facts.some((fact) => 'asks' in fact) ? 'asks' : undefined;
+  const exitCode = stopped ? null : ran.exitCode;
+  const until = (events[0]?.at ?? 0) + ran.seconds;
   return {
-    exitCode: hangs || asks ? null : exitCode,
-    seconds: taken,
-    traced: readTrace(reader.events, runbook.path, lines, first + taken),
-    said: reader.said,
-    ...(hangs || asks ? { stopped: hangs ? 'hangs' : 'asks' } : {}),
+    ...{ exitCode, seconds: ran.seconds, said, ...(stopped && { stopped }) },
+    traced: readTrace(events, { script: path, lines: script.split('\n'), until, exitCode, said }),
+    needed: facts.flatMap((fact) => ('needed' in fact ? fact.needed : [])).sort(),
     differences: [
       ...new Set(facts.flatMap((fact) => ('adapted' in fact ? `${fact.service}: ${fact.adapted}` : []))),
     ],
@@ -148,6 +168,7 @@ async function follow(node: Node, id: string, runbook: PlannedRunbook, limits: L
 
 type Fact =
   | { readonly adapted: string; readonly service: string }
+  | { readonly needed: string }
   | { readonly asks: number }
   | { readonly ended: number };
 

@@ -1,5 +1,6 @@
 // What a failed command of a runbook said itself. The terminal also shows rows, names and passwords: of all that, one line may be kept.
 import { lastLine, reasonIn } from '../../support/program/command-reason.ts';
+import { harmless } from '../../support/said/sentence.ts';
 
 /** Whoever begins a line with it complains. */
 const COMPLAINS = /^(?:\S*error\b|fatal|failed|panic|exception|cannot|can't|could not|unable|no such)/i;
@@ -9,17 +10,44 @@ const HAS_NO_READER =
 /** Colours, and what a program wrote over. */
 const CONTROLS = /\u001B\[[\d;?]*[a-zA-Z]|^.*\r(?!$)/gm;
 
+/** A shell says so itself when it can't open or start something: `/opt/restore.sh: line 3: `. */
+const OF_SHELL = /^\S*(?:\/\S+|\.sh): (?:line )?\d+: /;
+/** These are called otherwise in their messages. */
+const SPEAKS_AS: Readonly<Record<string, string>> = {
+  ...{ gunzip: 'gzip', zcat: 'gzip', unxz: 'xz', xzcat: 'xz', bzcat: 'bzip2', bunzip2: 'bzip2' },
+  ...{ unzstd: 'zstd', zstdcat: 'zstd', mysql: 'mariadb' },
+};
+
+const linesOf = (said: string): string[] =>
+  said
+    .replaceAll(CONTROLS, '')
+    .replaceAll('\r', '')
+    .split('\n')
+    .map((line) => line.trim());
+
 /** Returns undefined where nothing shows that a line is an error, and no row. @param text the line of the runbook */
 export function reasonSaid(said: string, text: string): string | undefined {
-  const all = said.replaceAll(CONTROLS, '').replaceAll('\r', '').split('\n');
-  const lines = all.filter((line) => !HAS_NO_READER.test(line.trim()));
-  const programs = new Set(text.match(/[a-z][\w.+-]*/gi));
-  const programOf = (line: string): string => /^([\w.+-]+)(?:\[\d+\])?:/.exec(line.trim())?.[1] ?? '';
+  const lines = linesOf(said)
+    .map((line) => line.replace(/^tar \(child\):/, 'tar:'))
+    .filter((line) => !HAS_NO_READER.test(line) && !line.startsWith('tar: Child returned'));
+  const ofShell = lines.findLast((line) => OF_SHELL.test(line));
+  if (ofShell !== undefined) return lastLine(ofShell.replace(OF_SHELL, ''));
+  const programs = new Set(text.match(/[a-z][\w.+-]*/gi)?.flatMap((word) => [word, SPEAKS_AS[word] ?? word]));
+  const programOf = (line: string): string => /^([\w.+-]+)(?:\[\d+\])?:/.exec(line)?.[1] ?? '';
   const own = lines.filter((line) => programs.has(programOf(line)));
   const program = programOf(own.at(-1) ?? '');
   return own.length > 0
     ? reasonIn(program, own.join('\n'))
-    : lastLine(lines.filter((line) => COMPLAINS.test(line.trim())).join('\n'));
+    : lastLine(lines.filter((line) => COMPLAINS.test(line)).join('\n'));
+}
+
+/** Returns what may be shown of the words with which a script has given up: its complaint, or else its last line. */
+export function reasonTold(told: string): string | undefined {
+  const lines = linesOf(told).filter(Boolean);
+  const complaint = lines.find((line) =>
+    /\b(?:error|fatal|fail(?:ed|ure)?|usage|not?|missing|cannot)\b/i.test(line),
+  );
+  return harmless(complaint ?? lines.at(-1) ?? '') || undefined;
 }
 
 /** Removes what people bring along as a secret: a command may print it. */

@@ -1,6 +1,8 @@
-// What bash wrote while it ran a runbook: how long each line took, and which commands failed without the script noticing.
-
-import { isExpected } from './asked.ts';
+// What a runbook did, by its lines: how long each took, and which failed.
+import { ScriptText } from './asked.ts';
+import { type Blamed, explainEnd, findFailure } from './blame.ts';
+import { type RanCommand, readCommands } from './commands.ts';
+import { KEPT, type TraceEvent } from './events.ts';
 
 export interface LineRun {
   /** In the runbook, from 1. */
@@ -10,12 +12,17 @@ export interface LineRun {
   readonly times: number;
 }
 
+/** Never show its texts as they are: they may have rows and passwords. */
 export interface Failure {
   readonly line: number;
   /** Of the command, or the first other than 0 in a pipe. */
   readonly exitCode: number;
-  /** What the command printed last, if anything. Never show it as it is: it may have rows and passwords. */
+  /** What the command printed last, if anything. */
   readonly said?: string;
+  /** What the script itself has said of it before it gave up. */
+  readonly told?: string;
+  /** The command, if it does not stand on that line. */
+  readonly command?: string;
   /** The script that the runbook has started, if the command stands there: `migrate.sh, line 3`. */
   readonly inside?: string;
 }
@@ -24,142 +31,110 @@ export interface Traced {
   readonly lines: readonly LineRun[];
   /** In the order in which they came. */
   readonly failures: readonly Failure[];
-  /** The line that runs, or ran when the trace ended. */
+  /** The line that runs, or is why the runbook has ended. */
   readonly last: number | undefined;
+  /** Set if its exit code is no error: it is the answer to a question on its last line, or that of its cleanup. */
+  readonly isComplete?: true;
 }
 
-export interface TraceEvent {
-  readonly kind: string;
-  /** In seconds since 1970. */
-  readonly at: number;
-  readonly process: string;
-  readonly line: number;
-  /** Of the command before, one for each part of its pipe. */
-  readonly codes: readonly number[];
-  readonly source: string;
-  /** What the terminal has shown since the event before: its end. */
+export interface Followed {
+  /** Path of the runbook on the manager. */
+  readonly script: string;
+  readonly lines: readonly string[];
+  /** When it ended or was stopped, in seconds since 1970. */
+  readonly until: number;
+  /** Null if it was stopped. */
+  readonly exitCode: number | null;
+  /** What the terminal has shown after the last event. */
   readonly said: string;
 }
 
-/** A program whose output nobody reads any longer ends with it: `yes | head`. */
-const NO_READER = 141;
+/** Commands. Behind `exec > >(tee log)`, what one prints comes a moment later. */
+const LATE = 8;
 
-/** In characters. The reason for an error is in the last lines. */
-const KEPT = 4000;
+export function readTrace(events: readonly TraceEvent[], followed: Followed): Traced {
+  const { script, exitCode, until } = followed;
+  const text = new ScriptText(followed.lines);
+  const textOf = (source: string): ScriptText | undefined => (source === script ? text : undefined);
+  const { commands, end } = readCommands(events, ({ source, line, command }) =>
+    Boolean(textOf(source)?.continuesPipe(line, command)),
+  );
+  /** For each command, the line of the runbook itself that runs: it may have started another script. */
+  const ownLines = new Map<RanCommand, number | undefined>();
+  let own: number | undefined;
+  for (const one of commands)
+    ownLines.set(one, (own = one.source === script && one.line > 0 ? one.line : own));
+  const afterEnd =
+    events.flatMap(({ at, said }) => (end && at > end.at ? said : [])).join('') + followed.said;
+  const isLate = followed.lines.some((line) => /\bexec\s.*>\s*>\(/.test(line));
 
-const KINDS = ['before\t', 'failed\t', 'ended\t'];
+  const toFailure = (
+    { command, line, source, exitCode: code, ...blamed }: Blamed,
+    index: number,
+  ): Failure => {
+    const later = commands.slice(index + 1, index + LATE).map((one) => one.said);
+    const late =
+      (isLate || !end) && index + LATE >= commands.length ? [...later, afterEnd] : isLate ? later : [];
+    const said = (blamed.said + late.join('')).slice(-KEPT).trim();
+    const isHere = source === script && line > 0;
+    const name = source.split('/').at(-1);
+    return {
+      line: isHere ? line : (ownLines.get(command) ?? 1),
+      exitCode: code,
+      ...(said !== '' && { said }),
+      ...(blamed.told.trim() !== '' && { told: blamed.told.trim() }),
+      ...(!isHere && { command: command.text }),
+      ...(source !== script && name && line > 0 && { inside: `${name}, line ${line}` }),
+    };
+  };
 
-/** Reads what a terminal shows piece by piece, since a command may print more than fits into memory. */
-export class TraceReader {
-  readonly events: TraceEvent[] = [];
-  /** What it has shown since the last event. */
-  said = '';
-  #rest = '';
-
-  read(text: string): void {
-    const parts = (this.#rest + text).split('\0');
-    this.#rest = parts.pop() ?? '';
-    for (const part of parts) {
-      const event = parse(part, this.said);
-      if (event) this.events.push(event);
-      this.said = event ? '' : (this.said + part).slice(-KEPT);
-    }
-    // It may be the beginning of an event, which is never as long.
-    if (this.#rest.length <= KEPT && KINDS.some((kind) => kind.startsWith(this.#rest.slice(0, kind.length))))
-      return;
-    this.said = (this.said + this.#rest).slice(-KEPT);
-    this.#rest = '';
+  const found = new Map<string, Failure>();
+  for (const index of commands.keys()) {
+    const blamed = findFailure(commands, index, textOf);
+    if (!blamed) continue;
+    // A loop may come to the same line again.
+    if (!found.has(placeOf(blamed))) found.set(placeOf(blamed), toFailure(blamed, index));
   }
+  const lines = timeLines(commands, script, end?.at ?? until);
+  const status = end?.status ?? exitCode ?? 0;
+  const newest = commands.at(-1);
+  if (exitCode === null || exitCode === 0 || !newest)
+    return { lines, failures: [...found.values()], last: own };
+  const ending = status === 0 ? undefined : explainEnd(commands, status, textOf);
+  // Outside of bash, the script may have ended by itself after its last program.
+  if (ending && !end && newest.codes.every((code) => code === 0))
+    return { lines, failures: [...found.values()], last: lineIn(followed) ?? own };
+  if (!ending) return { lines, failures: [...found.values()], last: own, isComplete: true };
+  const failure = found.get(placeOf(ending)) ?? toFailure(ending, commands.length - 1);
+  found.delete(placeOf(ending));
+  const told = ending.told.trim();
+  return {
+    lines,
+    failures: [...found.values(), { ...failure, ...(told !== '' && { told }) }],
+    last: failure.line,
+  };
 }
 
-/** @param script path of the runbook as bash has it @param lines of the runbook @param until when it was stopped, in seconds since 1970 */
-export function readTrace(
-  events: readonly TraceEvent[],
-  script: string,
-  lines: readonly string[],
-  until: number,
-): Traced {
-  const main = events[0]?.process;
-  const seconds = new Map<number, Omit<LineRun, 'line'>>();
-  const failures: Failure[] = [];
-  const running = new Map<string, TraceEvent>();
-  /** The line of the runbook itself that runs, also in a subshell, or has started another script. */
-  let own: TraceEvent | undefined;
-  let newest: TraceEvent | undefined;
-  /** What the newest command has printed. */
-  let said = '';
-  /** A function, a subshell and the command in it end with one error. */
-  let isKnown = false;
-  let hasEnded = false;
-  const fail = ({ source, line }: TraceEvent, exitCode = 0, part?: number): void => {
-    if (isKnown || exitCode === 0) return;
-    const ended = { line, exitCode, ...(part !== undefined && { part }) };
-    if (source === script && isExpected(lines, ended)) return;
-    isKnown = true;
-    const where =
-      source === script
-        ? { line }
-        : { line: own?.line ?? 1, inside: `${source.split('/').at(-1)}, line ${line}` };
-    failures.push({ ...where, exitCode, ...(said.trim() !== '' && { said: said.trim() }) });
-  };
-  for (const [index, event] of events.entries()) {
-    const { process, kind, line, codes } = event;
-    const next = events[index + 1];
-    said = (said + event.said).slice(-KEPT);
-    // The last command of a subshell takes its place, and can't report anything.
-    if (kind === 'failed') fail(newest?.process === process ? event : (newest ?? event), codes[0]);
-    if (kind !== 'before' || reports(event, next, 'failed')) continue;
-    const isEnd = reports(event, next, 'ended');
-    const before = running.get(process);
-    if (!isEnd) isKnown = false;
-    // Of a pipe that has failed as a whole, bash says so itself.
-    for (const [part, code] of codes.at(-1) === 0 ? codes.entries() : [])
-      if (before && code !== NO_READER) fail(before, code, part);
-    said = '';
-    if (isEnd && process !== main) continue;
-    if (own && (isEnd || event.source === script)) add(seconds, own.line, event.at - own.at);
-    if (isEnd) {
-      hasEnded = true;
-      continue;
-    }
-    newest = event;
-    running.set(process, event);
-    if (event.source !== script) continue;
+const placeOf = ({ source, line, command }: Blamed): string => `${source}:${line || command.text}`;
+
+/** Returns the line that dash or Python names when it stops. */
+function lineIn({ said, script }: Followed): number | undefined {
+  const named = said
+    .split(script)
+    .slice(1)
+    .map((after) => /^(?:: |", line |: line )(\d+)/.exec(after)?.[1]);
+  const line = named.findLast((one) => one !== undefined);
+  return line === undefined ? undefined : Number(line);
+}
+
+function timeLines(commands: readonly RanCommand[], script: string, until: number): LineRun[] {
+  const own = commands.filter(({ source, line }) => source === script && line > 0);
+  const all = new Map<number, LineRun>();
+  for (const [index, { line, at }] of own.entries()) {
+    const { seconds = 0, times = 0 } = all.get(line) ?? {};
+    const taken = Math.max(0, (own[index + 1]?.at ?? until) - at);
     // Parts of a pipe, and commands behind each other on a line, are one time.
-    if (line !== own?.line) add(seconds, line, 0, 1);
-    own = event;
+    all.set(line, { line, seconds: seconds + taken, times: times + Number(own[index - 1]?.line !== line) });
   }
-  if (own && !hasEnded) add(seconds, own.line, until - own.at);
-  return {
-    lines: [...seconds].map(([line, one]) => ({ line, ...one })).sort((a, b) => a.line - b.line),
-    failures,
-    last: own?.line,
-  };
-}
-
-/** What writes that a command has failed, or that the script ends, is a command, too, and is traced before it. */
-const reports = (
-  { process, line }: TraceEvent,
-  next: TraceEvent | undefined,
-  kind: 'failed' | 'ended',
-): boolean => next?.kind === kind && next.process === process && (kind === 'ended' || next.line === line);
-
-function add(all: Map<number, Omit<LineRun, 'line'>>, line: number, taken: number, times = 0): void {
-  const one = all.get(line) ?? { seconds: 0, times: 0 };
-  all.set(line, { seconds: one.seconds + Math.max(0, taken), times: one.times + times });
-}
-
-const RECORD =
-  /^(?<kind>before|failed|ended)\t(?<at>[\d.,]+)\t(?<process>\d+)\t(?<line>\d*)\t(?<codes>[\d ]*)\t(?<source>[^]*)$/;
-
-function parse(record: string, said: string): TraceEvent | undefined {
-  const found = RECORD.exec(record)?.groups;
-  if (!found) return undefined;
-  const { kind = '', at = '', process = '', line, codes = '', source = '' } = found;
-  return {
-    ...{ kind, process, source, said },
-    at: Number(at.replace(',', '.')),
-    line: Number(line),
-    codes: codes.split(' ').map(Number),
-  };
+  return [...all.values()].sort((a, b) => a.line - b.line);
 }

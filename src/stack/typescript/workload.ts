@@ -47,6 +47,7 @@ import { followRunbook } from '../runbook/follow-runbook.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { listStarted } from '../deploy/containers.ts';
 import { composeImage } from '../../lab/image/recipes.ts';
+import { commandToStart } from '../runbook/start-empty.ts';
 import {
   type ChecksOptions,
   type LeaveOut,
@@ -232,6 +233,7 @@ export class StackWorkload {
       {
         ...{ runbook, limit: undefined, onArtifact: () => undefined },
         broughtAlong: await readBroughtAlong(runbook.fields, { base: this.#base, stacks }),
+        starts: await commandToStart(runbook.fields, { base: this.#base, stacks, env: session.env }),
         foreign: findForeign(runbook, { restore: {}, runbook: runbook.fields }, stacks),
       },
     );

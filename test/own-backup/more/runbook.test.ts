@@ -70,6 +70,16 @@ docker compose up -d
 docker compose exec -T web ls /data
 `;
 
+/** In sh, for a project that runs already. It finds that beside itself, and is told the backup. */
+const RUNNING = `#!/bin/sh
+set -e
+cd "$(dirname "$0")"
+file --brief "$1"
+for client in psql mariadb mysql sqlite3 git rclone jq make python; do "$client" --version; done
+docker buildx version
+docker compose exec -T web tar -xf - -C /data <"$1"
+`;
+
 const HEADINGS = ['Bring the key', 'Say where it runs', 'Make the folder', 'Look at the backup'];
 const PAGE = `# All pages are gone
 
@@ -163,7 +173,18 @@ const LEAKS = [
 
 const undo = new AsyncDisposableStack();
 type Name =
-  'script' | 'page' | 'compose' | 'careless' | 'unanswered' | 'pull' | 'hangs' | 'second' | 'typed' | 'empty';
+  | 'script'
+  | 'page'
+  | 'compose'
+  | 'careless'
+  | 'unanswered'
+  | 'pull'
+  | 'hangs'
+  | 'second'
+  | 'typed'
+  | 'empty'
+  | 'running'
+  | 'inside';
 let reports: Readonly<Record<Name, Report>>;
 /** All files that the drills wrote. */
 let written = '';
@@ -196,12 +217,14 @@ beforeAll(async () => {
         'cp -a /backup/. /data',
       ),
     }),
+    inside: `${COMPOSE_SCRIPT}docker compose exec -T web sh -c 'mariadb shop'\n`,
     // It lists the files, and ends with 0.
     empty: script({ data: UNPACK.replace('-xf', '-tf') }),
   };
   for (const [name, text] of Object.entries(files)) await shop.write(`ops/${name}.sh`, text);
   await shop.write('drills/typed.drill.ts', TYPED);
   await shop.write('ops/page.md', PAGE);
+  await shop.write('deploy/running.sh', RUNNING);
   const drill = (name: string, { runbook, ...changes }: Partial<BackupDrillInput> = {}): Promise<string> =>
     shop.writeDrill(name, {
       stack: { pages: '../deploy/pages.yml' },
@@ -223,6 +246,16 @@ beforeAll(async () => {
         stack: undefined,
         runbook: { run: '../ops/compose.sh', answers: [] },
       }),
+      running: await drill('running', {
+        stack: undefined,
+        runbook: {
+          run: '../deploy/running.sh',
+          arguments: ['/srv/backup/*.tar'],
+          'starts-empty': true,
+          packages: ['file'],
+        },
+      }),
+      inside: await drill('inside', { stack: undefined }),
       careless: await drill('careless'),
       unanswered: await drill('unanswered', { runbook: { run: '../ops/script.sh', answers: [] } }),
       pull: await drill('pull'),
@@ -263,6 +296,18 @@ test('a drill in TypeScript follows a runbook where it would restore', () => {
 
 test('a project of `docker compose` comes back without a stack, and without a swarm', () => {
   expect(reports.compose).toMatchObject({ verdict: 'recovered' });
+});
+
+test('a script in sh gets its argument, services that run, and the programs of a manager', () => {
+  expect(`${reports.running.verdict}: ${reports.running.reason}`).toMatch(/^recovered/);
+  const [runbook] = reports.running.runbooks ?? [];
+  expect(runbook?.programs).toEqual(expect.arrayContaining(['docker', 'file', 'psql', 'rclone']));
+  expect(runbook?.lines[6]).toMatchObject({ line: 7, times: 1 });
+});
+
+test('a program that a container lacks is a mistake of the runbook', () => {
+  expect(reports.inside).toMatchObject({ verdict: 'not-recovered' });
+  expect(reports.inside.reason).toMatch(/^line 7: .*mariadb: not found/);
 });
 
 test('what an empty server answers, too, is no proof', () => {

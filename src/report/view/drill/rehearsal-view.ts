@@ -10,7 +10,7 @@ const MOST_LONGEST = 5;
 
 /** @param number of the runbook on its page, from 1 */
 export function buildRehearsal(runbook: RunbookFact, number: number) {
-  const { file, digest, steps } = runbook;
+  const { file, digest, steps, programs = [] } = runbook;
   const lines = buildLines(runbook, number);
   const failed = lines.filter(({ hasFailed }) => hasFailed);
   const longest = lines
@@ -21,6 +21,7 @@ export function buildRehearsal(runbook: RunbookFact, number: number) {
     id: `rehearsal-${number}`,
     file,
     digest,
+    programs: programs.join(', '),
     outcome: describeOutcome(runbook, lines),
     steps: steps.length > 0 && pluralize(steps.length, 'step'),
     topic: failed.length > 0 ? 'What failed, then what took longest' : 'What took longest',

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Fills each data store, and backs it up twice: /out/whole has everything, and /out/lacking what is left after a loss. /out/forms has other
 # kinds of backups of the whole.
+# shellcheck disable=SC2016,SC2317 # MongoDB has words with a $, and the loop at the end calls each function
 mkdir -p /out/whole /out/lacking /out/forms
 retry() {
   for _ in $(seq 240); do "$@" >/dev/null 2>&1 && return; sleep 0.5; done

@@ -1,7 +1,7 @@
 // What `init --runbook` reads in a script, and what it proposes.
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { initDrill } from '../../../../src/stack/init/init.ts';
 import { readScript } from '../../../../src/stack/init/read-script.ts';
@@ -52,6 +52,9 @@ test.for([
   ['cat /srv/dumps/*.sql | psql', '/srv/dumps'],
   ['read -p "Replace /srv/uploads? "', '/srv/uploads'],
   ['cp /shop-*.sql .', undefined],
+  ['sed "s/SELECT a/b/g" x | sed -n \'/^COPY/p\'; echo "see /docs"', undefined],
+  ['BACKUPS=${BACKUPS:-/srv/dumps}\ncat "$BACKUPS/shop.sql"', '/srv/dumps/shop.sql'],
+  ['cat "$(mktemp -d)/shop.sql" "$WORK"/a.sql', undefined],
   ['pg_dump >/srv/old-$DAY.sql; cat /srv/old-*.sql', undefined],
 ] as const)('a path is that of a file or a folder: %s', ([script, path]) => {
   expect(readScript(script).reads[0]).toBe(path);
@@ -124,4 +127,37 @@ test('a drill of a runbook is not written twice', async () => {
   await write({ 'deploy/shop.yml': 'services: { web: { image: web:1 } }' });
   await propose(script);
   await expect(propose(script)).rejects.toThrow(/\/shop\.drill\.yml: exists$/);
+});
+
+test('a script that looks beside itself gets its project, its dump as an argument, and services that run', async () => {
+  await write({
+    'compose.yml': 'name: notes\nservices: { db: { image: "postgres:17" } }',
+    'stored/notes-2026-12-21.sql':
+      '-- PostgreSQL database dump\nCOPY public.notes (id) FROM stdin;\n1\n\\.\n',
+  });
+  const script =
+    'cd "$(dirname "$0")/.."\n. /etc/restic.env\ndump=$1\ndocker compose exec -T db psql <"$dump"';
+  const { drill } = await propose(script, 'stored');
+  expect(drill.restore).toEqual({ '/srv/backup/': { files: '/notes-*.sql' } });
+  expect(drill.runbook).toMatchObject({
+    place: { [`/opt/${basename(home)}`]: '..', '/etc/restic.env': { command: 'TODO-command' } },
+    arguments: ['/srv/backup/notes-*.sql'],
+    'starts-empty': true,
+  });
+});
+
+test('a page with several procedures gets its section, and its placeholders', async () => {
+  await write({
+    'ops/page.md': '# Backup\n```sh\ncat /srv/a\n```\n# Restore\n```sh\ndocker start <name>\n```\n',
+  });
+  const { file } = await initDrill([], { project: home, runbook: join(home, 'ops/page.md') });
+  const drill = parseYaml(BackupDrill, await readFile(file, 'utf8'), { name: file, hint: '' });
+  expect(drill.runbook).toMatchObject({ section: 'Restore', values: { '<name>': 'TODO-value' } });
+  expect(drill.restore).toEqual({});
+});
+
+test('a page with blocks that name no language gets the section in which they run', async () => {
+  await write({ 'ops/page.md': '# Shop\n## Restore\n```\ncd /opt\n```\n```sh\nls\n```\n' });
+  const { file } = await initDrill([], { project: home, runbook: join(home, 'ops/page.md') });
+  expect(await readFile(file, 'utf8')).toContain('section: Restore\n');
 });

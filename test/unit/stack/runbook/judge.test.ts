@@ -77,3 +77,19 @@ test('a runbook that needs what the lab lacks is not to blame', () => {
   const one = ended({ exitCode: 125, last: 3, failures: [{ line: 3, exitCode: 125, said }] });
   expect(stoppedError(findTrouble(runbook, one))).toMatchObject({ blame: 'lab' });
 });
+
+test.for([
+  [127, 'sh: 1: mariadb: not found'],
+  [1, 'chown: /etc/passwd: Operation not permitted'],
+  [2, 'tar: index.html: Cannot open: Read-only file system'],
+] as const)('a mistake inside a container is the runbook’s: %s %s', ([exitCode, said]) => {
+  const isOfLab = (line: number) =>
+    findTrouble(runbook, ended({ failures: [{ line, exitCode, said }] }))[0]?.isOfLab;
+  expect([isOfLab(3), isOfLab(4)]).toEqual([false, true]);
+});
+
+test('a line that removes what a new machine never had gets the line to add', () => {
+  const failures = [{ line: 1, exitCode: 1, said: 'Error response from daemon: get db: no such volume' }];
+  const [trouble] = findTrouble({ ...runbook, lines: ['docker volume rm db'] }, ended({ failures }));
+  expect(trouble?.text).toContain('may-fail: [ docker volume rm ]');
+});

@@ -1,7 +1,7 @@
 // When a runbook hangs: a long restore does not, and a service that keeps crashing is no progress.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Progress } from '../../../../src/stack/runbook/progress.ts';
-import type { TraceEvent } from '../../../../src/stack/runbook/trace.ts';
+import type { TraceEvent } from '../../../../src/stack/runbook/events.ts';
 import { minutes, seconds } from '../../../../src/support/clock.ts';
 import type { Node } from '../../../../src/swarm/node/node.ts';
 

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { parseRunbook } from '../../../../src/stack/drill-file/definition.ts';
+import { checkTyped } from '../../../../src/stack/runbook/check-typed.ts';
 import { readRunbook } from '../../../../src/stack/runbook/read-runbook.ts';
+import { findArguments } from '../../../../src/stack/runbook/typed.ts';
 
 const PAGE = `# The shop is gone
 
@@ -61,4 +64,108 @@ test('a page without commands is refused', () => {
 test('a script runs as it is', () => {
   const script = '#!/bin/bash\n# ```sh\ntrue\n';
   expect(readRunbook('restore.sh', script)).toMatchObject({ script, steps: [] });
+});
+
+const THREE = `# Backup and restore
+
+## Back up
+
+\`\`\`sh
+pg_dump shop >dump.sql
+\`\`\`
+
+## 2. Restore
+
+\`\`\`
+cd /opt/shop
+\`\`\`
+
+### Load it
+
+\`\`\`sh
+docker exec -i <container> psql <dump.sql
+\`\`\`
+
+It prints:
+
+\`\`\`
+COPY 200
+\`\`\`
+
+Then:
+
+    docker compose up -d
+
+## Upgrade
+
+\`\`\`sh
+docker compose pull
+\`\`\`
+`;
+const commandsOf = (...given: Parameters<typeof readRunbook>) =>
+  readRunbook(...given)
+    .script.split('\n')
+    .filter(Boolean);
+
+test('a section has the blocks below its heading, also those without a language, with values for placeholders', () => {
+  const chosen = { section: 'restore', values: { '<container>': 'db $&' } };
+  expect(commandsOf('a.mdx', THREE, chosen)).toEqual([
+    'cd /opt/shop',
+    'docker exec -i db $& psql <dump.sql',
+    'docker compose up -d',
+  ]);
+  expect(readRunbook('a.md', THREE, chosen).skipped).toEqual(
+    [6, 34].map((line) => ({ line, because: 'another section' })),
+  );
+});
+
+test('without a section, blocks that name no language are named, and do not run', () => {
+  expect(commandsOf('a.md', THREE)).toHaveLength(3);
+  expect(readRunbook('a.md', THREE).skipped).toEqual(
+    [12, 29].map((line) => ({ line, because: 'no language' })),
+  );
+});
+
+test('a section or placeholder that the page lacks is refused', () => {
+  expect(() => readRunbook('a.md', THREE, { section: 'Recover' })).toThrow(
+    'no commands below a heading "Recover"',
+  );
+  expect(() => readRunbook('a.md', THREE, { values: { '<name>': 'db' } })).toThrow(
+    'no command of a.md has <name>',
+  );
+});
+
+test('a page in reStructuredText has blocks and sections, too', () => {
+  const page =
+    'Back up\n=======\n\nType::\n\n   pg_dump shop\n\nRestore\n=======\n\n.. code-block:: bash\n   :caption: As root\n\n   cd /opt\n\n   ls\n\nDone.\n';
+  expect(commandsOf('a.rst', page, { section: 'Restore' })).toEqual(['cd /opt', 'ls']);
+});
+
+test('validate says what the page leaves to people', () => {
+  const fields = parseRunbook({ run: 'a.md' });
+  const needs = checkTyped({
+    ...readRunbook('a.md', THREE),
+    fields,
+    name: 'a.md',
+    file: '',
+    path: '',
+    argv: [],
+  });
+  expect(needs.map(({ subject, detail }) => `${subject}: ${detail}`)).toEqual([
+    'a.md, line 18: has the placeholder <container>',
+    'a.md: has other procedures beside the restore, and all of them would run',
+    'a.md, line 18: needs a service that no line before it starts',
+    'a.md, line 12: this block names no language, and does not run',
+    'a.md, line 29: this block names no language, and does not run',
+  ]);
+});
+
+test.for([
+  ['dump="${1:-}"\nname=$2', ['$1', '$2']],
+  ['day=${1:-today}', []],
+  ['say() { echo "$1"; }\nload() {\n  cat $1\n}\nls | awk \'{ print $1 }\' # $2', []],
+  ['main() {\n  cat "$1"\n}\nmain "$@"', ['$1']],
+] as const)('the arguments that %j needs', ([script, needed]) => {
+  const found = findArguments({ script, steps: [] }).filter(({ isOptional }) => !isOptional);
+  expect(found.map(({ text }) => text)).toEqual(needed);
 });

@@ -1,11 +1,11 @@
 // What a runbook does is read from what bash wrote while it ran.
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readTrace, type Traced, TraceReader } from '../../../../src/stack/runbook/trace.ts';
-import { ROOT } from '../../../support/program.ts';
+import { followHere } from '../../support/follow-here.ts';
+import { ROOT } from '../../support/program.ts';
 
 let home: string;
 beforeAll(async () => {
@@ -18,18 +18,14 @@ const watched = () => ({
   DRILL_TRACE: join(home, 'trace'),
 });
 
-async function run(script: string): Promise<Traced> {
-  const file = join(home, 'restore.sh');
-  const trace = join(home, 'trace');
-  await writeFile(file, script);
-  await writeFile(trace, '');
-  await execa('bash', [file], { env: watched(), reject: false, cwd: home });
-  const reader = new TraceReader();
-  for (const piece of (await readFile(trace, 'utf8')).match(/[^]{1,7}/g) ?? []) reader.read(piece);
-  return readTrace(reader.events, file, script.split('\n'), Date.now() / 1000);
-}
+const run = async (script: string) => (await followHere(home, script)).traced;
 
-const failuresOf = async (script: string) => (await run(script)).failures;
+const failuresOf = async (script: string) =>
+  (await run(script)).failures.map(({ line, exitCode, inside }) => ({
+    line,
+    exitCode,
+    ...(inside && { inside }),
+  }));
 
 describe('a failure that the script does not notice', () => {
   test.for([
@@ -54,6 +50,20 @@ describe('a failure that the script does not notice', () => {
       'set -e\nsh -c "exit 7"\necho never',
       [{ line: 2, exitCode: 7 }],
     ],
+    ['a pipe, with another IFS', "IFS=$'\\n\\t'\ngzip -dc none | cat\ntrue", [{ line: 2, exitCode: 1 }]],
+    [
+      'a command, beside a trap of the script',
+      "trap 'echo oops' ERR\nfalse\ntrue",
+      [{ line: 2, exitCode: 1 }],
+    ],
+    ['a pipe before another one', 'cat none | cat\necho | cat | cat\ntrue', [{ line: 1, exitCode: 1 }]],
+    ['a pipe before a subshell', 'cat none | cat\n(\n  true\n)', [{ line: 1, exitCode: 1 }]],
+    ['the last pipe of a subshell', '(\n  cat none | cat\n)\ntrue', [{ line: 2, exitCode: 1 }]],
+    ['the last pipe of a function', 'f() {\n  cat none | cat\n}\nf\ntrue', [{ line: 2, exitCode: 1 }]],
+    ['a subshell right after an option', 'set -Eu\n(\n  false\n  true\n)', [{ line: 3, exitCode: 1 }]],
+    ['a pipe of two lines', 'cat none |\n  cat\ntrue', [{ line: 1, exitCode: 1 }]],
+    ['what complains before &&', 'cd none && ls\ntrue', [{ line: 1, exitCode: 1 }]],
+    ['a program that sh starts', '#!/bin/sh\nls\nls none\ntrue', [{ line: 3, exitCode: 2 }]],
     [
       'two commands',
       'false\nfalse\ntrue',
@@ -82,6 +92,11 @@ test.for([
   'false && true\ntrue',
   'if false | cat | grep -q x; then true; fi',
   'yes | head -n 1',
+  'set -o pipefail\nyes | head -n 1\ntrue',
+  'if cat none | cat; then true; fi\necho | cat | cat',
+  'f() {\n  cat none | cat\n}\nf || true',
+  'x=$(ls none 2>/dev/null | head -n 1)',
+  '#!/bin/sh\nif ls none; then true; fi\nls none || true',
   'n=0\n((n++))\ntrue',
   'false\nif [ $? -ne 0 ]; then true; fi',
   'ls / | grep none | wc -l\ntrue',

@@ -1,0 +1,71 @@
+// Says before anything starts what a runbook leaves to people, and its drill does not have.
+import type { CheckedNeed } from '../../drill/plan.ts';
+import { yamlLine } from '../../support/yaml.ts';
+import type { PlannedRunbook } from './plan.ts';
+import { findArguments, findNeedOfRunning, findPlaceholders, findRestoreSections } from './typed.ts';
+
+export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
+  const { name, fields, lines, skipped = [] } = runbook;
+  const need = (line: number | undefined, isSure: boolean, detail: string, fix: string): CheckedNeed => ({
+    subject: line === undefined ? name : `${name}, line ${line}`,
+    ...{ state: isSure ? 'missing' : 'unproven', detail, fix, isNotice: true },
+  });
+  const add = (field: Readonly<Record<string, unknown>>): string =>
+    `Add \`${yamlLine(field)}\` to \`runbook\`.`;
+  const [section] = fields.section === undefined ? findRestoreSections(name, lines) : [];
+  const running = fields['starts-empty'] === undefined ? findNeedOfRunning(runbook) : undefined;
+  return [
+    ...findArguments(runbook)
+      .filter(
+        ({ text, isOptional }) => !isOptional && Number(text.slice(1)) > (fields.arguments?.length ?? 0),
+      )
+      // An empty list says that people type none.
+      .filter(() => fields.arguments?.length !== 0)
+      .map(({ line, text }) =>
+        need(
+          line,
+          false,
+          `reads the argument ${text}, and the drill has none for it`,
+          'Write what people type behind its name into `arguments` in `runbook`, or `[]` for nothing.',
+        ),
+      ),
+    ...findPlaceholders(runbook).map(({ line, text }) =>
+      need(
+        line,
+        /^[<{]/.test(text),
+        `has the placeholder ${text}`,
+        add({ values: { [text]: '<what people type>' } }),
+      ),
+    ),
+    ...(section === undefined
+      ? []
+      : [
+          need(
+            undefined,
+            false,
+            'has other procedures beside the restore, and all of them would run',
+            add({ section }),
+          ),
+        ]),
+    ...(running === undefined
+      ? []
+      : [
+          need(
+            running,
+            false,
+            'needs a service that no line before it starts',
+            `${add({ 'starts-empty': true })} With \`false\`, this is not said again.`,
+          ),
+        ]),
+    ...skipped
+      .filter(({ because }) => because === 'no language')
+      .map(({ line }) =>
+        need(
+          line,
+          false,
+          'this block names no language, and does not run',
+          'Begin it with ```sh, or name the `section` that it is in.',
+        ),
+      ),
+  ];
+}

@@ -1,0 +1,124 @@
+// The commands that a runbook has run, with what each printed and how it ended. bash tells that only when the next one begins.
+import { KEPT, type TraceEvent } from './events.ts';
+
+export interface RanCommand extends Pick<
+  TraceEvent,
+  'at' | 'process' | 'line' | 'depth' | 'source' | 'stopsAtError'
+> {
+  /** Its beginning. Never show it as it is. */
+  readonly text: string;
+  /** The calls of the functions that it is in, the outermost first. */
+  readonly callers: readonly RanCommand[];
+  /** The command before it in its shell. */
+  readonly before: RanCommand | undefined;
+  /** Whether it calls a function, whose commands follow. */
+  isCall: boolean;
+  said: string;
+  /** One for each part of the pipe that it ends. */
+  codes: readonly number[];
+  /** Set if it has failed and the script has not asked for that. It may also be the function or subshell that it has ended. */
+  failed?: Pick<TraceEvent, 'line' | 'status' | 'source'>;
+  /** Whether it is the last one of a subshell. */
+  endsSubshell?: boolean;
+}
+
+export interface Ran {
+  readonly commands: readonly RanCommand[];
+  /** When the script was at its end, before its own cleanup, and with which exit code. Undefined if it was stopped, or is no bash. */
+  readonly end: Pick<TraceEvent, 'at' | 'status'> | undefined;
+}
+
+interface Shell {
+  last: RanCommand | undefined;
+  /** As its last event had them, and how many commands have begun since they were new. */
+  codes: string;
+  since: number;
+  /** Only its cleanup runs from then on. */
+  hasEnded: boolean;
+}
+
+/** @param continuesPipe whether the script has a `|` before this command */
+export function readCommands(
+  events: readonly TraceEvent[],
+  continuesPipe: (event: TraceEvent) => boolean,
+): Ran {
+  const commands: RanCommand[] = [];
+  const shells = new Map<string, Shell>();
+  const ofTraps = findThoseOfTraps(events);
+  const [first] = events;
+  const main = first?.kind === 'BEGAN' ? undefined : first?.parent || first?.process;
+
+  /** A pipe that has ended stays in PIPESTATUS while the parts of the next one begin. */
+  const noteCodes = (shell: Shell, event: TraceEvent): void => {
+    const { codes } = event;
+    const isOld =
+      codes.length > 1 &&
+      codes.join() === shell.codes &&
+      (shell.since < codes.length || continuesPipe(event));
+    if (isOld || !shell.last) return;
+    Object.assign(shell, { codes: codes.join(), since: 0 });
+    if (shell.last.codes.length < 2 && !shell.last.isCall) shell.last.codes = codes;
+  };
+
+  for (const event of events) {
+    const { kind, process, at, line, depth, source, stopsAtError, status } = event;
+    const newest = commands.at(-1);
+    if (newest) newest.said = (newest.said + event.said).slice(-KEPT);
+    if (ofTraps.has(event)) continue;
+    const parent = shells.get(event.parent);
+    const isNew = !shells.has(process);
+    const shell = shells.get(process) ?? { last: undefined, codes: '', since: 0, hasEnded: false, ...parent };
+    shells.set(process, shell);
+    if (shell.hasEnded) continue;
+    const { last } = shell;
+    const isEntry = kind === 'DEBUG' && last !== undefined && depth > last.depth;
+    if (isEntry) last.isCall = true;
+    // A subshell begins without an event in its parent.
+    if (!isNew) noteCodes(shell, event);
+    else if (parent && event.codes.length > 1) noteCodes(parent, event);
+    if (isNew) Object.assign(shell, { codes: event.codes.join(), since: 0 });
+
+    if (kind === 'EXIT' && process === main) return { commands, end: { at, status } };
+    if (kind === 'EXIT') {
+      shell.hasEnded = true;
+      if (last?.process === process && event.parent !== '') last.endsSubshell = true;
+    } else if (kind === 'ERR') {
+      // The last command of a subshell takes its place, and can't report anything.
+      const isOwn = event.command === last?.text && !/^\w+=/.test(event.command);
+      const isOfChild = !isOwn && newest !== undefined && newest.process !== process && isBelow(newest, last);
+      const failed = isOfChild ? newest : last;
+      if (failed) failed.failed ??= failed.process === process ? event : { ...failed, status };
+    } else if (kind === 'FAILED' && last) last.failed = event;
+    // bash also says when it enters a function.
+    else if (kind === 'BEGAN' || (kind === 'DEBUG' && !(isEntry && event.command === last.text))) {
+      const above = last ? [...last.callers, last] : [];
+      const callers = above.filter((one) => one.depth < depth);
+      shell.last = {
+        ...{ at, process, line, depth, source, stopsAtError, callers },
+        ...{ text: event.command, before: last, isCall: false, said: '', codes: [] },
+      };
+      shell.since++;
+      commands.push(shell.last);
+    }
+  }
+  return { commands, end: undefined };
+}
+
+/** Whether a subshell has run it since that command began: not a job in the background. */
+function isBelow(command: RanCommand, last: RanCommand | undefined): boolean {
+  let first = command;
+  while (first.before && first.before.process !== last?.process) first = first.before;
+  return first.before === undefined || first.before === last;
+}
+
+/** What writes that a command has failed, or that something ends, is a command, too, and is traced before it. */
+function findThoseOfTraps(events: readonly TraceEvent[]): ReadonlySet<TraceEvent> {
+  const found = new Set<TraceEvent>();
+  const last = new Map<string, TraceEvent>();
+  for (const event of events) {
+    const before = last.get(event.process);
+    if (['ERR', 'RETURN', 'EXIT'].includes(event.kind) && before?.kind === 'DEBUG') found.add(before);
+    last.set(event.process, event);
+  }
+  return found;
+}

@@ -1,0 +1,95 @@
+// Starts the services without their data, for a runbook that expects them to run: on the manager, from the files that people bring there.
+import { dirname } from 'node:path';
+import { reworded, usage } from '../../support/errors.ts';
+import { commandLine } from '../../support/program/shell.ts';
+import type { Node } from '../../swarm/node/node.ts';
+import type { StackFacts } from '../compose/facts.ts';
+import { runsSql } from '../databases/recognise.ts';
+import { copyFiles } from '../deploy/host-files.ts';
+import { awaitServers } from '../deploy/running.ts';
+import { servicesOf, type Session } from '../deploy/session.ts';
+import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
+import { findTrouble, stoppedError } from './judge.ts';
+import { findPlaced, type PlannedRunbook, type RunbookFields } from './plan.ts';
+import { readRunbook } from './read-runbook.ts';
+import type { Ended } from './run.ts';
+import { seeStarted } from './started.ts';
+
+/** Returns the command that people start the services with; undefined if the runbook does that. @throws DrillError `usage` */
+export async function commandToStart(
+  fields: RunbookFields,
+  {
+    base,
+    stacks,
+    env,
+  }: { readonly base: string; readonly stacks: readonly StackFacts[]; readonly env: Session['env'] },
+): Promise<string | undefined> {
+  const given = fields['starts-empty'];
+  if (given !== true) return given || undefined;
+  const lines = new Set<string>();
+  for (const { name, files, project } of stacks) {
+    const placed = (await Promise.all(files.map((file) => findPlaced(file, fields, base)))).filter(
+      (one) => one !== undefined,
+    );
+    const [first] = placed;
+    if (first === undefined || placed.length < files.length) break;
+    // The files that the runbook itself names have no name of a stack. Compose finds those that belong to them.
+    const words =
+      name === '' || project
+        ? [
+            'docker',
+            'compose',
+            ...(project || !/compose(?:\.override)?\.ya?ml$/.test(first)
+              ? placed.flatMap((file) => ['--file', file])
+              : []),
+            'up',
+            '--detach',
+          ]
+        : [
+            'docker',
+            'stack',
+            'deploy',
+            '--detach=false',
+            ...placed.flatMap((file) => ['--compose-file', file]),
+            name,
+          ];
+    lines.add(`cd ${commandLine([dirname(first)])}\n${commandLine(words)}`);
+  }
+  const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
+  if (lines.size > 0) return [...variables, ...lines].join('\n');
+  throw usage(
+    'runbook.starts-empty: no compose file is among what people bring to the manager',
+    'Add its folder to `place`, or write the command that starts the services in place of `true`.',
+  );
+}
+
+/** Returns when database servers take connections, as they do on a machine that was set up before. @throws DrillError `runbook-stopped` */
+export async function startEmpty(
+  session: Session,
+  runbook: PlannedRunbook,
+  command: string,
+  follow: (script: PlannedRunbook) => Promise<Ended>,
+): Promise<void> {
+  const [name, path] = ['starts-empty', '/root/.starts-empty.sh'];
+  const fields = { ...runbook.fields, answers: [], arguments: [], 'may-fail': [] };
+  const own = {
+    ...runbook,
+    ...readRunbook(name, `set -e; ${command}`),
+    name,
+    path,
+    fields,
+    argv: ['bash', path],
+  };
+  const { swarm } = session;
+  await copyFiles(swarm.nodes[0] as Node, [], { [path]: own.script });
+  const trouble = findTrouble(own, await follow(own));
+  if (trouble.length > 0) {
+    const error = stoppedError(trouble);
+    throw reworded(
+      error,
+      `the services did not start before the runbook: ${error.message.replace(/^line \d+: /, '')}`,
+    );
+  }
+  const started = await seeStarted(session, { brought: [], position: { file: runbook.file, line: 1 } });
+  await awaitServers(swarm, servicesOf(started.session).filter(runsSql), DEFAULT_LIMIT);
+}

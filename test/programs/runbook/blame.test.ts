@@ -1,0 +1,110 @@
+// What a drill says of scripts as people write them: the line that is to blame, and what it said.
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { followHere } from '../../support/follow-here.ts';
+
+const home = await mkdtemp(join(tmpdir(), 'swarm-drill-blame-'));
+afterAll(() => rm(home, { recursive: true }));
+
+const follow = (...[script, fields]: [string, Parameters<typeof followHere>[2]?]) =>
+  followHere(home, script, fields);
+
+const DIE = 'die() {\n  echo "[$(date +%T)] ERROR: $*" >&2\n  exit 1\n}\n';
+
+test.for([
+  ['a missing tar', 'tar xzf /tmp/none.tar.gz\ntrue', /^line 1: .*: tar: \/tmp\/none\.tar\.gz: Cannot open/],
+  ['a missing input', 'cat </tmp/none.sql\ntrue', /^line 1: .*: \/tmp\/none\.sql: No such file/],
+  [
+    'a missing dump',
+    'set -eo pipefail\ngunzip -c /tmp/none.sql.gz |\n  cat',
+    /^line 2: .*: gzip: \/tmp\/none\.sql\.gz: No such/,
+  ],
+  ['die', `${DIE}[ -f /srv/none ] || die "no archive in /srv"`, /^line 5: .*ERROR: no archive in \/srv$/],
+  [
+    'a command before die',
+    `${DIE}if ! cat /tmp/none.sql; then\n  die "restore failed"\nfi`,
+    /^line 5: .*: cat: \/tmp\/none\.sql: No such/,
+  ],
+  [
+    'an exit code that is read',
+    'cat /tmp/none.sql\ncode=$?\nif [ $code -ne 0 ]; then\n  exit $code\nfi',
+    /^line 1: .*No such file/,
+  ],
+  [
+    'a function that returns 1',
+    'load() {\n  cat /tmp/none.sql || return 1\n}\nload\ntrue',
+    /^line 2: .*No such file/,
+  ],
+  [
+    'traps of its own',
+    'set -Eeu\nfinish() { rm /tmp/none; }\ntrap finish EXIT\ntrap \'echo "in $LINENO"\' ERR\nload() {\n  cat /tmp/none.sql\n}\nload',
+    /^line 6: `cat \/tmp\/none\.sql` ended with 1: cat: /,
+  ],
+  [
+    'a log',
+    'exec > >(tee log) 2>&1\ncat /tmp/none.sql\necho done',
+    /^line 2: .*: cat: \/tmp\/none\.sql: No such/,
+  ],
+  ['a question that ends it early', 'set -e\ngrep x /dev/null\necho done', /^line 2: /],
+  [
+    'the options of its first line',
+    '#!/bin/bash -e\ncat /tmp/none.sql\necho done',
+    /^line 2: [^,]*No such file/,
+  ],
+  ['what sh does not have', '#!/bin/sh\nls\nall=(a b)', /^line 3: .*Syntax error/],
+  ['sh', '#!/bin/sh\nset -e\nls\ntar xzf /tmp/none.tar.gz\necho done', /^line 4: .*Cannot open/],
+  [
+    'Python',
+    '#!/usr/bin/env python3\nimport subprocess\nsubprocess.run(["ls"])\nsubprocess.run(["cat", "/tmp/none.sql"], check=True)',
+    /^line 4: .*: cat: \/tmp\/none\.sql: No such/,
+  ],
+] as const)('%s', async ([, script, reason]) => {
+  const { trouble } = await follow(script);
+  expect(trouble.map(({ text }) => text)).toEqual([expect.stringMatching(reason)]);
+  expect(trouble[0]?.isOfLab).toBe(false);
+});
+
+test.for([
+  'true\nls | grep -i fatal',
+  'set -e\ntrue\n[ -n "$NONE" ] && rm -rf "$NONE"\n# the end\n',
+  'main() {\n  true\n  ls | grep unhealthy\n}\nmain "$@"',
+  "set -e\ntrap 'rm none' EXIT\ntrue",
+])('an exit code that says nothing of the restore is no error: %s', async (script) => {
+  expect(await follow(script)).toMatchObject({ exitCode: 1, isComplete: true, trouble: [] });
+});
+
+test('a program that is missing on the manager is the lab’s', async () => {
+  const { trouble } = await follow('pgloader shop\ntrue');
+  expect(trouble).toMatchObject([{ isOfLab: true, text: expect.stringContaining('`packages`') as string }]);
+});
+
+describe('what people type', () => {
+  test('is its arguments, with patterns filled in', async () => {
+    await mkdir(join(home, 'dumps'), { recursive: true });
+    await writeFile(join(home, 'dumps/shop-1.sql'), '');
+    const { shown } = await follow('printf "<%s>" "$@"', { arguments: ['dumps/shop-*.sql', 'a b; c', 7] });
+    expect(shown).toBe('<dumps/shop-1.sql><a b; c><7>');
+  });
+
+  test('answers questions for one key, and those that can be edited', async () => {
+    const script =
+      'read -n 1 -p "Sure? " a\nread -e -p "Day: " b\nread -t 20 -p "Name: " c\necho "<$a|$b|$c>"';
+    expect((await follow(script, { answers: ['y', 'monday', 'shop'] })).shown).toContain('<y|monday|shop>');
+  });
+
+  test('takes the place of placeholders, in one section of a page', async () => {
+    const page = '# Back up\n```sh\necho backup\n```\n# Restore\n```\necho into <container>\n```\n';
+    const { shown } = await follow(page, {
+      run: 'page.md',
+      section: 'restore',
+      values: { '<container>': 'db' },
+    });
+    expect(shown).toBe('into db\n');
+  });
+});
+
+test('the programs that a manager has to have are noted', async () => {
+  expect((await follow('git --version | cat\npython3 -c 1\nls')).needed).toEqual(['git', 'python3']);
+});
