@@ -6,9 +6,9 @@ import { findArguments, findNeedOfRunning, findPlaceholders, findRestoreSections
 
 export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
   const { name, fields, lines, skipped = [] } = runbook;
-  const need = (line: number | undefined, isSure: boolean, detail: string, fix: string): CheckedNeed => ({
+  const need = (line: number | undefined, detail: string, fix: string): CheckedNeed => ({
     subject: line === undefined ? name : `${name}, line ${line}`,
-    ...{ state: isSure ? 'missing' : 'unproven', detail, fix, isNotice: true },
+    ...{ state: 'unproven', detail, fix, isNotice: true },
   });
   const add = (field: Readonly<Record<string, unknown>>): string =>
     `Add \`${yamlLine(field)}\` to \`runbook\`.`;
@@ -24,7 +24,6 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       .map(({ line, text }) =>
         need(
           line,
-          false,
           `reads the argument ${text}, and the drill has none for it`,
           'Write what people type behind its name into `arguments` in `runbook`, or `[]` for nothing.',
         ),
@@ -32,7 +31,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
     ...findPlaceholders(runbook).map(({ line, text }) =>
       need(
         line,
-        /^[<{]/.test(text),
+
         `has the placeholder ${text}`,
         add({ values: { [text]: '<what people type>' } }),
       ),
@@ -42,7 +41,6 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       : [
           need(
             undefined,
-            false,
             'has other procedures beside the restore, and all of them would run',
             add({ section }),
           ),
@@ -52,7 +50,6 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       : [
           need(
             running,
-            false,
             'needs a service that no line before it starts',
             `${add({ 'starts-empty': true })} With \`false\`, this is not said again.`,
           ),
@@ -62,7 +59,6 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       .map(({ line }) =>
         need(
           line,
-          false,
           'this block names no language, and does not run',
           'Begin it with ```sh, or name the `section` that it is in.',
         ),

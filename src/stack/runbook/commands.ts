@@ -1,10 +1,7 @@
 // The commands that a runbook has run, with what each printed and how it ended. bash tells that only when the next one begins.
 import { KEPT, type TraceEvent } from './events.ts';
 
-export interface RanCommand extends Pick<
-  TraceEvent,
-  'at' | 'process' | 'line' | 'depth' | 'source' | 'stopsAtError'
-> {
+export interface RanCommand extends Pick<TraceEvent, 'at' | 'process' | 'line' | 'depth' | 'source'> {
   /** Its beginning. Never show it as it is. */
   readonly text: string;
   /** The calls of the functions that it is in, the outermost first. */
@@ -61,7 +58,7 @@ export function readCommands(
   };
 
   for (const event of events) {
-    const { kind, process, at, line, depth, source, stopsAtError, status } = event;
+    const { kind, process, at, line, depth, source, status } = event;
     const newest = commands.at(-1);
     if (newest) newest.said = (newest.said + event.said).slice(-KEPT);
     if (ofTraps.has(event)) continue;
@@ -83,10 +80,7 @@ export function readCommands(
       shell.hasEnded = true;
       if (last?.process === process && event.parent !== '') last.endsSubshell = true;
     } else if (kind === 'ERR') {
-      // The last command of a subshell takes its place, and can't report anything.
-      const isOwn = event.command === last?.text && !/^\w+=/.test(event.command);
-      const isOfChild = !isOwn && newest !== undefined && newest.process !== process && isBelow(newest, last);
-      const failed = isOfChild ? newest : last;
+      const failed = newest && isWhyItFailed(newest, last, event) ? newest : last;
       if (failed) failed.failed ??= failed.process === process ? event : { ...failed, status };
     } else if (kind === 'FAILED' && last) last.failed = event;
     // bash also says when it enters a function.
@@ -94,7 +88,7 @@ export function readCommands(
       const above = last ? [...last.callers, last] : [];
       const callers = above.filter((one) => one.depth < depth);
       shell.last = {
-        ...{ at, process, line, depth, source, stopsAtError, callers },
+        ...{ at, process, line, depth, source, callers },
         ...{ text: event.command, before: last, isCall: false, said: '', codes: [] },
       };
       shell.since++;
@@ -104,11 +98,19 @@ export function readCommands(
   return { commands, end: undefined };
 }
 
-/** Whether a subshell has run it since that command began: not a job in the background. */
-function isBelow(command: RanCommand, last: RanCommand | undefined): boolean {
+/** Whether the command of another process has ended the subshell or script whose failure this event tells. @param last of that event's shell */
+function isWhyItFailed(
+  command: RanCommand,
+  last: RanCommand | undefined,
+  { process, command: text }: TraceEvent,
+): boolean {
+  if (command.process === process) return false;
   let first = command;
-  while (first.before && first.before.process !== last?.process) first = first.before;
-  return first.before === undefined || first.before === last;
+  while (first.before && first.before.process !== process) first = first.before;
+  const isOfScript = first.before === undefined && last !== undefined;
+  if (isOfScript) return command.codes.some((code) => code !== 0) || command.text.startsWith('exit');
+  // Not a job in the background, and not what has only given a command its arguments.
+  return (last === undefined || first.before === last) && (text !== last?.text || /^\w+=/.test(text));
 }
 
 /** What writes that a command has failed, or that something ends, is a command, too, and is traced before it. */

@@ -19,8 +19,6 @@ export interface TraceEvent {
   readonly codes: readonly number[];
   /** Grows with each function and each file that is sourced. */
   readonly depth: number;
-  /** Whether `set -e` is on. */
-  readonly stopsAtError: boolean;
   /** Path of the script. */
   readonly source: string;
   /** Its beginning. Never show it as it is. */
@@ -58,19 +56,8 @@ export class TraceReader {
 }
 
 function parse(record: string, said: string): TraceEvent | undefined {
-  const [
-    name,
-    at = '',
-    process = '',
-    parent = '',
-    line,
-    status,
-    codes = '',
-    depth,
-    options = '',
-    source,
-    ...words
-  ] = record.split('\t');
+  const [name, at = '', process = '', parent = '', line, status, codes = '', depth, source, ...words] =
+    record.split('\t');
   const kind = KINDS.find((one) => one === name);
   if (kind === undefined || source === undefined || !/^[\d.,]+$/.test(at)) return undefined;
   return {
@@ -78,7 +65,6 @@ function parse(record: string, said: string): TraceEvent | undefined {
     ...{ line: Number(line), status: Number(status), depth: Number(depth) },
     at: Number(at.replace(',', '.')),
     codes: codes.split(' ').map(Number),
-    stopsAtError: options.includes('e'),
     command: words.join(' '),
   };
 }

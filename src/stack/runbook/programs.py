@@ -74,7 +74,7 @@ class Watcher:
 
     def tell(self, kind, process, code=0):
         script, line, _, text = self.commands[process]
-        fields = (kind, time.time(), process, "", line, code, code, 0, "", script, text)
+        fields = (kind, time.time(), process, "", line, code, code, 0, script, text)
         self.write(("\0" + "\t".join(map(str, fields)) + "\0").encode(errors="replace"))
 
     def began(self, process):

@@ -25,8 +25,8 @@ if [[ -n ${DRILL_TRACE-} && -w $DRILL_TRACE && ($0 == */bash || ($0 != /usr/bin/
       fi
       case $command in set\ * | shopt\ *) __drill_give_options "$command" ;; esac
     fi
-    builtin printf '\0%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\0' \
-      "$kind" "$EPOCHREALTIME" "$BASHPID" "${__drill[parent]}" "$3" "$2" "${*:4:$#-4}" "${#BASH_SOURCE[@]}" "$-" \
+    builtin printf '\0%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\0' \
+      "$kind" "$EPOCHREALTIME" "$BASHPID" "${__drill[parent]}" "$3" "$2" "${*:4:$#-4}" "${#BASH_SOURCE[@]}" \
       "${BASH_SOURCE[1]-}" "${command%%$'\n'*}" >>"${__drill[terminal]}"
     [[ -n ${__drill[has_traps]-} && ($kind != DEBUG || -n $is_new) ]] || return 1
     __drill_count_functions

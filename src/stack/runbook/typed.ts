@@ -51,7 +51,7 @@ export function findArguments({
 
 /** `<container>` and `[your file]` would be read as something else. */
 const PLACEHOLDER =
-  /(?<!<)<[a-z][\w -]*\w>|\{\{ ?[a-z][\w -]*\}\}|\/path\/to\/[\w./-]*|\b(?:your|YOUR)[-_][\w-]+|\b(?:YYYY|yyyy)[-_]?(?:MM|mm)[-_]?(?:DD|dd)\b|\b(?:CHANGE_?ME|changeme)\b/gi;
+  /(?<!<)<[a-z][\w -]*\w(?<! \d)>|\{\{ ?[a-z][\w -]*\}\}|\/path\/to\/[\w./-]*|\b(?:your|YOUR)[-_][\w-]+|\b(?:YYYY|yyyy)[-_]?(?:MM|mm)[-_]?(?:DD|dd)\b|\b(?:CHANGE_?ME|changeme)\b/gi;
 
 /** Returns each where it comes first. In a script, only what stands alone as the value of a variable is one. */
 export function findPlaceholders({ script, steps }: Pick<Runbook, 'script' | 'steps'>): Wanted[] {

@@ -66,6 +66,18 @@ test.for([
   expect(trouble[0]?.isOfLab).toBe(false);
 });
 
+test('a script that a page starts is blamed once, with its line and its words', async () => {
+  await writeFile(join(home, 'load.sh'), 'set -e\ntrue\ncat /tmp/none.sql\n');
+  await writeFile(join(home, 'ask.sh'), 'echo "usage: ask.sh <file>"\nexit 2\n');
+  const textsOf = async (script: string) => (await follow(script)).trouble.map(({ text }) => text);
+  expect(await textsOf('true\nbash load.sh')).toEqual([
+    expect.stringMatching(/^line 2: .*\(load\.sh, line 3\): cat: /),
+  ]);
+  expect(await textsOf('bash ask.sh\ntrue')).toEqual([
+    expect.stringMatching(/^line 1: .* ended with 2, and the script went on: usage/),
+  ]);
+});
+
 test.for([
   'true\nls | grep -i fatal',
   'set -e\ntrue\n[ -n "$NONE" ] && rm -rf "$NONE"\n# the end\n',

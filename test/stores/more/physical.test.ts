@@ -23,6 +23,16 @@ const WITH_TOOLS = {
 /** Of a kilobyte each. */
 const [GIBIBYTE, FEW] = [1_100_000, 2000];
 
+const CIPHER = { PGBACKREST_REPO1_CIPHER_TYPE: 'aes-256-cbc', PGBACKREST_REPO1_CIPHER_PASS: 'lily-secret-9' };
+/** Production has its repository in a bucket. */
+const SETTINGS = `[global]
+repo1-type=s3
+repo1-s3-bucket=shop
+repo1-path=/repo
+repo1-cipher-type=aes-256-cbc
+repo1-cipher-pass=${CIPHER.PGBACKREST_REPO1_CIPHER_PASS}
+`;
+
 const postgres = {
   image: 'postgres:17',
   environment: { POSTGRES_PASSWORD: 'tulip-secret-5', POSTGRES_DB: 'shop' },
@@ -71,13 +81,17 @@ let reports: Readonly<Record<string, Report>>;
 beforeAll(async () => {
   await shop.write('deploy/password', 'unused');
   await shop.writeImages({ names: [mariadb.image], base: mariadbImage });
-  const [large, small, ofMariadb] = await Promise.all([
+  const [large, small, encrypted, ofMariadb] = await Promise.all([
     makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(GIBIBYTE) }),
     makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(FEW) }),
+    makeBackups(WITH_TOOLS, 'postgres', { ROWS: String(FEW), ...CIPHER }),
     makeBackups(mariadbImage, 'mariadb'),
   ]);
   await addDrill('pgbackrest', postgres, join(large, 'pgbackrest'));
   await addDrill('pgbackrest-gap', postgres, join(small, 'pgbackrest'), without('archive/*/*/*/*'));
+  await shop.write('deploy/pgbackrest.conf', SETTINGS);
+  const volumes = [...postgres.volumes, './pgbackrest.conf:/etc/pgbackrest/pgbackrest.conf:ro'];
+  await addDrill('encrypted', { ...postgres, volumes }, join(encrypted, 'pgbackrest'));
   await addDrill('barman', postgres, join(small, 'barman'));
   await addDrill('barman-gap', postgres, join(small, 'barman'), without('db/wals/*/*'));
   await addDrill('barman-zeros', postgres, join(small, 'barman'), async (backup) => {
@@ -96,11 +110,12 @@ beforeAll(async () => {
 
 test.each([
   ['pgbackrest', { pgbackrest: '/pgbackrest' }, GIBIBYTE + 4],
+  ['encrypted', { pgbackrest: '/pgbackrest' }, FEW + 4],
   ['barman', { barman: '/barman/db' }, FEW + 4],
   ['folders', { 'mariadb-backup': '/folders' }, 5003],
   ['streams', { 'mariadb-backup': '/streams' }, 5003],
 ])('%s: init finds it, and the drill recovers up to the newest change', (name, entry, rows) => {
-  expect(proposed[name]).toEqual({ db: entry });
+  expect(proposed[name]).toMatchObject({ db: entry });
   expect(outcome(reports[name] as Report)).toMatch(/^recovered/);
   expect(saidOf(reports[name] as Report, 'db')).toContain(`${rows.toLocaleString('en')} rows`);
 });
