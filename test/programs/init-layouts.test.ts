@@ -467,7 +467,7 @@ volumes: { mysql-vol-1: {}, redis-vol-1: {}, vmail-vol-1: {}, crypt-vol-1: {}, r
         'uploads.tar.gz',
       ),
     }),
-    restore: 'gitlab: { load: /*_gitlab_backup.tar, with: install ',
+    restore: 'gitlab: { load: /*_gitlab_backup.tar, with: TODO-command }',
   },
   {
     tool: 'Paperless: document_exporter',

@@ -115,7 +115,7 @@ mysql() {
   command mysql -e 'CREATE DATABASE blog; USE blog; CREATE TABLE posts (id int PRIMARY KEY); CREATE TABLE comments (id int PRIMARY KEY);
     INSERT INTO posts WITH RECURSIVE n AS (SELECT 1 AS id UNION ALL SELECT id + 1 FROM n WHERE id < 900) SELECT id FROM n;
     INSERT INTO comments VALUES (1), (2)'
-  dump() { mysqldump --all-databases --single-transaction --routines --triggers --events | gzip >"/out/$1/mysql.sql.gz"; }
+  dump() { mysqldump --all-databases --single-transaction --routines --triggers --events --skip-dump-date | gzip >"/out/$1/mysql.sql.gz"; }
   dump whole
   command mysql -e 'DELETE FROM blog.posts WHERE id > 90'
   dump lacking
