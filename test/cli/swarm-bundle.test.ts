@@ -8,6 +8,7 @@ import { buildBundle } from '../../bundle/build.mjs';
 import { type Bundle, writeBundle } from '../support/bundle.ts';
 import { swarmDrill } from '../support/program.ts';
 import { folderOfNode } from '../support/conda-forge.ts';
+import { sha256 } from '../../src/support/sha256.ts';
 
 let bundle: Bundle;
 beforeAll(async () => (bundle = await writeBundle()), 240_000);
@@ -59,7 +60,7 @@ test('it is a command where it has that name in a directory of PATH, and can wri
   const written = await run(process.execPath, [bundle.file, 'swarm', 'bundle', '--output', 'swarm-drill']);
   expect(written).toMatchObject({ exitCode: 0, stderr: '' });
   const command = join(bundle.directory, 'swarm-drill');
-  expect(await readFile(command)).toEqual(await readFile(bundle.file));
+  expect(sha256(await readFile(command))).toBe(sha256(await readFile(bundle.file)));
   const PATH = `${bundle.directory}:${process.env['PATH'] ?? ''}`;
   const { exitCode, stderr } = await run(
     'swarm-drill',
@@ -86,11 +87,11 @@ test('replaces a file only with --overwrite', async () => {
   const refused = await swarmDrill('swarm', 'bundle', '--output', other);
   expect(refused).toMatchObject({ exitCode: 64, stdout: '' });
   expect(refused.stderr).toContain('--overwrite');
-  expect(await readFile(other)).toEqual(await readFile(new URL(import.meta.url)));
+  expect(sha256(await readFile(other))).toBe(sha256(await readFile(new URL(import.meta.url))));
   expect(await swarmDrill('swarm', 'bundle', '--output', other, '--overwrite')).toMatchObject({
     exitCode: 0,
   });
-  expect(await readFile(other)).toEqual(await readFile(bundle.file));
+  expect(sha256(await readFile(other))).toBe(sha256(await readFile(bundle.file)));
 });
 
 test('is not built with a module that reads a file beside itself', async () => {
