@@ -9,6 +9,7 @@ import { readEnvFile } from '../support/env-file.ts';
 import { DrillError, finding, usage } from '../support/errors.ts';
 import { reasonIn } from '../support/program/command-reason.ts';
 import { type CommandOptions, runProgram, streamProgram } from '../support/program/command.ts';
+import { fullDiskIn } from '../support/program/machine-failure.ts';
 import { currentSignal } from '../support/trace.ts';
 
 export interface Tool {
@@ -87,7 +88,8 @@ function options({ env, cwd, retries }: Tool) {
     env: variablesOf({ env }),
     cwd,
     cancelSignal: currentSignal(),
-    isHopeless: (text: string) => FULL.test(text) || givesUp?.(text) === true,
+    // restic goes on when the disk is full, and ends with the files whose folders it could not make.
+    isHopeless: (text: string) => fullDiskIn(text) !== undefined || givesUp?.(text) === true,
   };
 }
 
@@ -101,11 +103,9 @@ const LOST =
 const LOCKED = /wrong password|no key found|passphrase .*incorrect/i;
 /** An older state of the store, or one without encryption, took its place. */
 const REPLACED = /newer than repository|encryption method changed/i;
-/** restic goes on after it, and ends with the files whose folders it could not make. */
-const FULL = /no space left on device|disk quota exceeded/i;
 /** The network or the disk of this machine: says nothing about the backup. */
 const OF_THIS_MACHINE =
-  /connection|timeout|timed out|no such host|could not resolve|no route|unreachable|certificate|no space left|out of memory|allocate memory|MemoryError|too many open files/i;
+  /connection|timeout|timed out|no such host|could not resolve|no route|unreachable|certificate|out of memory|allocate memory|MemoryError|too many open files/i;
 
 function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'): unknown {
   if (currentSignal().aborted) return currentSignal().reason;
@@ -118,7 +118,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   const reason = reasonIn(program, where?.exec(output)?.[0] ?? output) ?? error.message;
   const detail = { code: 'store-failed', command, output };
   const text = `${reason} (${store})`;
-  const [full] = FULL.exec(output) ?? [];
+  const full = fullDiskIn(output);
   if (full !== undefined) return diskIsFull(`${program}: ${full} (${store})`);
   // Somebody killed it, or the kernel did for want of memory.
   const wasKilled = (error.cause as { readonly signal?: string } | undefined)?.signal !== undefined;

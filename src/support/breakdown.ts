@@ -1,5 +1,6 @@
 // What breaks around the program, in the words of those who have to mend it: the engine, the disk, the connection. No backup is to blame for it.
 import { causesOf, DrillError, labFailure, reasonOf, wordsOf } from './errors.ts';
+import { fullDiskIn } from './program/machine-failure.ts';
 
 export const engineStopped = (): DrillError =>
   labFailure('the Docker engine stopped, or can no longer be reached', {
@@ -14,18 +15,18 @@ const MAKE_ROOM =
 export const diskIsFull = (reason: string): DrillError =>
   labFailure(`the disk is full: ${reason}`, { code: 'disk-full', hint: MAKE_ROOM });
 
-const ABOUT_DISK = /\b(?:disk|room|space|clean)\b/i;
+/** Codes of errors that say which disk is full, and what to do about it. */
+const ABOUT_DISK = ['disk-full', 'machine-full', 'no-private-folder', 'vault-full', 'vault-unavailable'];
 
 /** Returns any other error as it is, and one that has its own advice, too. Where the disk is full, only advice about the disk counts. */
 export function explainBreakdown(error: unknown): unknown {
   const causes = causesOf(error).filter((cause) => cause instanceof Error);
   const known = causes.filter((cause) => cause instanceof DrillError);
-  if (known.some(({ blame, hint = '' }) => blame === 'finding' || ABOUT_DISK.test(hint))) return error;
+  if (known.some(({ blame, code }) => blame === 'finding' || ABOUT_DISK.includes(code))) return error;
   const said = [wordsOf(error), ...causes.map((cause) => (cause as Partial<DrillError>).output ?? '')].join(
     '\n',
   );
-  if (/no space left|disk quota exceeded|\bENOSPC\b|: wrote only \d+ of \d+ bytes/i.test(said))
-    return diskIsFull(reasonOf(error));
+  if (fullDiskIn(said) !== undefined) return diskIsFull(reasonOf(error));
   if (known.some(({ hint }) => hint !== undefined)) return error;
   const [first] = causes as (NodeJS.ErrnoException & { readonly address?: string })[];
   if (first?.syscall === 'connect' && /docker\.sock$/.test(first.address ?? '')) return engineStopped();

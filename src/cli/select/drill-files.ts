@@ -104,16 +104,13 @@ function fileAt(name: string): DrillFile | undefined {
   return toDrillFile(file);
 }
 
-/** Codes of errors that no change of the file would correct. */
-const OF_MACHINE = ['disk-full', 'no-compose'];
-
 /** Returns the drills that the file declares. @throws DrillError `usage` for a file that can't be loaded or declares none */
 export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
   try {
     await importDrill(file);
   } catch (cause) {
-    if (cause instanceof DrillError && (cause.blame === 'usage' || OF_MACHINE.includes(cause.code)))
-      throw cause;
+    // No change of the file would correct what is wrong with the machine.
+    if (cause instanceof DrillError && (cause.blame === 'usage' || cause.blame === 'lab')) throw cause;
     throw new DrillError(`${relative(process.cwd(), file)} can't be loaded: ${reasonOf(cause)}`, {
       code: 'usage',
       blame: 'usage',

@@ -52,3 +52,14 @@ test('any other error stays what it is', () => {
   const error = finding('the dump ends with: no space left', { code: 'cut-off' });
   expect(explainBreakdown(error)).toBe(error);
 });
+
+test('advice that happens to speak of a disk does not hide that this one is full', () => {
+  const hint = 'Wait, or run `swarm-drill clean --all`.';
+  const error = labFailure('mkdir: no space left on device', { code: 'busy', hint });
+  expect(explainBreakdown(error)).toMatchObject(blameless('disk-full'));
+});
+
+test('the full disk of the vault is not that of this machine', () => {
+  const error = labFailure('the vault: no space left on device', { code: 'vault-full', hint: 'Free it.' });
+  expect(explainBreakdown(error)).toBe(error);
+});
