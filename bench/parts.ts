@@ -1,7 +1,7 @@
 // A restic repository that comes back in parts, night after night, against one whole restore: the times of the restore step, and the estimate.
 // `GIB=n`, `FILES=n`, `PART=size` and `NIGHTS=n` set how much; three times `GIB` must be free.
 import { randomBytes } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, readlink, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeProgress } from '../src/drill/describe-part.ts';
 import { toolsRecipe } from '../src/lab/image/images.ts';
@@ -43,24 +43,29 @@ async function measure(home: string): Promise<void> {
   await restic('backup', photos);
   await writeProject(home, photos);
 
-  const whole = timeOfRestore(await drill(home, 'whole'));
+  const ofWhole = await drill(home, 'whole');
+  if (!ofWhole) throw new Error('the drill of the whole could not start');
+  const whole = timeOfRestore(ofWhole);
   console.log(`parts: the whole takes ${whole.toFixed(1)} s`);
   for (let night = 1; night <= Number(NIGHTS); night++) {
     const fails = FAILING.includes(night);
     if (fails) await rename(join(repository, 'config'), join(repository, 'away'));
     const report = await drill(home, 'part');
     if (fails) await rename(join(repository, 'away'), join(repository, 'config'));
-    const [fact] = report.stored?.parts ?? [];
-    const times =
-      fact?.estimate &&
-      `1/${(whole / timeOfRestore(report)).toFixed(1)} of the whole, estimate ${(fact.estimate.seconds / whole).toFixed(2)} of it`;
-    console.log(
-      `night ${night}: ${report.verdict}; ${fact ? `${times}; ${describeProgress({ ...fact, never: fact.never.slice(0, 2) })}` : report.reason}`,
-    );
+    console.log(`night ${night}: ${report ? describeNight(report, whole) : 'nothing was started'}`);
     await addAlbum(join(photos, '2026', `night-${night}`), mean);
     await rm(join(albumOf(night * 7), '0.jpg'), { force: true });
     await restic('backup', photos);
   }
+}
+
+function describeNight(report: Report, whole: number): string {
+  const [fact] = report.stored?.parts ?? [];
+  if (!fact) return `${report.verdict}; ${report.reason}`;
+  const times =
+    fact.estimate &&
+    `1/${(whole / timeOfRestore(report)).toFixed(1)} of the whole, estimate ${(fact.estimate.seconds / whole).toFixed(2)} of it`;
+  return `${report.verdict}; ${times}; ${describeProgress({ ...fact, never: fact.never.slice(0, 2) })}`;
 }
 
 async function addAlbum(folder: string, bytes: number): Promise<void> {
@@ -90,13 +95,18 @@ async function writeProject(home: string, photos: string): Promise<void> {
   }
 }
 
-async function drill(home: string, name: string): Promise<Report> {
+/** Returns nothing for a run that could not start: `latest` is then that of the night before. */
+async function drill(home: string, name: string): Promise<Report | undefined> {
   const reports = join(home, 'reports');
+  const findLatest = (): Promise<string | undefined> =>
+    readlink(join(reports, 'latest')).catch(() => undefined);
+  const before = await findLatest();
   // What the nights before have written is on the disk by then.
   await runProgram('sync', []);
   const run = ['src/cli/start.mjs', 'run', join(home, `${name}.drill.yml`), '--reports', reports];
   // The report has the result.
   await runProgram(process.execPath, run).catch(() => undefined);
+  if ((await findLatest()) === before) return undefined;
   return JSON.parse(await readFile(join(reports, 'latest', name, 'report.json'), 'utf8')) as Report;
 }
 
