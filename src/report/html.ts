@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import mustache from 'mustache';
+import { markCode } from './view/code-spans.ts';
 import { buildDrillView } from './view/drill/drill-view.ts';
 import { buildFailureView } from './view/run/failures-view.ts';
 import { buildRunView } from './view/run/run-view.ts';
@@ -33,6 +34,11 @@ const formats = Object.fromEntries(
   ]),
 );
 
+/** `{{#asSentence}}reason{{/asSentence}}` is that field, with what is typed as code. */
+function asSentence(this: Readonly<Record<string, string | undefined>>) {
+  return (field: string) => markCode(this[field] ?? '');
+}
+
 /**
  * Renders a page with the head, the signs and the style that all pages share. Its content security policy names its script by its hash.
  * @param template its text
@@ -41,7 +47,7 @@ export function renderPage(template: string, view: object): string {
   const source = template.replace('{{>filter}}', () => templates['filter'] ?? '');
   const script = /<script>([^]*)<\/script>/.exec(source)?.[1];
   const scriptHash = script && `sha256-${createHash('sha256').update(script).digest('base64')}`;
-  return mustache.render(source, { ...formats, ...view, style, scriptHash }, templates);
+  return mustache.render(source, { ...formats, asSentence, ...view, style, scriptHash }, templates);
 }
 
 /** The same for XML 1.0: it has no way to write most control characters, and takes a line break in an attribute for a space. */

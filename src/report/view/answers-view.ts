@@ -17,10 +17,7 @@ export function buildAnswers(report: Report) {
   return {
     time: describeTime(report),
     missing: describeMissing(report),
-    // What is between backticks is typed.
-    next: adviseOn(report)
-      .split('`')
-      .map((text, index) => ({ text, isCode: index % 2 === 1 })),
+    next: adviseOn(report),
     marks: checks
       .slice(0, SHOWN_CHECKS)
       .map(({ name, result }) => ({ name, isPassed: result === 'pass', ...FINDING_SIGNS[result] })),

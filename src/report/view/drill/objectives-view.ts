@@ -40,7 +40,7 @@ export function buildFigures(report: Report) {
     figure(
       'Time to proven',
       formatTime(actual.provenSeconds),
-      `${stored ? 'empty swarm' : 'disaster'} to last check`,
+      `${stored ? 'empty lab' : 'disaster'} to last check`,
     ),
     figure('Checks passed', `${passed} of ${checks.length}`, `${failed} failed, ${unproven} unproven`),
   ].filter((one) => one !== false && one !== null);

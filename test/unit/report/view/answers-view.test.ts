@@ -6,8 +6,6 @@ import { buildRun } from '../../../../src/report/run.ts';
 import { buildAnswers } from '../../../../src/report/view/answers-view.ts';
 import { inconclusiveSample, notRecoveredSample, recoveredSample } from '../../../support/report/samples.ts';
 
-const nextOf = ({ next }: ReturnType<typeof buildAnswers>): string => next.map(({ text }) => text).join('');
-
 test('a green run shows the time of the recovery, and the name of each check', () => {
   const report = buildReport(recoveredSample());
   const page = renderIndex(buildRun([report]), 'run');
@@ -17,18 +15,18 @@ test('a green run shows the time of the recovery, and the name of each check', (
       .marks.map(({ name }) => name)
       .sort(),
   ).toEqual(report.checks.map(({ name }) => name).sort());
-  expect(nextOf(buildAnswers(report))).toMatch(/^Nothing has to be repaired/);
+  expect(buildAnswers(report).next).toMatch(/^Nothing has to be repaired/);
 });
 
 test('a red one begins with what failed, and says what to do', () => {
   const answers = buildAnswers(buildReport(notRecoveredSample()));
   expect(answers.missing).toMatchObject({ losses: [expect.stringContaining('3 of 500 rows differ')] });
   expect(answers.marks[0]).toMatchObject({ name: 'rows match', tone: 'bad' });
-  expect(nextOf(answers)).toContain('Repair the backup');
+  expect(answers.next).toContain('Repair the backup');
 });
 
 test('an inconclusive one claims neither a time nor that nothing is missing, and blames no backup', () => {
   const answers = buildAnswers(buildReport(inconclusiveSample()));
   expect([answers.time.value, answers.missing.value]).toEqual(['Not known', 'Not known']);
-  expect(nextOf(answers)).toMatch(/^Nothing is known against the backup/);
+  expect(answers.next).toMatch(/^Nothing is known against the backup/);
 });
