@@ -5,6 +5,9 @@ import type { Compared } from './compare.ts';
 /** Sentences that are kept of one service or volume. */
 const MOST = 50;
 
+/** So many rows or files come and go anywhere. */
+const FEW = 5;
+
 /**
  * Returns the losses, then what has ordinary reasons, then what grew, the largest first.
  * @param accept returns the command that accepts a loss of this name
@@ -34,7 +37,8 @@ export function describeChanges(
       const reason = reasons.find(({ kind, name }) => kind === one.kind && name === one.name)?.because;
       const because = reason === undefined ? {} : { because: `accepted: ${reason}` };
       const text = describeChange(of, { ...one, ...because, since: last.takenAt }, now);
-      return { text, isLoss: false };
+      const isHalved = reason === undefined && -one.grown > Math.max(one.now, FEW);
+      return { text, isLoss: false, ...(isHalved && { isHalved }) };
     });
   return [...described, ...explained, ...grown].slice(0, MOST);
 }

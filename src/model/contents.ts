@@ -94,6 +94,10 @@ export const ChangeFact = z.object({
   text: z.string().describe('what changed, with both numbers and both dates'),
   isLoss: z.boolean(),
   accept: z.string().optional().describe('the command that accepts a loss'),
+  isHalved: z
+    .literal(true)
+    .optional()
+    .describe('no loss by the rules, but less than half is left, without a known reason'),
 });
 export type ChangeFact = Fact<typeof ChangeFact>;
 

@@ -10,7 +10,7 @@ const BACKUP_JOB = 'Look at the log of the backup job: it has made no backup in 
 const OF_FAILED: readonly (readonly [(check: CheckResult) => boolean, string])[] = [
   [
     ({ name }) => name.endsWith(HAS_ALL),
-    'Look in production. If this is still there, repair the backup job, and keep the older backups: `swarm-drill run --last-good` finds the newest one with everything. If it was deleted on purpose, the report has the command to accept that.',
+    'Keep the older backups: `swarm-drill run --last-good` finds the newest one with everything. If production still has the data, repair the backup job. If it has lost them, restore them. If they were deleted on purpose, the report has the command to accept that.',
   ],
   [({ name }) => name === 'the backup is recent', BACKUP_JOB],
   [
@@ -59,8 +59,6 @@ export function adviseOn(report: Report): string {
 function adviseOnGreen({ checks, stored }: Report): string {
   const open = checks.filter(({ result }) => result === 'unproven').length;
   const more =
-    open === 0
-      ? ''
-      : ` To prove more, see what ${open === 1 ? 'the unproven check says' : 'the unproven checks say'}.`;
+    open === 0 ? '' : ` The report says why ${open === 1 ? 'one check is' : `${open} checks are`} unproven.`;
   return `Nothing has to be repaired.${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
 }

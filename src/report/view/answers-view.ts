@@ -59,11 +59,16 @@ function describeMissing({ checks, actual, verdict, stored, failure }: Report) {
     .flatMap(({ name, detail, differences }) =>
       stored && differences.length > 0 ? differences : `${name}: ${detail}`,
     );
-  if (losses.length > 0)
+  const halved = describeHalved(checks);
+  if (losses.length > 0) {
+    const more = losses.length > SHOWN_LOSSES ? [`And ${losses.length - SHOWN_LOSSES} more.`] : [];
     return {
-      ...{ value: '', tone: 'bad', losses: losses.slice(0, SHOWN_LOSSES) },
-      note: losses.length > SHOWN_LOSSES ? `And ${losses.length - SHOWN_LOSSES} more.` : '',
+      value: '',
+      tone: 'bad',
+      losses: losses.slice(0, SHOWN_LOSSES),
+      note: [...more, ...halved].join(' '),
     };
+  }
   if (verdict === 'inconclusive' || failure) {
     const open = checks.find(({ result, required }) => result === 'unproven' && required);
     const note = open && !failure ? `Open: ${open.detail}` : 'The drill stopped before it could look.';
@@ -81,5 +86,15 @@ function describeMissing({ checks, actual, verdict, stored, failure }: Report) {
       ? [`The backup is ${formatRpa(actual, '')} old: what came later is not in it.`]
       : [];
   const shares = (stored?.parts ?? []).map((part) => `Of ${part.of}, ${describeShare(part)}.`);
-  return { value: 'No loss was found', tone: '', note: [...age, ...shares].join(' ') };
+  return { value: 'No loss was found', tone: '', note: [...halved, ...age, ...shares].join(' ') };
+}
+
+/** A comparison passes where the earlier backups are too few, or too uneven, to tell a loss. A person may know better. */
+function describeHalved(checks: Report['checks']): string[] {
+  const [first, ...others] = checks
+    .flatMap(({ comparison }) => comparison?.changes ?? [])
+    .filter(({ isHalved }) => isHalved);
+  if (!first) return [];
+  const more = others.length > 0 ? ` (and ${others.length} more)` : '';
+  return [`Look at ${first.text}${more}. The earlier backups can't tell whether that is usual.`];
 }

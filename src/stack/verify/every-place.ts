@@ -15,10 +15,10 @@ export const everyPlaceHasEntry = ({ session }: Pick<RestoredStacks, 'session'>)
       return { compared: stacks.flatMap(({ services }) => services).length, differences: [] };
     const texts = missingEntries.map(({ text }) => text).join(', ');
     return {
-      unproven: `${texts} started empty, without an entry: ${missingEntries.map(adviceFor).join('; ')}`,
+      unproven: `${texts} started empty, since the drill restores nothing there: ${missingEntries.map(adviceFor).join('; ')}`,
     };
   },
 });
 
 const adviceFor = ({ line, mend }: MissingEntry): string =>
-  line === undefined ? (mend ?? '') : `add \`${line}\``;
+  line === undefined ? (mend ?? '') : `add \`${line}\` to \`restore\``;

@@ -95,7 +95,9 @@ describe.skipIf(!(await hasPrograms({ restic: 'restic' })))('a drill', () => {
   test('that forgets a volume runs, names it, and is inconclusive', () => {
     expect(reports.forgotten).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('uploads (db) started empty, without an entry') as string,
+      reason: expect.stringContaining(
+        'uploads (db) started empty, since the drill restores nothing there',
+      ) as string,
     });
   });
 

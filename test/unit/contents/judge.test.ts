@@ -145,3 +145,13 @@ test('an accepted change says why it was accepted', () => {
     'table items (db): 0 rows on 2026-12-11, 59,850 on 2026-12-10 (accepted: moved to the archive)',
   );
 });
+
+test.for([
+  [62, 9, true],
+  [62, 31, undefined],
+  [6, 1, undefined],
+] as const)('from %i rows to %i in the second night is no loss, and halved: %s', ([had, has, isHalved]) => {
+  const observed = judge(night(2, { orders: has }), { before: [night(1, { orders: had })] });
+  const [change] = ('comparison' in observed && observed.comparison?.changes) || [];
+  expect([change?.isLoss, change?.isHalved]).toEqual([false, isHalved]);
+});

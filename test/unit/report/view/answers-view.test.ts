@@ -1,10 +1,12 @@
 // The first screen: how long a recovery takes, what is missing, what to do next.
 import { expect, test } from 'vitest';
+import type { ChangeFact } from '../../../../src/model/contents.ts';
 import { buildReport } from '../../../../src/report/build.ts';
 import { renderIndex } from '../../../../src/report/html.ts';
 import { buildRun } from '../../../../src/report/run.ts';
 import { buildAnswers } from '../../../../src/report/view/answers-view.ts';
 import { inconclusiveSample, notRecoveredSample, recoveredSample } from '../../../support/report/samples.ts';
+import { storedSample } from '../../../support/report/stored.ts';
 
 test('a green run shows the time of the recovery, and the name of each check', () => {
   const report = buildReport(recoveredSample());
@@ -29,4 +31,16 @@ test('an inconclusive one claims neither a time nor that nothing is missing, and
   const answers = buildAnswers(buildReport(inconclusiveSample()));
   expect([answers.time.value, answers.missing.value]).toEqual(['Not known', 'Not known']);
   expect(answers.next).toMatch(/^Nothing is known against the backup/);
+});
+
+test('a green one names what has lost more than half', () => {
+  const report = buildReport(storedSample());
+  const noteWith = (change: ChangeFact): string => {
+    const comparison = { of: 'uploads', production: false, backups: 1, last: null, changes: [change] };
+    const checks = report.checks.slice(0, 1).map((check) => ({ ...check, comparison }));
+    return buildAnswers({ ...report, checks }).missing.note;
+  };
+  const change = { text: 'folder 2026: 9 files, 62 before', isLoss: false };
+  expect(noteWith({ ...change, isHalved: true })).toContain('Look at folder 2026: 9 files, 62 before.');
+  expect(noteWith(change)).not.toContain('folder 2026');
 });

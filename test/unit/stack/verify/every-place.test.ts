@@ -64,7 +64,7 @@ test.for([
   const { [left]: _, ...restore } = ALL;
   expect(await check(restore)).toEqual({
     result: 'unproven',
-    detail: `${named} started empty, without an entry: add \`${line}\``,
+    detail: `${named} started empty, since the drill restores nothing there: add \`${line}\` to \`restore\``,
   });
 });
 
