@@ -1,13 +1,9 @@
 // Checks the types of the files in its arguments, and of what they import from outside of this program, by the rules of the project's
 // tsconfig.json. Prints a CheckedTypes as JSON.
-import { constants, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import { isClone, PACKAGE, PROJECT } from '../../../support/project.ts';
 import type { CheckedTypes } from './type-check.ts';
-
-// The lab takes longer to open, and needs the processors more.
-setPriority(constants.priority.PRIORITY_LOW);
 
 /** For a project without a tsconfig.json. */
 const DEFAULTS: ts.CompilerOptions = {
