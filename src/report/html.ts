@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import mustache from 'mustache';
-import { markCode } from './view/code-spans.ts';
+import { splitCode } from './view/code-spans.ts';
 import { buildDrillView } from './view/drill/drill-view.ts';
 import { buildFailureView } from './view/run/failures-view.ts';
 import { buildRunView } from './view/run/run-view.ts';
@@ -36,7 +36,12 @@ const formats = Object.fromEntries(
 
 /** `{{#asSentence}}reason{{/asSentence}}` is that field, with what is typed as code. */
 function asSentence(this: Readonly<Record<string, string | undefined>>) {
-  return (field: string) => markCode(this[field] ?? '');
+  return (field: string) =>
+    splitCode(this[field] ?? '')
+      .map((part, index) =>
+        index % 2 === 1 ? `<code>${mustache.escape(part)}</code>` : mustache.escape(part),
+      )
+      .join('');
 }
 
 /**

@@ -55,7 +55,8 @@ test.for([
   "g() { echo g >>log; }\nf() { trap 'echo return >>log' RETURN; g; echo f >>log; }\nf\ng",
   'trap \'echo "$BASH_COMMAND" >>log\' DEBUG\nf() { x=2; }\nx=1\nf\ntrap - DEBUG\nx=3',
   "trap 'echo term >>log' TERM\nkill $$\necho on >>log\ntrap >>log",
-  'sleep 5 &\nkill $!\nwait $!\necho $? >log',
+  // With any trap on EXIT, bash may lose a signal that reaches a child before its program starts.
+  'sleep 5 &\nsleep 0.5\nkill $!\nwait $!\necho $? >log',
   'yes | head -n 1 >log\necho "${PIPESTATUS[0]}" >>log',
   'exec 10>log 11>&10\necho a >&11\nprintf() { echo own >&10; }\ntrue',
   'set -C\nshopt -s lastpipe inherit_errexit\necho a | read -r x\necho "$x" >log',

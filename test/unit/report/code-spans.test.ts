@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { markCode } from '../../../src/report/view/code-spans.ts';
+import { renderPage } from '../../../src/report/html.ts';
+
+const markCode = (text: string): string => renderPage('{{#asSentence}}text{{/asSentence}}', { text });
 
 test('what is typed becomes code', () => {
   expect(markCode('an entry in `restore`: add `a: { b }`.')).toBe(
