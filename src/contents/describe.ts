@@ -1,12 +1,10 @@
 // Says what changed between two backups: the thing, both numbers and both dates.
 import { AMOUNTS, type Change, type ChangeFact, type Contents, type Numbers } from '../model/contents.ts';
 import type { Compared } from './compare.ts';
+import { FEW } from './series.ts';
 
 /** Sentences that are kept of one service or volume. */
 const MOST = 50;
-
-/** So many rows or files come and go anywhere. */
-const FEW = 5;
 
 /**
  * Returns the losses, then what has ordinary reasons, then what grew, the largest first.

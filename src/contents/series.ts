@@ -48,6 +48,8 @@ const DAY = 86_400_000;
 const msBetween = (from: string, to: string): number => Date.parse(to) - Date.parse(from);
 /** Before this many backups, nobody knows whether something only ever grows. */
 const KNOWN_AFTER = 7;
+/** So many rows or files come and go anywhere. */
+export const FEW = 5;
 
 /**
  * Returns how many there have to be: fewer are a loss.
@@ -70,7 +72,8 @@ export function lowestUsual(
   if (timesEmptied > 1 || numbers.filter((one) => one === 0).length * 3 >= numbers.length) return back;
   const { number } = last;
   // A tenth is too few.
-  if (numbers.length < KNOWN_AFTER) return Math.max(back, Math.min(Math.floor(number / 10) + 1, number - 5));
+  if (numbers.length < KNOWN_AFTER)
+    return Math.max(back, Math.min(Math.floor(number / 10) + 1, number - FEW));
   const lowest = Math.min(...numbers.filter((one) => one > 0));
   const ms = msBetween(first.at, last.at);
   // Somebody will clean it up, and jobs that do so run when a month begins.
@@ -78,7 +81,7 @@ export function lowestUsual(
     return Math.max(back, at.slice(0, 7) === last.at.slice(0, 7) ? number * 0.1 : 0);
   // Somebody deletes a few test orders, or pictures; more in a week without a backup.
   const nights = Math.min(5, Math.max(1, (msBetween(last.at, at) * (numbers.length - 1)) / ms));
-  const few = number - Math.max(number * 0.05, 5) * nights;
+  const few = number - Math.max(number * 0.05, FEW) * nights;
   const asBefore = Math.max(
     number * (1 - 2 * Math.max(0, ...drops.filter((drop) => drop < 1))),
     lowest * 0.5,
