@@ -32,8 +32,8 @@ const REASON_LENGTH = 500;
 
 /** Whether a program that failed has refused what it was given: it ran to its end, and met nothing else that is broken. */
 export function hasRefused(exitCode: number, output: string): boolean {
-  // tar goes on, and ends with the files whose folders it could not make.
-  if (FULL_DISK.test(output)) return false;
+  // tar goes on, and ends with the files whose folders it could not make. Only its own words count: others may be those of a row.
+  if (/: No space left on device$/m.test(output)) return false;
   const reason = output.trim().slice(-REASON_LENGTH);
   return ![...NOT_RUN, ...ENDED].includes(exitCode) && !isOfMachine(reason) && !UNREACHABLE.test(reason);
 }

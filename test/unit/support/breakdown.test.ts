@@ -33,6 +33,11 @@ test('tar has refused nothing if the disk was full many lines before its end', (
   expect(hasRefused(2, `tar: a: Cannot mkdir: No space left on device\n${after}`)).toBe(false);
 });
 
+test('a row that speaks of a full disk does not excuse a dump that was refused', () => {
+  const after = 'ERROR:  relation "orders" does not exist\n'.repeat(20);
+  expect(hasRefused(3, `CONTEXT:  COPY logs, line 1: "ENOSPC, no space left"\n${after}`)).toBe(true);
+});
+
 test('an engine whose socket is gone', async () => {
   const [error] = (await once(connect('/nowhere/docker.sock'), 'error')) as [Error];
   expect(explainBreakdown(error)).toMatchObject(blameless('engine-stopped'));
