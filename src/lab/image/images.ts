@@ -33,6 +33,9 @@ export const toolsRecipe: ImageRecipe = {
       'openssh-server',
       'openssl',
       'python3',
+      // With qpdf, it reads the pictures and documents that came back.
+      'python3-pil',
+      'qpdf',
       'restic',
       'rsync',
       'socat',
