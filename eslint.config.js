@@ -15,6 +15,7 @@ const STACK_ROOMS = [
   'restore',
   'runbook',
   'expect',
+  'application',
   'verify',
   'init',
   'typescript',

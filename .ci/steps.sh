@@ -57,7 +57,7 @@ install_packages() {
     (apt-get update -qq && apt-get install -y -qq --no-install-recommends "$@" >/dev/null) || true
   fi
 }
-install_packages shellcheck prometheus systemd mariadb-server-core mariadb-client sqlite3 restic borgbackup busybox gpg gpg-agent zstd
+install_packages shellcheck prometheus systemd mariadb-server-core mariadb-client sqlite3 restic borgbackup busybox gpg gpg-agent zstd python3-pil qpdf
 
 # Debian 12 has no actionlint.
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/swarm-drill/conda-forge/actionlint

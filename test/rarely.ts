@@ -23,6 +23,8 @@ export const RARELY: Readonly<Record<string, string>> = {
     'starts database servers for their dumps; `gaps-in-backups.test.ts` reads written ones',
   'test/programs/dumps/postgres-method.test.ts':
     'starts a server for the method that the drills of CI use, too',
+  'test/programs/formats/real-trees.test.ts':
+    'reads all of /usr/share and /usr/lib; `files.test.ts` has odd files for each change',
   'test/programs/git-advice.test.ts': 'follows advice whose texts seldom change',
   'test/programs/honest-nights.test.ts':
     'replays fifty nights with git; `ledger-branch.test.ts` covers the branch',

@@ -13,7 +13,7 @@ import type { Answer } from '../../support/poll.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { readServerLog, waitForServer } from './task.ts';
 
-interface SidecarSpec extends Pick<ToolOptions, 'argv' | 'volumes' | 'input'> {
+interface SidecarSpec extends Pick<ToolOptions, 'argv' | 'volumes' | 'files' | 'input'> {
   readonly image: string;
   /** User and group, as numbers: `999:999`. */
   readonly user: string;

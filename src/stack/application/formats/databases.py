@@ -1,0 +1,91 @@
+# Checks an SQLite file that the application may have open. It takes no lock, which would make the application's writes fail.
+import os
+import re
+import shutil
+import sqlite3
+import struct
+import tempfile
+from collections.abc import Callable
+from contextlib import closing
+from typing import BinaryIO
+from urllib.parse import quote
+
+from verdict import UNKNOWN, WHOLE, Verdict, broken
+
+# The files beside a database that hold a part of it.
+LOGS = (b"-wal", b"-journal")
+# A database with a log is checked as a copy, in which SQLite can apply the log. In bytes.
+LARGEST_COPY = 256 << 20
+# What this SQLite lacks, although it calls the file malformed: newer syntax, an extension, a collation.
+UNSUPPORTED = re.compile("syntax error|unrecognized token|no such|unknown|unable to validate|unsafe use|out of memory")
+
+
+def glance(file: BinaryIO) -> Verdict | None:
+    """Returns a verdict if the file is shorter than its header says."""
+    verdict = while_unchanged(file, check_length)
+    return verdict if verdict.is_broken else None
+
+
+def check(file: BinaryIO) -> Verdict:
+    return glance(file) or while_unchanged(file, check_pages)
+
+
+def while_unchanged(file: BinaryIO, look: Callable[[BinaryIO], Verdict]) -> Verdict:
+    """What is read without a lock seems broken if the application writes meanwhile."""
+
+    def state() -> list[tuple[int, int]]:
+        return [(status.st_size, status.st_mtime_ns) for status in map(os.lstat, [file.name, *logs_of(file)])]
+
+    before = state()
+    verdict = look(file)
+    return UNKNOWN if verdict.is_broken and state() != before else verdict
+
+
+def logs_of(file: BinaryIO) -> list[bytes]:
+    paths = [file.name + ending for ending in LOGS]
+    return [path for path in paths if not os.path.islink(path) and os.path.isfile(path) and os.path.getsize(path)]
+
+
+def size_with_logs(file: BinaryIO) -> int:
+    return sum(map(os.path.getsize, [file.name, *logs_of(file)]))
+
+
+def check_length(file: BinaryIO) -> Verdict:
+    """https://www.sqlite.org/fileformat2.html#the_database_header"""
+    header = os.pread(file.fileno(), 100, 0)
+    if len(header) < 100 or not header.startswith(b"SQLite format 3\0"):
+        return UNKNOWN
+    page_size, changes, pages, valid_for = struct.unpack(">16xH6xII60xI4x", header)
+    expected = pages * (65536 if page_size == 1 else page_size)
+    # Pages that the file lacks may be in its log.
+    if changes == valid_for and size_with_logs(file) < expected:
+        return broken(f"is cut (expected {expected} bytes, got {os.path.getsize(file.name)})")
+    return WHOLE
+
+
+def check_pages(file: BinaryIO) -> Verdict:
+    logs = logs_of(file)
+    if logs and size_with_logs(file) <= LARGEST_COPY:
+        with tempfile.TemporaryDirectory() as folder:
+            copy = os.fsencode(folder) + b"/copy"
+            for path in [file.name, *logs]:
+                shutil.copyfile(path, copy + path.removeprefix(file.name))
+            return quick_check(f"file:{quote(copy)}")
+    verdict = quick_check(f"file:{quote(os.path.abspath(file.name))}?immutable=1")
+    # Without its log, a good database may be in the middle of a change.
+    return UNKNOWN if logs and verdict.is_broken else verdict
+
+
+def quick_check(address: str) -> Verdict:
+    try:
+        with closing(sqlite3.connect(address, uri=True)) as database:
+            database.text_factory = lambda text: text.decode(errors="replace")
+            database.executescript("PRAGMA trusted_schema = OFF; PRAGMA ignore_check_constraints = ON; PRAGMA synchronous = OFF")
+            said = database.execute("PRAGMA quick_check(1)").fetchone()[0]
+    except sqlite3.DatabaseError as error:
+        if error.sqlite_errorcode & 0xFF not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
+            return UNKNOWN
+        said = str(error)
+    if said == "ok":
+        return WHOLE
+    return UNKNOWN if UNSUPPORTED.search(said) else broken(f"quick_check: {said.splitlines()[-1]}")

@@ -1,0 +1,40 @@
+# What the name of a file says: its kind until it is read, and whether zeros or a missing end are usual for it.
+import re
+
+from verdict import Kind
+
+# No file of these formats begins with a block of zeros.
+ENDINGS = {
+    Kind.PICTURES: b"jpg jpeg jpe jfif png gif webp tif tiff bmp ico svg psd heic heif avif jxl dng cr2 cr3 nef arw orf raf rw2",
+    Kind.DOCUMENTS: b"pdf doc docx xls xlsx ppt pptx odt ods odp odg epub rtf",
+    Kind.ARCHIVES: b"zip jar war whl gz tgz bz2 tbz2 xz txz zst tzst tar 7z rar",
+    Kind.DATABASES: b"db db3 sqlite sqlite3 sqlitedb",
+    Kind.OTHER_FILES: b"mp4 m4v m4a mov mkv webm avi ogg opus flac wav txt md csv json xml html htm css js php yml yaml toml ini sql eml",
+}
+KIND_OF_ENDING = {ending: kind for kind, endings in ENDINGS.items() for ending in endings.split()}
+
+# Programs make room in such files before they have anything to write.
+RESERVED = re.compile(
+    rb"""
+      (^|[/._#-]) (wal|shm|journals?|lock|lck|mmap|swap|swapfile|prealloc\w*|redo|dblwr|chunks_head) \d* ($|[/._-])
+    | (^|/) (pg_\w+/|(base/\d+|global)/\d+[\w.]*$|ib_logfile|ibtmp|aria_log|tc\.log|queries\.active|__db\.|log\.\d+$)
+    | \. (log|pid|img|raw|index|timeindex|vlog|mem) $
+    """,
+    re.VERBOSE | re.IGNORECASE,
+)
+# An upload that has not ended, or the first piece of a file that was split.
+PIECE = re.compile(rb"\.(part|partial|filepart|crdownload|tmp|temp|z01|0+1?)$|[._-](part[._-]?(0+1?|a+)|aaa?)$", re.IGNORECASE)
+
+
+def claimed_kind(path: bytes) -> Kind | None:
+    """Returns the kind of the format that the ending claims, if it claims one."""
+    _, dot, ending = path.rpartition(b".")
+    return KIND_OF_ENDING.get(ending.lower()) if dot else None
+
+
+def may_be_zeros(path: bytes) -> bool:
+    return RESERVED.search(path) is not None
+
+
+def is_piece(path: bytes) -> bool:
+    return PIECE.search(path) is not None

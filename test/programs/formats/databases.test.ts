@@ -1,0 +1,76 @@
+// What the reader of formats says about SQLite files, also while an application has them open.
+import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
+import { execa } from 'execa';
+import { expect, test, type TestContext } from 'vitest';
+import { brokenPaths, createFolder, pythonOrUnproven } from './folder.ts';
+
+const FILL = `
+import os, sqlite3, time
+db = sqlite3.connect('a.db', isolation_level=None, timeout=0)
+db.execute('CREATE TABLE notes (text)')
+db.execute('CREATE INDEX by_text ON notes (text)')
+add = lambda rows: db.executemany('INSERT INTO notes VALUES (?)', [(os.urandom(200).hex(),) for _ in range(rows)])
+db.execute('PRAGMA synchronous = OFF')
+add(500)
+`;
+const WAL = "db.execute('PRAGMA journal_mode = WAL')";
+const wipePage = (content: Buffer): Buffer => content.fill(0, 5 * 4096, 6 * 4096);
+
+async function withDatabase(context: TestContext, ...lines: string[]) {
+  const folder = await createFolder(context);
+  await folder.python('-c', [FILL, ...lines].join('\n'));
+  return folder;
+}
+
+test('finds a page that is lost', async (context) => {
+  const { read, change } = await withDatabase(context);
+  await change('a.db', wipePage);
+  const { examples } = await read();
+  expect(examples).toMatchObject([{ kind: 'databases', path: 'a.db' }]);
+  expect(examples[0]?.reason).toMatch(/^quick_check: /);
+});
+
+test('reads a database with its log, and leaves both as they are', async (context) => {
+  const { read, change, path } = await withDatabase(context, WAL, 'add(1)', 'os._exit(0)');
+  expect((await read()).kinds.databases).toMatchObject({ all: 1, read: 1, broken: 0 });
+  await change('a.db', (content) => content.fill(0, 20 * 4096, 60 * 4096));
+  expect(brokenPaths(await read())).toEqual(['a.db']);
+  expect((await readdir(path)).sort()).toEqual(['a.db', 'a.db-shm', 'a.db-wal']);
+});
+
+test('takes a page for whole that the log has', async (context) => {
+  const rewrite = `db.execute("UPDATE notes SET text = upper(text)")`;
+  const { read, change } = await withDatabase(context, WAL, rewrite, 'os._exit(0)');
+  await change('a.db', wipePage);
+  expect((await read()).kinds.databases).toMatchObject({ read: 1, broken: 0 });
+});
+
+test.for([
+  ['a collation', 'CREATE INDEX by_text ON notes (text COLLATE of_the_application)'],
+  ['a function', 'CREATE INDEX by_text ON notes (of_the_application(text))'],
+  ['newer syntax', 'CREATE INDEX by_text ON notes (text) AS IN TEN YEARS'],
+] as const)('takes no database for broken that needs %s', async ([, sql], context) => {
+  const { read } = await withDatabase(
+    context,
+    "db.execute('PRAGMA writable_schema = ON')",
+    `db.execute("UPDATE sqlite_master SET sql = '${sql}' WHERE name = 'by_text'")`,
+  );
+  expect((await read()).kinds.databases).toMatchObject({ all: 1, broken: 0 });
+});
+
+test.for(['WAL', 'DELETE'])(
+  'neither blames nor blocks a writer with the journal %s',
+  async (mode, context) => {
+    const { read, path } = await createFolder(context);
+    const program = `${FILL}\ndb.execute('PRAGMA journal_mode = ${mode}')\nprint(flush=True)\nwhile True: add(5)`;
+    const writer = execa(pythonOrUnproven(context), ['-c', program], { cwd: path, reject: false });
+    try {
+      await once(writer.stdout, 'data');
+      for (let turn = 0; turn < 5; turn++) expect((await read({ writtenSince: 0 })).examples).toEqual([]);
+    } finally {
+      writer.kill();
+    }
+    expect(await writer).toMatchObject({ signal: 'SIGTERM', stderr: '' });
+  },
+);
