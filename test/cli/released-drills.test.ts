@@ -3,6 +3,8 @@ import { rm, writeFile, readFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readPlan } from '../../src/evidence/format/plan.ts';
+import { findCompose } from '../../src/lab/compose-program.ts';
+import { loadDrillFile } from '../../src/stack/backup-drill.ts';
 import { BackupDrill } from '../../src/stack/drill-file/definition.ts';
 import { scopeOf } from '../../src/stack/scope.ts';
 import { hasPrograms } from '../programs/store/tools.ts';
@@ -66,6 +68,22 @@ test.skipIf(!(await hasPrograms({ gpg: 'gpg' })))(
 
     await writeFile(shop.path('ops/passphrase'), 'another');
     expect((await validate()).exitCode).toBe(1);
+  },
+);
+
+test.skipIf(!(await findCompose().catch(() => undefined)))(
+  'the project of 1b8b5ce4 is read, and its backup is found in parts',
+  async () => {
+    await using photos = await openReleasedProject('1b8b5ce4');
+    // Not with `validate`, which would ask a registry for its images.
+    const { plan } = await loadDrillFile(photos.path('drills/photos.drill.yml'));
+    const needs = (await plan.check?.()) ?? [];
+    expect(needs.filter(({ state }) => state === 'missing')).toEqual([]);
+    expect(Object.fromEntries(needs.map(({ subject, detail }) => [subject, detail]))).toMatchObject({
+      'project photos': '3 services',
+      'restore.library': expect.stringContaining('a drill restores') as string,
+    });
+    expect(plan.scope?.stores).toBe((await readPlan(photos.path('reports/latest')))?.drills[0]?.stores);
   },
 );
 

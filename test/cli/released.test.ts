@@ -49,6 +49,16 @@ const RELEASES = [
       { directory: '2026-12-23T09-43-17Z', verdict: 'recovered' },
     ],
   },
+  {
+    commit: '1b8b5ce4',
+    drill: 'photos',
+    run: '2026-12-26T16-34-40Z',
+    then: '2026-12-26T17:00:00Z',
+    runs: [
+      { directory: '2026-12-26T16-34-40Z', verdict: 'recovered' },
+      { directory: '2026-12-26T16-33-43Z', verdict: 'recovered' },
+    ],
+  },
 ] as const;
 
 /** The points of `verify` that pass as long as nobody changes what was stored. */
@@ -293,4 +303,9 @@ describe('what 3110a09c stored:', () => {
     // The first line is a comment.
     expect(runbooks[0]?.lines.map(({ times }) => times)).toEqual([0, ...Array<number>(10).fill(1)]);
   });
+});
+
+test('status says how much of a backup in parts the drills of 1b8b5ce4 have restored', async () => {
+  project = await openReleasedProject('1b8b5ce4');
+  expect((await project.run('status')).stdout).toContain('photos: library: 52.3 % of 21.0 kB restored');
 });

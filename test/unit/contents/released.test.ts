@@ -3,6 +3,8 @@ import { writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readAccepted } from '../../../src/contents/accepted.ts';
 import { isAccepted } from '../../../src/contents/compare.ts';
+import { choosePart } from '../../../src/contents/parts/choose.ts';
+import { partsFile, readTurns } from '../../../src/contents/parts/memory.ts';
 import { readContents } from '../../../src/contents/remembered.ts';
 import { openReleasedProject, type ReleasedProject } from '../../support/released.ts';
 
@@ -50,6 +52,38 @@ test('contents of 3110a09c say which backup is gone, and that its table was miss
     },
     { backup: 'archive shop-2026-12-23.tar.gz', losses: [] },
   ]);
+});
+
+test('contents of 1b8b5ce4 have all files of a backup in parts, and the service that has never run', async () => {
+  await using photos = await openReleasedProject('1b8b5ce4');
+  const { library = [], '/services': services = [] } = await readContents(
+    photos.path('reports/contents/photos.json'),
+  );
+  expect(library.map(({ amounts }) => amounts.folders)).toEqual([
+    { '2025': 10, '2026': 10, config: 1 },
+    { '2025': 10, '2026': 11, config: 1 },
+  ]);
+  // The file has "same" for the second night.
+  expect(services.map(({ definitions }) => definitions)).toEqual(
+    Array(2).fill({ photos_db: 'runs', photos_web: 'runs', photos_mailer: 'fails' }),
+  );
+});
+
+test('the turns of 1b8b5ce4 go on with the files that it has not restored', async () => {
+  await using photos = await openReleasedProject('1b8b5ce4');
+  const { library } = await readTurns(partsFile(photos.path('reports'), 'photos'));
+  const listed = Array.from({ length: 21 }, (_, index) => ({
+    path: `${index < 10 ? 2025 : 2026}/${index + 1}.txt`,
+    bytes: 1000,
+    changedAt: 0,
+  })).reverse();
+  const foldersAfter = (turns: typeof library): string[] => {
+    const { chosen } = choosePart(listed, { size: { bytes: 10_000 }, isAlways: () => false }, turns);
+    return [...new Set([...chosen].map(({ path }) => path.slice(0, 4)))];
+  };
+  expect(library?.nights).toMatchObject(Array(2).fill({ files: 7, bytes: 6007 }));
+  expect(foldersAfter(library)).toEqual(['2025']);
+  expect(foldersAfter(undefined)).toEqual(['2026']);
 });
 
 test('what was accepted with 3849aa63 covers the losses of that backup, and no other', async () => {
