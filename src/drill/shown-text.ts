@@ -90,6 +90,10 @@ function withoutTexts(value: unknown, all: boolean): unknown {
   if (Array.isArray(value)) return value.map((one) => withoutTexts(one, all));
   if (typeof value !== 'object' || value === null) return all || typeof value === 'string' ? '…' : value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, one]) => [name, withoutTexts(one, all || name === 'env')]),
+    Object.entries(value).map(([name, one]) => [
+      name,
+      // A whole header may stand where its name belongs.
+      name === 'headers' ? '…' : withoutTexts(one, all || name === 'env'),
+    ]),
   );
 }

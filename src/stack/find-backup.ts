@@ -3,6 +3,7 @@ import { partsFile } from '../contents/parts/memory.ts';
 import { toDrillFile } from '../drill/file-name.ts';
 import type { StoredBackup } from '../drill/plan.ts';
 import { readExternalValues, type ReadValue } from './deploy/externals.ts';
+import { requireHeaders } from './expect/header-values.ts';
 import { canProve, findOrigins } from './origins/find-origins.ts';
 import { requireEntries } from './origins/missing-entries.ts';
 import type { ReadDrill } from './read-drill.ts';
@@ -43,6 +44,8 @@ export async function findBackup(
     findSwarmFile(drill, options),
   ]);
   const externals = await readExternals(read, restorer, swarm);
+  // Before the clock of the recovery starts.
+  await requireHeaders(drill.expect, read.base);
   // A backup that is not there is the result, whatever else is missing.
   const origins = await findOrigins({ ...read, options, withFetched: true });
   if (origins.missingEntries.length > 0 && !canProve(origins.missingEntries, targets))

@@ -6,6 +6,7 @@ import { findStoreNeeds } from '../store/needs.ts';
 import type { StoreSource } from '../store/source.ts';
 import { resolvePath } from '../store/tool.ts';
 import type { StackFacts } from './compose/facts.ts';
+import { headersOf } from './expect/header-values.ts';
 import { findRepository, readClone } from './places/clone.ts';
 import { isWithin } from './places/project.ts';
 import type { BackupDrill, Source } from './drill-file/definition.ts';
@@ -19,9 +20,10 @@ export async function findMachineNeeds(
   const sources = sourcesOf(drill);
   const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
   const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
-  const values = [drill.secrets, drill.configs, drill.runbook?.place]
-    .flatMap((one) => Object.values(one ?? {}))
-    .filter((one) => typeof one === 'object');
+  const values = [
+    ...[drill.secrets, drill.configs, drill.runbook?.place].flatMap((one) => Object.values(one ?? {})),
+    ...headersOf(drill.expect),
+  ].filter((one) => typeof one === 'object');
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
   const named = [
     ...(typeof drill.env === 'string' || Array.isArray(drill.env) ? [drill.env].flat() : []),

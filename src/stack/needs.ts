@@ -15,6 +15,7 @@ import type { StackFacts } from './compose/facts.ts';
 import { areProjects, type Session, type Stacks } from './deploy/session.ts';
 import { type BackupDrill, namesStacks } from './drill-file/definition.ts';
 import { addedVolumes, isFromBackup, type Target } from './drill-file/targets.ts';
+import { requireHeaders } from './expect/header-values.ts';
 import { toQuestion } from './expect/questions.ts';
 import { findOrigins } from './origins/find-origins.ts';
 import { describeEntry } from './origins/missing-entries.ts';
@@ -43,6 +44,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
   if (!drill.runbook) requireAccepted(request);
   requireNames(request);
+  await requireHeaders(drill.expect, options.base);
   // Whether they can be had is checked by `validate`, or when the lab opens.
   for (const { name, isOptional } of images) if (isOptional !== true) parseImageName(name);
   // A runbook sets them itself.

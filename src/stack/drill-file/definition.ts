@@ -5,6 +5,7 @@ import { StoreSource } from '../../store/source.ts';
 import { type Seconds, seconds } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
+import { Headers } from './headers.ts';
 
 const text = z.string().trim().min(1);
 const texts = z.union([text, z.array(text).min(1)]);
@@ -168,6 +169,7 @@ export const Expectation = z.union([
     http: text.describe('`:8080/path` of a published port, or `service:port/path`'),
     status: z.int().min(100).max(599).optional().describe('default 200'),
     contains: text.optional(),
+    headers: Headers.optional(),
   }),
   z.strictObject({
     files: text.describe('a volume, and a pattern in it: `uploads/2026/*.jpg`'),
@@ -318,6 +320,7 @@ export const TEXT_FIELDS = [
   'arguments',
   'values',
   'contains',
+  'headers',
   'always',
   'section',
   'may-fail',

@@ -3,7 +3,7 @@ import type { BackupDrill } from './definition.ts';
 
 /** They have values, commands and answers. */
 const HAS_VALUES =
-  /^(?:with|command|fetch|env|secrets|configs|contains|equals|sql|http|answers|arguments|values|starts-empty)$/;
+  /^(?:with|command|fetch|env|secrets|configs|contains|equals|sql|http|headers|answers|arguments|values|starts-empty)$/;
 
 export function pathsIn(drill: Partial<BackupDrill>): string[] {
   const find = (value: unknown): string[] => {

@@ -18,16 +18,16 @@ export interface Page {
   readonly body: string;
 }
 
-/** Reads the path, which may have a token, from its input. Prints the status, then the page. Accepts any certificate: it is for production's name. */
+/** Reads path and headers, which may have a token, from its input. Prints the status, then the page. Accepts any certificate: it is for production's name. */
 const GET = `
-import http.client, ssl, sys
-scheme, port, host = sys.argv[1:]
-path = sys.stdin.read()
+import http.client, json, ssl, sys
+scheme, port = sys.argv[1:]
+path, headers = json.load(sys.stdin.buffer)
 if scheme == "https":
     client = http.client.HTTPSConnection("127.0.0.1", int(port), timeout=10, context=ssl._create_unverified_context())
 else:
     client = http.client.HTTPConnection("127.0.0.1", int(port), timeout=10)
-client.request("GET", path, headers={"Host": host, "Connection": "close"})
+client.request("GET", path, headers={name: value.encode() for name, value in headers})
 answer = client.getresponse()
 print(answer.status, flush=True)
 sys.stdout.buffer.write(answer.read(1 << 20))`;
@@ -58,13 +58,23 @@ async function runNextTo(
   throw new DrillError(reason, { code: 'no-answer', blame: 'finding', node: node.name });
 }
 
+interface Request {
+  readonly scheme: string;
+  readonly path: string;
+  /** Each one line. They replace the usual ones, such as `Host`, which is the name of the service. */
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
 export async function get(
   swarm: Swarm,
   endpoint: Endpoint,
-  { scheme, path }: { readonly scheme: string; readonly path: string },
+  { scheme, path, headers = {} }: Request,
 ): Promise<Page> {
   const { port, service } = endpoint;
-  const output = await runNextTo(swarm, endpoint, [GET, scheme, String(port), service.name], path);
+  const own = Object.keys(headers).map((name) => name.toLowerCase());
+  const usual = Object.entries({ Host: service.name, Connection: 'close' });
+  const all = [...usual.filter(([name]) => !own.includes(name.toLowerCase())), ...Object.entries(headers)];
+  const output = await runNextTo(swarm, endpoint, [GET, scheme, String(port)], JSON.stringify([path, all]));
   const end = output.indexOf('\n');
   return { status: Number(output.slice(0, end)), body: output.slice(end + 1) };
 }

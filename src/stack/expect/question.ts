@@ -40,6 +40,8 @@ export interface Measured {
   readonly backupAt: Date;
   /** By volume or folder, all files of a backup of which only a part is there. */
   readonly listed?: ReadonlyMap<string, Iterable<StoredFile>>;
+  /** Directory of the drill file, where files and commands of `headers` are. Default: the working directory. */
+  readonly base?: string | undefined;
 }
 
 /** Returns what is expected, in words. */

@@ -7,9 +7,16 @@ import { withAbsentFiles } from './in-parts.ts';
 import type { Question } from './question.ts';
 import { toQuestion } from './questions.ts';
 
+interface Expecting {
+  readonly drill: Pick<BackupDrill, 'expect'>;
+  readonly targets: readonly Target[];
+  /** Directory of the drill file. */
+  readonly base?: string;
+}
+
 /** @param stored what was found in the store: times are measured from its oldest part @throws DrillError as `toQuestion` */
 export function questionsOf(
-  { drill, targets }: { readonly drill: Pick<BackupDrill, 'expect'>; readonly targets: readonly Target[] },
+  { drill, targets, base }: Expecting,
   session: Session,
   stored: readonly StoredTarget[],
 ): Question[] {
@@ -20,7 +27,11 @@ export function questionsOf(
     ),
   );
   return drill.expect.map((one) =>
-    withAbsentFiles(toQuestion(inRestoredDatabase(one, targets), session, { backupAt, listed }), one, stored),
+    withAbsentFiles(
+      toQuestion(inRestoredDatabase(one, targets), session, { backupAt, listed, base }),
+      one,
+      stored,
+    ),
   );
 }
 

@@ -14,6 +14,7 @@ import { findService, sourceOf } from '../places/lookup.ts';
 import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
 import { countService } from '../restore/load/count-service.ts';
 import { matches } from '../../store/find.ts';
+import { describeHeaders, readHeaders } from './header-values.ts';
 import { connectTo, type Endpoint, get, type Page } from './http.ts';
 import { countListed } from './in-parts.ts';
 import {
@@ -40,7 +41,7 @@ export function toQuestion(expectation: Expectation, session: Session, measured:
 
 function create(expectation: Expectation, session: Session, measured: Measured): Question {
   if ('sql' in expectation) return askDatabase(expectation, session, measured);
-  if ('http' in expectation) return askPage(expectation, session);
+  if ('http' in expectation) return askPage(expectation, session, measured);
   if ('files' in expectation) return countFiles(expectation, session, measured);
   if ('command' in expectation) return runCommand(expectation, session, measured);
   if ('count' in expectation) return countData(expectation, session, measured);
@@ -110,8 +111,11 @@ function onlyDatabase(session: Session, asked: string): ServiceFacts {
   );
 }
 
-function askPage({ http, status = 200, contains }: Of<'http'>, session: Session): Question {
+function askPage(expectation: Of<'http'>, session: Session, { base = '.' }: Measured): Question {
+  const { http, status = 200, contains, headers } = expectation;
   const { endpoint, ...page } = findEndpoint(http, session.stacks);
+  const request = async (): Promise<Page> =>
+    get(session.swarm, endpoint, { ...page, headers: await readHeaders(expectation, base) });
   const judge = (answer: Page): Reply => {
     if (answer.status !== status && OF_GATEWAYS.has(answer.status))
       throw new DrillError(`status ${answer.status}`, { code: 'no-answer', blame: 'finding' });
@@ -121,11 +125,11 @@ function askPage({ http, status = 200, contains }: Of<'http'>, session: Session)
     return { holds: false, found: `status ${status}, without that text` };
   };
   return {
-    name: `${shown('address', http)} answers with status ${status}${describeText(contains)}`,
+    name: `${shown('address', http)} answers with status ${status}${describeText(contains)}${describeHeaders(headers)}`,
     ...behind(endpoint, session),
-    ask: async () => judge(await get(session.swarm, endpoint, page)),
+    ask: async () => judge(await request()),
     async askWithoutData() {
-      const answer = await get(session.swarm, endpoint, page);
+      const answer = await request();
       const reply = judge(answer);
       // An application may fail until it has created its tables.
       if (!reply.holds && answer.status >= 500)
