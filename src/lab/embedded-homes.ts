@@ -14,6 +14,9 @@ export const KEPT = 'kept';
 export const nameOfLab = (host: string): string => new URL(host).pathname.split('/').at(-3) ?? '';
 
 const runningDirectory = (): string => join(cacheDirectory(), 'running');
+/** Returns where the engine of a lab listens: the reverse of `nameOfLab`. */
+export const hostOfLab = (name: string): string =>
+  `unix://${join(runningDirectory(), name, 'socket/docker.sock')}`;
 export const cgroupOf = (home: string): string => `swarm-drill-${home.split('/').at(-1) ?? ''}`;
 
 /** Creates the directory of a lab together with its owner: another start would remove it without one. */
@@ -76,6 +79,13 @@ export async function sweepEmbedded({
     else if (await removeLab(home)) swept.removed.push(name);
   }
   return swept;
+}
+
+/** Returns the names of the labs that `--keep` has left. */
+export async function listKeptLabs(): Promise<string[]> {
+  const names = await readdir(runningDirectory()).catch(() => []);
+  const states = await Promise.all(names.map((name) => stateOf(join(runningDirectory(), name))));
+  return names.filter((_, index) => states[index] === 'kept');
 }
 
 /** A kept lab keeps running after its run. */

@@ -55,10 +55,17 @@ const OTHER_PROTOCOLS: readonly number[] = [
   ...[1883, 3306, 5432, 5672, 6379, 8883, 9092, 27_017],
 ];
 
+/** @param port of a container */
+export const speaksOtherProtocol = (port: number): boolean => OTHER_PROTOCOLS.includes(port);
+
 const addressOfPages = (service: ServiceFacts): string | undefined =>
   service.database === undefined ? addressOf(service, { except: OTHER_PROTOCOLS }) : undefined;
 
 const PROXY_PORT = /^traefik\.(?:http\.services\.[^.]+\.loadbalancer\.server\.)?port$/;
+
+/** Returns the ports that a proxy connects to, as the labels of a service have them. */
+export const portsOfProxy = (labels: ServiceFacts['labels']): string[] =>
+  Object.entries(labels).flatMap(([label, port]) => (PROXY_PORT.test(label) ? port : []));
 
 /**
  * Returns the address of the first port that is published, or of the one that a proxy connects to.
@@ -73,6 +80,6 @@ export function addressOf(
       protocol === 'tcp' && published !== undefined && !except.includes(target),
   );
   if (publishedPort) return `:${publishedPort.published}`;
-  const [, port] = Object.entries(labels).find(([label]) => PROXY_PORT.test(label)) ?? [];
+  const [port] = portsOfProxy(labels);
   return port && `${name}:${port}`;
 }

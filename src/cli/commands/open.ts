@@ -1,0 +1,25 @@
+// swarm-drill open: opens the application that `run --keep` has kept, for a browser on this machine.
+import { Command } from 'commander';
+import type { KeptRequest } from '../open/find-kept.ts';
+import { engineOption } from './options.ts';
+
+const more = `
+It opens each published port, and each port that a label of Traefik names, on 127.0.0.1. Other users of
+this machine can reach them until you press Ctrl-C.
+
+Examples:
+  swarm-drill open shop              opens what the last \`run shop --keep\` has kept
+  swarm-drill open shop admin:9000   also opens a port that is not published`;
+
+export const openSubcommand = new Command('open')
+  .description('open the application that `run --keep` kept, for a browser on this machine')
+  .argument('[drill]', 'name of the drill (default: the only one that is kept)')
+  .argument('[service:port...]', 'further ports of containers')
+  .option('--lab <name>', 'the lab, as `run --keep` printed it (default: the newest with this drill)')
+  .addOption(engineOption())
+  .addHelpText('after', more)
+  .action(async (first: string | undefined, ports: string[], options: Omit<KeptRequest, 'drill'>) => {
+    const { openKept } = await import('../open/open.ts');
+    if (first?.includes(':')) await openKept(options, [first, ...ports]);
+    else await openKept({ ...options, drill: first }, ports);
+  });

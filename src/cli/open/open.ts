@@ -1,0 +1,74 @@
+// Opens the application of a kept drill for a browser on this machine, until Ctrl-C.
+import type { Duplex } from 'node:stream';
+import { speaksOtherProtocol } from '../../stack/expect/proposal.ts';
+import { AsyncDisposableStack, withResolvers } from '../../support/backports/backports.ts';
+import { labFailure, reasonOf } from '../../support/errors.ts';
+import { EXIT } from '../exit-codes.ts';
+import { onInterrupt } from '../runner/interrupt.ts';
+import { findKept, type KeptRequest } from './find-kept.ts';
+import { listen, LOCAL } from './listen.ts';
+import { findPorts, type LabPort } from './ports.ts';
+import { Relays } from './relays.ts';
+
+/** @param asked further ports, each `service:port` @throws DrillError `usage` as `findKept` and `findPorts`; `lab-gone` */
+export async function openKept(request: KeptRequest, asked: readonly string[]): Promise<void> {
+  await using drill = await findKept(request);
+  const ports = await findPorts(drill.nodes, asked);
+
+  const end = withResolvers<'stopped' | 'gone'>();
+  using _signals = onInterrupt({
+    stopGracefully: () => end.resolve('stopped'),
+    stopImmediately: () => process.exit(EXIT.interrupted),
+  });
+  await using relays = new Relays(drill, () => {
+    void drill.isThere().then((isThere) => isThere || end.resolve('gone'));
+  });
+  // The first page does not wait for them. One that does not start says why when somebody connects.
+  await Promise.allSettled(ports.map((port) => relays.reach(port)));
+
+  await using listeners = new AsyncDisposableStack();
+  const lines = new Map<LabPort, string>();
+  // Published ports have the first claim to their numbers.
+  for (const port of ports.toSorted((a, b) => Number(!a.published) - Number(!b.published))) {
+    const usual = port.published?.port ?? port.target;
+    const { port: local } = listeners.use(await listen(usual, dialer(relays, port)));
+    lines.set(port, `${urlOf(port, local)}${local === usual ? '' : `  (port ${usual} is not free here)`}`);
+  }
+  const width = Math.max(...ports.map((port) => nameOf(port).length));
+  console.log(
+    [
+      `${drill.name}, kept in the lab ${drill.lab}:`,
+      ...ports.map((port) => `  ${nameOf(port).padEnd(width)}  ${lines.get(port)}`),
+      'Other users of this machine can reach the application and its data while this command runs.',
+      "The application may send your browser on to production's address: look at it before you change anything.",
+      'Press Ctrl-C to close the ports. The lab stays.',
+    ].join('\n'),
+  );
+  if ((await end.promise) === 'gone')
+    throw labFailure(`the lab ${drill.lab} was removed, or its engine no longer answers`, {
+      code: 'lab-gone',
+      hint: 'If it is still there, type this command again. Else run the drill with --keep.',
+    });
+}
+
+const nameOf = ({ service, target }: LabPort): string => `${service}:${target}`;
+
+/** The ports of the container at which servers usually speak TLS. */
+const WITH_TLS: readonly number[] = [443, 8443, 9443];
+
+const urlOf = ({ target }: LabPort, local: number): string =>
+  speaksOtherProtocol(target)
+    ? `tcp://${LOCAL}:${local}`
+    : `${WITH_TLS.includes(target) ? 'https' : 'http'}://${LOCAL}:${local}/`;
+
+/** A browser only says that the connection was closed, and tries many times: the reason is printed once. */
+function dialer(relays: Relays, port: LabPort): () => Promise<Duplex> {
+  let printed: string | undefined;
+  return () =>
+    relays.dial(port).catch((error: unknown) => {
+      const reason = `${nameOf(port)}: ${reasonOf(error)}`;
+      if (reason !== printed) console.error(reason);
+      printed = reason;
+      throw error;
+    });
+}
