@@ -65,8 +65,9 @@ export const CleanupFact = z.object({
   /** Names of what should have been removed and was not. */
   leaked: z.array(z.string()),
   errors: z.array(z.string()),
-  /** With `--keep`: the commands that open a shell in what was kept, and remove it, and when it is removed by itself, in UTC. */
+  /** With `--keep`: the commands that open a shell in what was kept, open it for a browser, and remove it, and when it is removed by itself, in UTC. */
   shellCommand: z.string().optional(),
+  openCommand: z.string().optional(),
   removeCommand: z.string().optional(),
   keptUntil: z.string().optional(),
 });

@@ -26,6 +26,7 @@ import {
 } from './phases.ts';
 import type { BackupPlan, Drill, Plan } from './plan.ts';
 import type { RunContext, RunOptions, Runtime } from './runtime.ts';
+import { openSpare } from './spare.ts';
 import { runStoredPhases } from './stored-phases.ts';
 import { tearDown } from './teardown.ts';
 import { writerTo } from './writes/writer.ts';
@@ -38,12 +39,15 @@ import { finishContinuousWrites, followSurvivors, startContinuousWrites } from '
 export async function runDrill(drill: Drill, runtime: Runtime, options: RunOptions): Promise<void> {
   using journal = new Journal(options.dir);
   const utilization = performance.eventLoopUtilization();
-  const run = beginRun(drill, runtime, options, journal);
+  const begun = beginRun(drill, runtime, options, journal);
+  // What is kept has to keep its data.
+  const ofSpare = new Scope();
+  const run = options.keep ? { ...begun, spare: openSpare(begun, ofSpare) } : begun;
   using _watching = options.others?.subscribe((names) => journal.write({ event: 'others', names }));
   await withTrace(journal, options.signal, async () => {
     await runToEnd(run, new Parts(), () => recordPlan(run));
     // A drill that was stopped is cleaned up too.
-    await withSignal(new AbortController().signal, () => tearDown(run));
+    await withSignal(new AbortController().signal, () => tearDown(run, ofSpare));
   });
   journal.write({
     event: 'harness',

@@ -15,8 +15,13 @@ import type { WritingTimes } from './writes/continuous-writes.ts';
 
 export interface Runtime {
   environment(): Promise<Environment>;
-  /** Opens an empty site of the drill's own; its undo is registered in `scope` first. */
-  openSite(drill: string, scope: Scope, engineVersion: EngineVersion | undefined): Promise<Site>;
+  /** Opens an empty site of the drill's own; its undo is registered in `scope` first. @param options.isSpare `--keep` does not keep it */
+  openSite(
+    drill: string,
+    scope: Scope,
+    engineVersion: EngineVersion | undefined,
+    options?: { readonly isSpare: boolean },
+  ): Promise<Site>;
   /** Starts the swarm that the drill begins with. */
   startSwarm(site: Site, topology: Topology, addressPool: AddressPool | undefined): Promise<Swarm>;
   /** Opens a vault that shares nothing with the site. */
@@ -44,6 +49,8 @@ export interface Runtime {
   readonly keptUntil: string;
   /** The command that runs a program on a manager of what `--keep` leaves. Default: one that lists the nodes. */
   shellCommand(drill: string, program?: string): Promise<string>;
+  /** The command that opens the application of what `--keep` leaves for a browser. */
+  openCommand(drill: string): string;
 }
 
 export interface RunOptions {

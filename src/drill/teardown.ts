@@ -5,6 +5,7 @@ import { seconds, utcNow } from '../support/clock.ts';
 import { countEach } from '../support/count.ts';
 import { reasonOf } from '../support/errors.ts';
 import { harmlessLog } from '../support/said/sentence.ts';
+import type { Scope } from '../support/scope.ts';
 import { step } from '../support/trace.ts';
 import { findKnownCauses } from './known-causes.ts';
 import type { RunContext } from './runtime.ts';
@@ -15,7 +16,8 @@ const LAB_ENGINE = 'lab-engine';
 /** Of each clean-up step. */
 const BUDGET = seconds(60);
 
-export async function tearDown(run: RunContext): Promise<void> {
+/** @param ofSpare removes the second swarm, which `--keep` does not keep */
+export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
   const { drill, runtime, options, journal, scope } = run;
   journal.write({ event: 'phase', phase: 'teardown', at: utcNow() });
   const errors: string[] = [];
@@ -24,6 +26,7 @@ export async function tearDown(run: RunContext): Promise<void> {
   const countLeftovers = (name: string) =>
     tolerate(step(name, () => runtime.leftovers(drill.name), { harness: true }));
   await tolerate(step('collect logs', () => collectLogs(run), { harness: true }));
+  errors.push(...(await ofSpare.close(BUDGET)).map(reasonOf));
   const before = await countLeftovers('count what is there');
   if (options.keep) {
     const shellCommand = (await tolerate(runtime.shellCommand(drill.name))) ?? 'see swarm-drill doctor';
@@ -36,6 +39,7 @@ export async function tearDown(run: RunContext): Promise<void> {
         leaked: [],
         errors,
         shellCommand,
+        ...(run.site && { openCommand: runtime.openCommand(drill.name) }),
         removeCommand: runtime.removeCommand,
         keptUntil: runtime.keptUntil,
       },

@@ -6,9 +6,10 @@ import type { JournalEvent } from './events.ts';
 import { Journal, type Mark } from './journal.ts';
 import { type Part, Parts, PARTS } from './parts.ts';
 import { recordPlan } from './phases.ts';
-import type { BackupPlan, Drill } from './plan.ts';
+import type { Drill } from './plan.ts';
 import { beginRun, runToEnd } from './run.ts';
 import type { RunContext, RunOptions, Runtime } from './runtime.ts';
+import { openSpare } from './spare.ts';
 
 interface WatchedOptions {
   readonly openRuntime: () => Runtime;
@@ -77,35 +78,8 @@ export class WatchedDrill implements AsyncDisposable {
     const { openRuntime, run: options, listen } = this.#options;
     await rm(options.dir, { recursive: true, force: true });
     const run = beginRun(drill, openRuntime(), options, new Journal(options.dir, listen));
-    return { ...run, spare: openSpare(run) };
-  }
-}
-
-/** Restores the same on a second swarm, once. */
-function openSpare({ runtime, scope, options, drill }: RunContext): (found: unknown) => Promise<unknown> {
-  let opened: Promise<unknown> | undefined;
-  const open = async (found: unknown): Promise<unknown> => {
-    const {
-      topology,
-      addressPool,
-      engineVersion = options.engineVersion,
-      ...plan
-    } = drill.plan as BackupPlan;
-    const site = await runtime.openSite(`${drill.name}-spare`, scope, engineVersion);
-    const swarm = await runtime.startSwarm(site, topology, addressPool);
-    await plan.prepare({ swarm, found });
-    return plan.restore({ swarm, found, onArtifact: () => {} });
-  };
-  return async (found) => {
+    const restoreAgain = openSpare(run, run.scope);
     // It outlives the attempt that needed it first.
-    opened ??= step('restore the same again, for checks that take the data away', () =>
-      withSignal(new AbortController().signal, () => open(found)),
-    );
-    try {
-      return await opened;
-    } catch (error) {
-      opened = undefined;
-      throw error;
-    }
-  };
+    return { ...run, spare: (found) => withSignal(new AbortController().signal, () => restoreAgain(found)) };
+  }
 }

@@ -67,6 +67,20 @@ export function withSignal<T>(signal: AbortSignal, body: () => Promise<T>): Prom
   return trace ? current.run({ ...trace, signal }, body) : body();
 }
 
+/** Runs `body` with its steps and waits only: where it repeats work, a report must not show its facts and commands twice. */
+export function withoutFacts<T>(body: () => Promise<T>): Promise<T> {
+  const trace = current.getStore();
+  if (!trace) return body();
+  const sink: TraceSink = {
+    stepStarted: (id, parent, name, { harness }) =>
+      trace.sink.stepStarted(id, parent, name, harness ? { harness } : {}),
+    stepEnded: (id, error) => trace.sink.stepEnded(id, error),
+    waiting: (id, because) => trace.sink.waiting(id, because),
+    waited: (id, because) => trace.sink.waited?.(id, because),
+  };
+  return current.run({ ...trace, sink }, body);
+}
+
 /** Runs `body` as a named, timed step. Steps inside it, sequential or parallel, become its parts. */
 export async function step<T>(
   name: string,

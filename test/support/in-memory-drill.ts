@@ -36,6 +36,7 @@ export const runtime: Runtime = {
   removeCommand: '',
   keptUntil: '',
   shellCommand: async () => '',
+  openCommand: () => '',
 };
 
 /** Keeps its writes in memory, and can be made to fail and to forget. */

@@ -71,7 +71,7 @@ export const runSubcommand = new Command('run')
   )
   .addOption(enginesOption())
   .addOption(engineVersionOption())
-  .option('--keep', 'keep the swarm for inspection, and print the command to open a shell in it')
+  .option('--keep', 'keep the lab with the restored data, and print how to open it in a shell or browser')
   .option(
     '--in-full <file>',
     'write what other programs say, which reports show only in part, into this file for you alone',

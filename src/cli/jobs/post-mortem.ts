@@ -3,6 +3,7 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CleanupFact, JournalEvent } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
+import { spareOf } from '../../drill/spare.ts';
 import { type Cause, recordUnstarted } from '../../drill/verdict/unstarted.ts';
 import { connect } from '../../lab/engine/connect.ts';
 import { DRILL_LABEL, RUN_LABEL } from '../../lab/labels.ts';
@@ -43,6 +44,7 @@ export async function completeJournal(death: Death): Promise<boolean> {
   if (selectEvents(events, 'end').length > 0) return true;
   // First: what the drill left may be what fills the disk.
   const cleanup = death.isReachable && !death.run.keep ? await removeObjects(death) : undefined;
+  if (death.isReachable && death.run.keep) await removeObjects({ ...death, drill: spareOf(death.drill) });
   const clock = clockOf(events);
   const write = (event: object): Promise<void> =>
     appendFile(file, `${JSON.stringify({ t: clock(), ...event })}\n`);

@@ -34,6 +34,10 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
   const labelsOf = (drill: string): string[] => [`${RUN_LABEL}=${id}`, `${DRILL_LABEL}=${drill}`];
   // The lab's engine outlives the drill; its log of earlier drills is not this one's.
   const logged = lab.log === undefined ? 0 : (statSync(lab.log, { throwIfNoEntry: false })?.size ?? 0);
+  const thisLab =
+    lab.kind === 'embedded'
+      ? `--lab ${nameOfLab(lab.host)}`
+      : `--lab ${id} --engine ${lab.address ?? lab.host}`;
   let site: Site | undefined;
   let vault: Vault | undefined;
   return {
@@ -51,10 +55,11 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
         lab: lab.description,
       };
     },
-    async openSite(drill, scope, engineVersion) {
+    async openSite(drill, scope, engineVersion, { isSpare } = { isSpare: false }) {
       requireImages(lab, images);
-      site = await Site.open({ lab, run: id, drill, scope, keep, engineVersion });
-      return site;
+      const opened = await Site.open({ lab, run: id, drill, scope, keep: keep && !isSpare, engineVersion });
+      if (!isSpare) site = opened;
+      return opened;
     },
     startSwarm: (ofSite, topology, addressPool) => Swarm.start(ofSite, topology, addressPool),
     async openVault(ofSite, scope, onArtifact, options) {
@@ -72,11 +77,8 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
       return log?.subarray(logged).toString('utf8');
     },
     engineUnreachable: () => reasonGone(engine),
-    removeCommand: `${programFrom(process.cwd())} clean ${
-      lab.kind === 'embedded'
-        ? `--lab ${nameOfLab(lab.host)}`
-        : `--lab ${id} --engine ${lab.address ?? lab.host}`
-    }`,
+    removeCommand: `${programFrom(process.cwd())} clean ${thisLab}`,
+    openCommand: (drill) => `${programFrom(process.cwd())} open ${drill} ${thisLab}`,
     keptUntil: new Date(Date.now() + KEPT_MS).toISOString(),
     async shellCommand(drill, program = 'sh') {
       const { containers } = await findLabelled(engine, ...labelsOf(drill), `${ROLE_LABEL}=manager`);

@@ -74,6 +74,12 @@ export function formatDrill(report: Report, colours: Palette): string[] {
         ]
       : []),
     ...(cleanup?.shellCommand === undefined ? [] : [`  kept; open a shell with: ${cleanup.shellCommand}`]),
+    ...(cleanup?.openCommand === undefined
+      ? []
+      : [
+          `  open it for a browser with: ${cleanup.openCommand}`,
+          '    other users of this machine can reach the application while that command runs',
+        ]),
     ...(cleanup?.removeCommand === undefined ? [] : [`  remove it with: ${cleanup.removeCommand}`]),
     ...(cleanup?.keptUntil === undefined
       ? []

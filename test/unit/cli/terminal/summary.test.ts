@@ -42,11 +42,16 @@ test('says how to enter what was kept, and how to remove it', () => {
     leaked: [],
     errors: [],
     shellCommand: 'docker exec -it node sh',
+    openCommand: 'node src/cli/start.mjs open shop --lab 1',
     removeCommand: 'node src/cli/start.mjs clean --all',
     keptUntil: '2026-11-24T02:15:00.000Z',
   };
   const lines = summaryOf(lastIs({ t: 99, event: 'cleanup', cleanup }));
   expect(lines).toContain('  kept; open a shell with: docker exec -it node sh');
+  expect(lines).toContain('  open it for a browser with: node src/cli/start.mjs open shop --lab 1');
+  expect(lines).toContain(
+    '    other users of this machine can reach the application while that command runs',
+  );
   expect(lines).toContain('  remove it with: node src/cli/start.mjs clean --all');
   expect(lines).toContain('  removed by itself on 24 November 2026, 02:15 UTC');
 });

@@ -1,0 +1,38 @@
+// A second swarm with the same restored backup, for checks that take the data away, where the first one has to stay: `watch` and `--keep`.
+import type { Scope } from '../support/scope.ts';
+import { step, withoutFacts } from '../support/trace.ts';
+import type { Site } from '../swarm/site.ts';
+import type { BackupPlan } from './plan.ts';
+import type { RunContext } from './runtime.ts';
+
+/** Returns the name under which the lab has the second swarm of a drill. */
+export const spareOf = (drill: string): string => `${drill}--spare`;
+
+/** Returns a function that restores the same on a second swarm, once. @param scope removes that swarm */
+export function openSpare(
+  { runtime, options, drill }: RunContext,
+  scope: Scope,
+): (found: unknown) => Promise<unknown> {
+  const { topology, addressPool, engineVersion = options.engineVersion, ...plan } = drill.plan as BackupPlan;
+  let site: Site | undefined;
+  const open = async (found: unknown): Promise<unknown> => {
+    // An attempt that failed has left its nodes.
+    await site?.clear();
+    site ??= await runtime.openSite(spareOf(drill.name), scope, engineVersion, { isSpare: true });
+    const swarm = await runtime.startSwarm(site, topology, addressPool);
+    await plan.prepare({ swarm, found });
+    return plan.restore({ swarm, found, onArtifact: () => {} });
+  };
+  let opened: Promise<unknown> | undefined;
+  return async (found) => {
+    opened ??= step('restore the same again, for checks that take the data away', () =>
+      withoutFacts(() => open(found)),
+    );
+    try {
+      return await opened;
+    } catch (error) {
+      opened = undefined;
+      throw error;
+    }
+  };
+}

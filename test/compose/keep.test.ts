@@ -1,0 +1,201 @@
+// `run --keep` of a project, a stack and a runbook, whose application wants a token; then `open`, as the run prints it.
+import { once } from 'node:events';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { hostOfLab } from '../../src/lab/embedded-homes.ts';
+import { embeddedObstacle } from '../../src/lab/embedded.ts';
+import { connect, connectInside } from '../../src/lab/engine/connect.ts';
+import { DRILL_LABEL, ROLE_LABEL, TOOL_LABEL } from '../../src/lab/labels.ts';
+import { findLabelled } from '../../src/lab/sweep.ts';
+import type { BackupDrillInput } from '../../src/stack/drill-file/definition.ts';
+import { Shop } from '../own-backup/support/shop.ts';
+import { DrillRun } from '../support/drill-run.ts';
+import { MAIN, swarmDrill } from '../support/program.ts';
+import { outcome, PYTHON, writeProject } from './support/projects.ts';
+
+const TOKENS = { right: 'c0ffee4711tulip', wrong: 'decade0815daisy' };
+
+/** Serves /media. Below /private, it wants the token that the backup has, and it logs what came. */
+const APP = `
+import http.server, os
+class Page(http.server.SimpleHTTPRequestHandler):
+    def do_GET(self):
+        print(self.headers, flush=True)
+        known = os.path.exists("token") and "Bearer " + open("token").read()
+        if self.path.startswith("/private") and self.headers["Authorization"] != known:
+            return self.send_error(401, "not accepted: %s" % self.headers["Authorization"])
+        super().do_GET()
+os.chdir("/media")
+http.server.ThreadingHTTPServer(("", 8080), Page).serve_forever()
+`;
+const app = { image: PYTHON, init: true, command: ['python', '-c', APP], volumes: ['media:/media'] };
+const compose = (port: string, more: object = {}): object => ({
+  services: { web: { ...app, ports: [port] }, ...more },
+  volumes: { media: null },
+});
+const backup = { 'media/1.txt': 'note 1', 'media/private/2.txt': 'note 2', 'media/token': TOKENS.right };
+const asking = (env: string): Partial<BackupDrillInput> => ({
+  restore: { media: { files: '/media' } },
+  expect: [{ http: 'web:8080/private/2.txt', headers: { Authorization: { prefix: 'Bearer', env } } }],
+});
+const RUNBOOK = `set -e
+cd /srv/by-hand
+docker compose create
+docker run --rm -v by-hand_media:/media -v /srv/backup:/backup ${PYTHON} cp -a /backup/. /media
+docker compose up -d
+`;
+
+async function writeDrills(shop: Shop): Promise<string[]> {
+  const behindProxy = { ...app, labels: { 'traefik.http.services.admin.loadbalancer.server.port': '8080' } };
+  return [
+    await writeProject(shop, 'project', {
+      files: { 'compose.yml': compose('127.0.0.1:18080:8080', { admin: behindProxy, inner: app }) },
+      backup,
+      drill: asking('RIGHT'),
+    }),
+    await writeProject(shop, 'stack', {
+      files: { 'stack.yml': compose('18080:8080') },
+      backup,
+      drill: { stack: { stack: '../stack/stack.yml' }, ...asking('RIGHT') },
+    }),
+    await writeProject(shop, 'by-hand', {
+      files: { 'compose.yml': compose('18080:8080'), 'restore.sh': RUNBOOK },
+      backup,
+      drill: {
+        ...asking('RIGHT'),
+        restore: { '/srv/backup': { files: '/media' } },
+        runbook: { run: '../by-hand/restore.sh', place: { '/srv/by-hand': '../by-hand' } },
+      },
+    }),
+    await writeProject(shop, 'wrong', {
+      files: { 'compose.yml': compose('18080:8080') },
+      backup,
+      drill: asking('WRONG'),
+    }),
+  ];
+}
+
+describe.skipIf(embeddedObstacle() !== undefined)('after run --keep', () => {
+  let shop: Shop;
+  let run: DrillRun;
+  let printed: string;
+  let lab: string;
+  beforeAll(async () => {
+    shop = await Shop.open();
+    const env = { RIGHT: TOKENS.right, WRONG: TOKENS.wrong };
+    run = await DrillRun.start(env, ...(await writeDrills(shop)), '--keep', '--engine', 'embedded');
+    const { stdout, stderr } = await run.program;
+    printed = stdout + stderr;
+    lab = /clean --lab (\S+)/.exec(printed)?.[1] ?? expect.fail(printed);
+  });
+  afterAll(async () => {
+    await swarmDrill('clean', '--lab', lab, '--engine', 'embedded');
+    await run[Symbol.asyncDispose]();
+    await shop[Symbol.asyncDispose]();
+  });
+
+  /** Starts `open`, and waits until it has printed its addresses. */
+  async function open(...args: readonly string[]) {
+    const program = execa(process.execPath, [MAIN, 'open', ...args], { reject: false });
+    const [said] = await Promise.race([
+      once(program.stdout, 'data') as Promise<[Buffer]>,
+      program.then(({ stderr }) => [stderr]),
+    ]);
+    const text = String(said);
+    const urlOf = (name: string): string =>
+      new RegExp(`${name} +(\\S+)`).exec(text)?.[1] ?? expect.fail(text);
+    return {
+      program,
+      text,
+      urlOf,
+      read: async (name: string) => (await fetch(`${urlOf(name)}1.txt`)).text(),
+      async [Symbol.asyncDispose]() {
+        program.kill('SIGINT');
+        await program;
+      },
+    };
+  }
+
+  /** Returns the containers of tools that the nodes have. */
+  async function listTools(): Promise<unknown[]> {
+    const outer = connect(hostOfLab(lab));
+    const nodes = await outer.containers.list({ filters: { label: [ROLE_LABEL] } });
+    const tools = { all: true, filters: { label: [TOOL_LABEL] } };
+    const lists = await Promise.all(nodes.map(({ Id }) => connectInside(outer, Id).containers.list(tools)));
+    return lists.flat().filter(({ Command }) => Command.includes('relay.ts'));
+  }
+
+  test.for(['project', 'stack', 'by-hand'])('%s is proven, and still has its data', async (name) => {
+    const report = await run.report(name);
+    expect(outcome(report)).toMatch(/^recovered/);
+    expect(report.checks).toContainEqual(
+      expect.objectContaining({ name: 'the expectations need the data', result: 'pass' }),
+    );
+    expect(printed).toContain(`open ${name} --lab ${lab}\n    other users of this machine can reach`);
+    await using opened = await open(name, '--lab', lab);
+    expect(opened.text).toContain('Other users of this machine can reach');
+    expect(await opened.read(`${name}_web:8080`)).toBe('note 1');
+  });
+
+  test('no second swarm is left, and the report has the runbook once', async () => {
+    const left = await findLabelled(connect(hostOfLab(lab)), DRILL_LABEL);
+    expect(Object.values(left).flat().join()).not.toContain('spare');
+    expect(left.networks).toHaveLength(4);
+    expect((await run.report('by-hand')).runbooks).toHaveLength(1);
+  });
+
+  test('a wrong token is red, and no token is in what was written or printed', async () => {
+    expect(outcome(await run.report('wrong'))).toMatch(
+      /^not-recovered: .*asked with Authorization.*status 401/,
+    );
+    const folders = [run.reports, join(shop.path, 'drills')];
+    const entries = await Promise.all(
+      folders.map((one) => readdir(one, { recursive: true, withFileTypes: true })),
+    );
+    const files = entries.flat().filter((one) => one.isFile());
+    const texts = await Promise.all(files.map((one) => readFile(join(one.parentPath, one.name), 'utf8')));
+    expect(files.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['project.proof.json', 'plan.json']),
+    );
+    for (const token of Object.values(TOKENS)) expect([printed, ...texts].join()).not.toContain(token);
+  });
+
+  test('open reaches a service behind a proxy and one that is named, and takes another port for one that is taken', async () => {
+    await using first = await open('stack', '--lab', lab);
+    await using second = await open('project', 'inner:8080', '--lab', lab);
+    expect(second.urlOf('project_web:8080')).not.toBe(first.urlOf('stack_web:8080'));
+    for (const service of ['web', 'admin', 'inner'])
+      expect(await second.read(`project_${service}:8080`)).toBe('note 1');
+    expect(await swarmDrill('open', 'project', 'iner:8080', '--lab', lab)).toMatchObject({
+      exitCode: 64,
+      stderr: expect.stringContaining('project_inner') as string,
+    });
+    expect((await swarmDrill('open', '--lab', lab)).stderr).toContain(
+      'several drills are kept: by-hand, project,',
+    );
+  });
+
+  test.for(['SIGINT', 'SIGKILL'] as const)(
+    'open finds it in an engine, and leaves nothing after %s',
+    async (signal) => {
+      await using opened = await open('project', '--engine', hostOfLab(lab));
+      expect(await opened.read('project_admin:8080')).toBe('note 1');
+      expect(await listTools()).not.toEqual([]);
+      opened.program.kill(signal);
+      expect((await opened.program).exitCode).toBe(signal === 'SIGINT' ? 0 : undefined);
+      await expect(opened.read('project_web:8080')).rejects.toThrow();
+      await vi.waitFor(async () => expect(await listTools()).toEqual([]), 30_000);
+    },
+  );
+
+  test('open ends when the lab is removed', async () => {
+    await using opened = await open('stack', '--lab', lab);
+    await swarmDrill('clean', '--lab', lab, '--engine', 'embedded');
+    expect(await opened.program).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(`the lab ${lab} was removed`) as string,
+    });
+  });
+});
