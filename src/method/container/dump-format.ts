@@ -1,7 +1,8 @@
 // What a dump is, by its first bytes: names say little, and some programs compress what is compressed already.
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { decompressorFor, readStart } from '../../support/program/decompress.ts';
+import { refuseGarbled } from './garbled-dump.ts';
 
 /** `sql` is any text; `tar` is one that pg_dump did not write, also that of a directory which it did. */
 export type DumpKind = 'sql' | 'pg-custom' | 'pg-tar' | 'tar' | 'sqlite' | 'rdb' | 'aof';
@@ -10,7 +11,7 @@ export interface Dump {
   readonly kind: DumpKind;
   /** Its first bytes. */
   readonly head: Buffer;
-  /** The dump without its compression. It fails with a finding if the dump ends too early. */
+  /** The dump without its compression. It fails with a finding if the dump ends too early, or is garbled. */
   readonly stream: Readable;
 }
 
@@ -26,11 +27,14 @@ const KINDS: readonly (readonly [DumpKind, RegExp])[] = [
   ['aof', /^\*\d+\r\n\$/],
 ];
 
+const WITHOUT_POWERSHELL =
+  'Have the dump program write the file itself, e.g. with pg_dump --file or mysqldump --result-file.';
+
 const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
   [
     /^(?:\xff\xfe|\xfe\xff)/,
     'is UTF-16 text, as PowerShell writes it with ">", which damages all characters but ASCII',
-    'Have the dump program write the file itself, e.g. with pg_dump --file or mysqldump --result-file.',
+    WITHOUT_POWERSHELL,
   ],
   [
     /^(?:age-encryption\.org|-----BEGIN (?:AGE|PGP)|[\x84\x85\x8c\xc1\xc3]..?[\x03\x04])/s,
@@ -93,18 +97,28 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
   if (kind) return { kind, head, stream: from(0) };
   const refused = REFUSED.find(([magic]) => magic.test(start));
   const complaint = COMPLAINT.exec(start)?.[0];
-  if (!refused && complaint === undefined)
-    return {
-      kind: 'sql',
-      head,
-      stream: from(start.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length : 0),
-    };
+  if (!refused && complaint === undefined) return { kind: 'sql', head, stream: openText(from, start, name) };
   from(0).destroy();
   throw finding(`${name}: ${refused?.[1] ?? `has the message of a program that failed (${complaint})`}`, {
     code: 'unknown-dump',
     hint:
       refused?.[2] ?? 'Let the backup fail when its dump program does, and keep messages out of the dump.',
   });
+}
+
+/** Leaves out a byte order mark. Text with one, or with the line ends of Windows, fails at its end if PowerShell has garbled it. */
+function openText(from: (skipped: number) => Readable, start: string, name: string): Readable {
+  const hasMark = start.startsWith(BYTE_ORDER_MARK);
+  const text = from(hasMark ? BYTE_ORDER_MARK.length : 0);
+  if (!hasMark && !start.includes('\r\n')) return text;
+  const garbled = (): DrillError =>
+    finding(`${name}: went through PowerShell, which has garbled all characters but ASCII`, {
+      code: 'damaged-dump',
+      hint: `${WITHOUT_POWERSHELL} Then make a new backup: the earlier ones are damaged, too.`,
+    });
+  return Readable.from(refuseGarbled(text, garbled), { objectMode: false }).once('close', () =>
+    text.destroy(),
+  );
 }
 
 /** Returns the error of a decompression as one of the dump; any other, e.g. of the store, as it is. */

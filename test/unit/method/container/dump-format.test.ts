@@ -77,6 +77,45 @@ test.for([
   });
 });
 
+const LETTERS = 'Grüße aus Köln, 5 € für Øl, 写真 🙂';
+const GARBLED = {
+  437: 'Gr├╝├ƒe aus K├╢ln, 5 Γé¼ f├╝r ├ÿl, σåÖτ£ƒ ≡ƒÖé',
+  850: 'Gr├╝├ƒe aus K├Âln, 5 Ôé¼ f├╝r ├ÿl, ÕåÖþ£ƒ \xadƒÖé',
+};
+/** The rows come long after the first bytes. */
+const dumpWith = (...rows: string[]): string => `${SQL}${rows.join('\n')}\n-- complete\n`;
+const asOnWindows = (dump: string): string => dump.replaceAll('\n', '\r\n');
+
+test.for([
+  ['437, a mark and CRLF', `\ufeff${asOnWindows(dumpWith(GARBLED[437]))}`],
+  ['850 and a mark', `\ufeff${dumpWith(GARBLED[850])}`],
+  ['850, CRLF and gzip', pack('gzip', asOnWindows(dumpWith(GARBLED[850])))],
+] as const)('refuses a dump that PowerShell has garbled, with code page %s', async ([, dump]) => {
+  expect(await failureOf(open(dump).then(({ stream }) => text(stream)))).toMatchObject({
+    ...finding('damaged-dump'),
+    message: 'shop.dump: went through PowerShell, which has garbled all characters but ASCII',
+    hint: expect.stringMatching(/pg_dump --file or mysqldump --result-file/),
+  });
+});
+
+test('sees garbled characters wherever the chunks end', async () => {
+  const dump = `${'--\r\n'.repeat(300)}${GARBLED[437]}\r\n`;
+  for (const size of [1, 2, 3, 5])
+    await expect(text((await open(dump, size)).stream)).rejects.toThrow('went through PowerShell');
+});
+
+test.for([
+  ['only ASCII', Buffer.from(asOnWindows(dumpWith('plain')))],
+  ['right letters', Buffer.from(asOnWindows(dumpWith(LETTERS)))],
+  ['letters that the code pages have', Buffer.from(asOnWindows(dumpWith('Grüße')))],
+  ['a drawn tree', Buffer.from(asOnWindows(dumpWith('├── a', '└─┐')))],
+  ['garbled rows before a right one', Buffer.from(asOnWindows(dumpWith(GARBLED[437], SQL, 'é')))],
+  ['Latin-1', Buffer.from(asOnWindows(dumpWith('Grüße')), 'latin1')],
+  ['garbled rows, and no sign of Windows', Buffer.from(dumpWith(GARBLED[437]))],
+] as const)('takes no dump for garbled that has %s', async ([, dump]) => {
+  expect((await buffer((await open(dump)).stream)).equals(dump)).toBe(true);
+});
+
 test('passes on the error of a store that breaks', async () => {
   const gone = new Error('the store is gone');
   const packed = pack('xz', SQL);
