@@ -74,6 +74,12 @@ test('finds zeros without a name, in a sparse file and at the start, by top fold
   });
 });
 
+test('lets text begin with zeros, but not be all zeros', async (context) => {
+  const { read, write } = await createFolder(context);
+  await write({ 'output.txt': `${'\0'.repeat(1000)}written on`, 'journal/page.txt': Buffer.alloc(20) });
+  expect(brokenPaths(await read())).toEqual(['journal/page.txt']);
+});
+
 test('lets files be zeros that programs make so', async (context) => {
   const { read, write } = await createFolder(context);
   const names = ['a.db-shm', 'a.db-wal', 'a.db-journal', 'LOCK', 'wal/00001', 'journal/WiredTigerPreplog.01'];

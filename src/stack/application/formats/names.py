@@ -9,9 +9,11 @@ ENDINGS = {
     Kind.DOCUMENTS: b"pdf doc docx xls xlsx ppt pptx odt ods odp odg epub rtf",
     Kind.ARCHIVES: b"zip jar war whl gz tgz bz2 tbz2 xz txz zst tzst tar 7z rar",
     Kind.DATABASES: b"db db3 sqlite sqlite3 sqlitedb",
-    Kind.OTHER_FILES: b"mp4 m4v m4a mov mkv webm avi ogg opus flac wav txt md csv json xml html htm css js php yml yaml toml ini sql eml",
+    Kind.OTHER_FILES: b"mp4 m4v m4a mov mkv webm avi ogg opus flac wav",
 }
 KIND_OF_ENDING = {ending: kind for kind, endings in ENDINGS.items() for ending in endings.split()}
+# Text may: a program that writes on after its file was emptied leaves a hole. But no text is all zeros.
+TEXT = re.compile(rb"\.(txt|md|csv|json|xml|html?|css|js|php|ya?ml|toml|ini|sql|eml)$", re.IGNORECASE)
 
 # Programs make room in such files before they have anything to write.
 RESERVED = re.compile(
@@ -30,6 +32,10 @@ def claimed_kind(path: bytes) -> Kind | None:
     """Returns the kind of the format that the ending claims, if it claims one."""
     _, dot, ending = path.rpartition(b".")
     return KIND_OF_ENDING.get(ending.lower()) if dot else None
+
+
+def is_text(path: bytes) -> bool:
+    return TEXT.search(path) is not None
 
 
 def may_be_zeros(path: bytes) -> bool:

@@ -14,8 +14,8 @@ from verdict import UNKNOWN, Kind, State, Verdict
 
 Check = Callable[[Listing, int], tuple[Kind, Verdict]]
 
-# Bytes that a worker may allocate, with the listing that it inherits, and so may each tool that it starts.
-MOST_MEMORY = 400 << 20
+# Bytes that a worker may allocate beyond the listing that it inherits.
+MOST_MEMORY = 300 << 20
 # Seconds between two looks at a worker.
 INTERVAL = 0.02
 
@@ -71,8 +71,7 @@ class Workers:
     def _work(self, check: Check, order: Sequence[int], start: int) -> NoReturn:
         try:
             os.setpgid(0, 0)
-            resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-            resource.setrlimit(resource.RLIMIT_DATA, (MOST_MEMORY, MOST_MEMORY))
+            limit_memory()
             for place in range(start, len(order)):
                 self._place[0] = place
                 if self._results.states[order[place]] == State.WAITING:
@@ -88,3 +87,11 @@ class Workers:
             # Checks name the errors that mean damage. Any other is trouble of a tool.
             kind, verdict = Kind(self._listing.kinds[index]), UNKNOWN
         self._results.record(index, kind, verdict)
+
+
+def limit_memory() -> None:
+    """The limit holds for each tool that this process starts, too. One that crashes at it writes no core file."""
+    with open("/proc/self/statm", "rb") as file:
+        most = int(file.read().split()[5]) * resource.getpagesize() + MOST_MEMORY
+    resource.setrlimit(resource.RLIMIT_DATA, (most, most))
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))

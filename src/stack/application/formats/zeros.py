@@ -3,7 +3,7 @@ import errno
 import os
 from typing import BinaryIO
 
-from names import claimed_kind, is_piece, may_be_zeros
+from names import claimed_kind, is_piece, is_text, may_be_zeros
 from verdict import WHOLE, Verdict, zeros
 
 # Smaller files of no known format are counters and flags, for which zero is a value. In bytes.
@@ -19,9 +19,8 @@ def check_zeros(file: BinaryIO, path: bytes) -> Verdict:
     if claimed_kind(path) is not None:
         is_empty_tar = path.endswith(b".tar") and size in EMPTY_TARS and is_all_zeros(file)
         return WHOLE if size < SMALLEST_OF_FORMAT or is_empty_tar else zeros("begins with zeros")
-    if size < SMALLEST or may_be_zeros(path) or is_piece(path) or not is_all_zeros(file):
-        return WHOLE
-    return zeros("has only zeros")
+    is_usual = size < SMALLEST_OF_FORMAT if is_text(path) else size < SMALLEST or may_be_zeros(path) or is_piece(path)
+    return zeros("has only zeros") if not is_usual and is_all_zeros(file) else WHOLE
 
 
 def is_all_zeros(file: BinaryIO) -> bool:
