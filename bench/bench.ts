@@ -3,6 +3,7 @@ import { workloadImages } from '../fixtures/images/recipes.ts';
 import type { Lab } from '../src/lab/lab.ts';
 import { openLab } from '../src/lab/open.ts';
 import { usage } from '../src/support/errors.ts';
+import { application } from './application/application.ts';
 import { contents } from './contents/contents.ts';
 import { commits } from './commits.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
@@ -30,6 +31,7 @@ const PARTS: Readonly<Record<string, (lab: Lab) => Promise<void>>> = {
 
 /** Those that need no lab, or open their own. */
 const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
+  application,
   contents,
   commits,
   growth,
@@ -38,7 +40,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
 };
 
 /** They measure no speed, need to be told against what, or take half an hour. */
-const ONLY_BY_NAME = ['copies', 'commits', 'growth', 'parts', 'watch'];
+const ONLY_BY_NAME = ['application', 'copies', 'commits', 'growth', 'parts', 'watch'];
 
 /** Runs the parts of these names; without names all but `ONLY_BY_NAME`. @throws DrillError `usage` for a name that no part has */
 export async function bench(names: readonly string[]): Promise<void> {

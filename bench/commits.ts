@@ -1,13 +1,13 @@
 // Runs a drill as it is here and as it was at another commit, in turns, each from the command to the report. It fails if today's takes longer:
 // `AGAINST=<commit>` names the other one, `DRILL=<name>` another drill than total-loss, `ALLOWED=<ratio>` how much slower it may be.
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdtemp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Report } from '../src/report/schema.ts';
 import { usage } from '../src/support/errors.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { PACKAGE } from '../src/support/project.ts';
 import { against, median } from './measure.ts';
+import { withCommit } from './other-commit.ts';
 
 const { AGAINST, DRILL = 'total-loss', ALLOWED = '1.1' } = process.env;
 
@@ -16,10 +16,7 @@ const recoveries = new Map<string, number[]>();
 
 export async function commits(): Promise<void> {
   if (AGAINST === undefined) throw usage('expected a commit to compare with', 'Set AGAINST, e.g. to HEAD~1.');
-  const home = await mkdtemp(join(tmpdir(), 'swarm-drill-bench-'));
-  const other = join(home, 'other');
-  try {
-    await runProgram('git', ['worktree', 'add', '--detach', other, AGAINST], { cwd: PACKAGE });
+  await withCommit(AGAINST, async (other, home) => {
     // The first run installs what each needs, and makes its images.
     for (const tree of [PACKAGE, other]) {
       console.log(`commits: a first run in ${tree}, which is not measured`);
@@ -37,12 +34,7 @@ export async function commits(): Promise<void> {
         `(recovery ${recovery(other)} s) at ${AGAINST}; ratio ${ratio.toFixed(2)} (at most ${ALLOWED})`,
     );
     if (!(ratio <= Number(ALLOWED))) process.exitCode = 1;
-  } finally {
-    await runProgram('git', ['worktree', 'remove', '--force', other], { cwd: PACKAGE }).catch(
-      () => undefined,
-    );
-    await rm(home, { recursive: true, force: true });
-  }
+  });
 }
 
 /** @param home where the reports go, so that none of this is in anyone's history. @throws DrillError unless the drill recovers */

@@ -1,12 +1,13 @@
 // Whether a drill of a large stack takes longer than its size explains: the same drill of a user's backup with a tenth of everything, and with all.
 // `SIZES=0.01,0.1` measures other parts of it.
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { monotonic } from '../src/support/clock.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { PACKAGE } from '../src/support/project.ts';
+import { DRILL_PROCESS, watchMemory } from './peak-memory.ts';
 
 const FULL = { files: 1_000_000, tables: 2_000, services: 80 };
 const SIZES = (process.env['SIZES'] ?? '0.1,1').split(',').map(Number);
@@ -20,9 +21,7 @@ export async function growth(): Promise<void> {
       console.log(`growth: a drill with ${what}`);
       const one = await runDrill(home);
       seen.push(one);
-      console.log(
-        `growth: ${what}: ${one.seconds.toFixed(0)} s, at most ${(one.peak / 1024).toFixed(0)} MiB`,
-      );
+      console.log(`growth: ${what}: ${one.seconds.toFixed(0)} s, at most ${one.peak.toFixed(0)} MiB`);
     } finally {
       await rm(home, { recursive: true, force: true });
     }
@@ -77,35 +76,12 @@ async function writeProject(home: string, size: number): Promise<string> {
   return `${files} files, ${tables} tables and ${services} services`;
 }
 
-/** @returns seconds from the command to the report, and the most memory that the drill's process took, in KiB */
+/** @returns seconds from the command to the report, and the most memory that the drill's process took, in MiB */
 async function runDrill(home: string): Promise<{ seconds: number; peak: number }> {
-  let peak = 0;
-  const watch = setInterval(() => {
-    readPeak().then(
-      (now) => (peak = Math.max(peak, now)),
-      () => undefined,
-    );
-  }, 500);
+  using memory = watchMemory(DRILL_PROCESS);
   const began = monotonic();
   // The usual limit of half an hour would end what is to be measured.
   const argv = [join(PACKAGE, 'src/cli/start.mjs'), 'run', 'shop', '--drill-limit', '600'];
-  try {
-    await runProgram('node', argv, { cwd: home });
-    return { seconds: monotonic() - began, peak };
-  } finally {
-    clearInterval(watch);
-  }
-}
-
-/** Peak memory of the process of a drill, which ends before its parent could ask for it. */
-async function readPeak(): Promise<number> {
-  const peaks = (await readdir('/proc')).map(async (pid) => {
-    if (!/^\d+$/.test(pid)) return 0;
-    const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
-    if (!command.includes('cli/jobs/drill-main')) return 0;
-    return Number(
-      /VmHWM:\s+(\d+)/.exec(await readFile(`/proc/${pid}/status`, 'utf8').catch(() => ''))?.[1] ?? 0,
-    );
-  });
-  return Math.max(...(await Promise.all(peaks)));
+  await runProgram('node', argv, { cwd: home });
+  return { seconds: monotonic() - began, peak: memory.peak };
 }
