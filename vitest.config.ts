@@ -118,6 +118,26 @@ export default defineConfig({
       },
       {
         extends: true,
+        // A real application: its good backup, and a damaged one.
+        test: {
+          name: 'applications',
+          ...oneAtATime,
+          include: ['test/applications/*.test.ts'],
+          testTimeout: 0,
+        },
+      },
+      {
+        extends: true,
+        // The other applications and damages, and the next night.
+        test: {
+          name: 'applications-more',
+          ...oneAtATime,
+          include: ['test/applications/more/*.test.ts'],
+          testTimeout: 0,
+        },
+      },
+      {
+        extends: true,
         // Drills of projects of `docker compose`.
         test: {
           name: 'compose',

@@ -1,0 +1,101 @@
+// An application's project as its owner has it: a clone with the compose file, a store beside it, and the drill that `init` writes.
+import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
+import type { Report } from '../../../src/report/schema.ts';
+import { outcome } from '../../compose/support/projects.ts';
+import { writeImageArchive } from '../../support/image-archive.ts';
+import { MAIN } from '../../support/program.ts';
+import type { Application } from './application.ts';
+import type { Damage } from './damages.ts';
+import { copyNight, makeNights, type NightName } from './nights.ts';
+
+export class Project implements AsyncDisposable {
+  readonly path: string;
+  readonly drillFile: string;
+  /** The folder that `makeNights` returns. */
+  readonly nights: string;
+  readonly #home: string;
+  readonly #application: Application;
+
+  private constructor(application: Application, nights: string, home: string) {
+    this.#application = application;
+    this.#home = home;
+    this.nights = nights;
+    this.path = join(home, application.name);
+    this.drillFile = join(this.path, `drills/${application.name}.drill.yml`);
+  }
+
+  /** Before its first drill: the store has one backup, that of the first night. */
+  static async open(application: Application, damage?: Damage): Promise<Project> {
+    const nights = await makeNights(application);
+    const project = new Project(
+      application,
+      nights,
+      await mkdtemp(join(tmpdir(), 'swarm-drill-application-')),
+    );
+    await project.#writeClone();
+    await project.backUp('first', damage);
+    await project.#writeDrill();
+    return project;
+  }
+
+  async backUp(name: NightName, damage?: Damage): Promise<void> {
+    const copy = join(this.#home, 'night');
+    const store = join(this.#home, 'backup');
+    const night = await copyNight(this.nights, name, copy);
+    await damage?.(night, this.nights);
+    await mkdir(store, { recursive: true });
+    await this.#application.backUp(night, store);
+    await rm(copy, { recursive: true });
+  }
+
+  /** Runs the drill, which the project remembers for the next one. @returns `verdict: reason` */
+  async drill(): Promise<string> {
+    const { all } = await execa(process.execPath, [MAIN, 'run'], {
+      cwd: this.path,
+      reject: false,
+      all: true,
+    });
+    const file = join(this.path, 'reports/latest', this.#application.name, 'report.json');
+    const text = await readFile(file, 'utf8').catch((cause: unknown) => {
+      throw new Error(`the drill has no report:\n${all}`, { cause });
+    });
+    return outcome(JSON.parse(text) as Report);
+  }
+
+  async #writeClone(): Promise<void> {
+    await mkdir(this.path);
+    const compose = join(import.meta.dirname, '..', this.#application.name, 'compose.yml');
+    await copyFile(compose, join(this.path, 'compose.yml'));
+    await this.#application.prepare?.(this.path, this.nights);
+    const git = (...args: string[]) => execa('git', args, { cwd: this.path });
+    await git('init');
+    await git('add', '.');
+    await git('-c', 'user.name=Owner', '-c', 'user.email=owner@example.org', 'commit', '--message', 'Begin');
+  }
+
+  /** Only fills in the placeholders of what `init` writes, and adds the images. */
+  async #writeDrill(): Promise<void> {
+    const { name, images, store, fillIn = {} } = this.#application;
+    await execa(process.execPath, [MAIN, 'init', 'compose.yml', '--compose', ...store], { cwd: this.path });
+    const archive = await cached(`test-images/${name}@${keyOf(images)}`, (path) =>
+      writeImageArchive(images, path),
+    );
+    const proposed = await readFile(this.drillFile, 'utf8');
+    const drill = proposed.replaceAll(/TODO-[\w-]+/g, (placeholder) => fillIn[placeholder] ?? placeholder);
+    await writeFile(this.drillFile, `${drill}images: ${archive}\n`);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return rm(this.#home, { recursive: true, force: true });
+  }
+}
+
+/** Returns the outcome of a project's first drill: nothing is known of earlier nights, and the store has one backup. */
+export async function firstNight(application: Application, damage?: Damage): Promise<string> {
+  await using project = await Project.open(application, damage);
+  return await project.drill();
+}
