@@ -2,15 +2,13 @@
 import type { Observation } from '../model/check.ts';
 import type { AmountKind, Change, Contents, Counted, Numbers } from '../model/contents.ts';
 import { count } from '../support/count.ts';
-import { commandLine } from '../support/program/shell.ts';
-import { programFrom } from '../support/project.ts';
 import { type Compared, compareContents, largestFirst, partMissing } from './compare.ts';
 import { ALL, total } from './count-files.ts';
 import { describeChanges, isSentence } from './describe.ts';
 
-/** @param drill its name, and what `accept` needs besides @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
+/** @param accept returns the command that accepts a loss of this name @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
 export function observeChanges(
-  [drill = '', ...options]: readonly string[],
+  accept: (name: string) => string,
   compared: Compared,
   changes: readonly Change[],
   notes: readonly string[] = [],
@@ -19,8 +17,6 @@ export function observeChanges(
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
     return { unproven: 'there is no earlier backup to compare with', isOpen: true };
-  const accept = (name: string): string =>
-    `${programFrom(process.cwd())} accept ${commandLine([drill, name, ...options])} --because "…"`;
   const facts = describeChanges(compared, changes, accept);
   const differences = facts.filter(({ isLoss }) => isLoss).map(({ text }) => text);
   const others = [

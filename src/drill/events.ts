@@ -197,6 +197,8 @@ export type JournalEvent = { readonly t: number } & (
   /** The user's own runbook has ended, or was stopped. A second run that only tries something is no event. */
   | ({ readonly event: 'runbook' } & RunbookFact)
   | ({ readonly event: 'part' } & PartFact)
+  /** Time of the newest file that an entry of `restore` has brought, UTC. */
+  | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }
   | { readonly event: 'mark'; readonly mark: Mark; readonly at: string }
   | { readonly event: 'proof'; readonly rows: readonly ProofRow[] }
   /** Which acknowledged writes the restored workload still has. */

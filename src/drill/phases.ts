@@ -270,6 +270,19 @@ export async function verifyRestore(
   // A node may stay stopped after this. A swarm that can't be read has failed its checks by now.
   const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
   journal.write({ event: 'topology', when: 'after', nodes: topology });
+  // Before a node may stay stopped.
+  const { reports, at, keep } = run.options;
+  // A watched drill, which has a spare, makes its checks again on the same swarm.
+  const mayDestroy =
+    !keep && !run.spare && last.length === 0 && results.every(({ result }) => result !== 'fail');
+  const stored = {
+    drillFile: run.drill.file,
+    reports,
+    isAside: at !== undefined,
+    rpo: plan.objectives.rpo,
+    mayDestroy,
+  };
+  await runChecks(run, app.checksOfStored?.(stored) ?? []);
   // A swarm that is kept has to be whole.
   results.push(...(await runChecks(run, last, { areLast: !run.options.keep })));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
@@ -287,6 +300,8 @@ export async function runChecks(
 ): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
   for (const check of checks) {
+    // A check whose look fails says why.
+    if ((await check.applies?.().catch(() => true)) === false) continue;
     const result = await runCheck(check, areLast && check === checks.at(-1));
     journal.write({ event: 'check', check: result });
     results.push(result);

@@ -25,6 +25,22 @@ export interface Application {
   write(id: string): Promise<void>;
   /** Which of `ids` are there, in any order. */
   present(ids: readonly string[]): Promise<readonly string[]>;
+  /**
+   * @internal Returns the checks that each drill of a stored backup makes, if one was restored into it.
+   * @param context.mayDestroy whether nothing needs the restored data after them
+   */
+  checksOfStored?(context: StoredContext): readonly Check[];
+}
+
+/** @internal */
+export interface StoredContext {
+  readonly drillFile: string;
+  /** The directory of all runs; undefined: nothing is kept. */
+  readonly reports: string | undefined;
+  /** Whether an older backup than the newest was asked for. */
+  readonly isAside: boolean;
+  readonly rpo: Seconds | undefined;
+  readonly mayDestroy: boolean;
 }
 
 /** How much data a workload seeds. */
@@ -217,6 +233,10 @@ export const NEEDS_DATA = 'the expectations need the data';
 export const ASKED_ONLY = 'anything that the expectation does not ask';
 
 export const SERVICES_RUN = 'services run';
+export const SERVICES_ANSWER = 'the application answers';
+export const ROWS_FIND_FILES = 'rows find their files';
+export const FILES_ARE_WHOLE = 'files are what they claim to be';
+export const FOLDERS_IN_USE = 'the backup has the folders that are in use';
 /** Name of the check that names services whose data came back, and which no expectation has asked for it. */
 export const SERVICES_ASKED = 'services with restored data were asked';
 /** Ends the name of the check that compares a database or volume with earlier backups. */
@@ -259,7 +279,11 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
   readonly differences: (context: { readonly restored: R }) => readonly string[];
   /** Resolves when the restored workload answers, or will not: what it answered is the business of `verify`. */
   readonly answers: (context: { readonly restored: R }) => Promise<{ readonly answered: boolean }>;
-  readonly verify: (context: { readonly restored: R }) => readonly Check[];
+  /** @param context.reports as for `controls` */
+  readonly verify: (context: {
+    readonly restored: R;
+    readonly reports?: string | undefined;
+  }) => readonly Check[];
   /**
    * Checks that are made last, since they may destroy what was restored.
    * @param context.reports the directory of all runs, which remembers what earlier backups had; undefined: nothing is kept

@@ -31,6 +31,8 @@ export async function runCheck(check: Check, isLast = false): Promise<CheckResul
     excluded: 'unproven' in observation ? [] : (observation.excluded ?? []).filter(({ count }) => count > 0),
     aspects: aspectsOf(check, observation, result),
     ...('comparison' in observation && { comparison: observation.comparison }),
+    ...(Array.isArray(observation.findings) &&
+      observation.findings.length > 0 && { findings: observation.findings }),
   };
 }
 

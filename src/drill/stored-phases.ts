@@ -21,7 +21,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   if (answered) journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
 
   enterPhase(run, 'verify');
-  const results = await runChecks(run, plan.verify({ restored }));
+  const results = await runChecks(run, plan.verify({ restored, reports }));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
   journal.write({ event: 'topology', when: 'after', nodes: topology });

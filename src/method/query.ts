@@ -2,9 +2,12 @@
 import type { Counted } from '../model/contents.ts';
 import { minutes, type Seconds } from '../support/clock.ts';
 import { usage } from '../support/errors.ts';
+import type { RowSource } from './container/row-source.ts';
 import type { ServiceRef } from './container/task.ts';
 import { countMariadb } from './mariadb/counted.ts';
 import { queryMariadb } from './mariadb/query-value.ts';
+import { openMariadbRows } from './mariadb/row-source.ts';
+import { openPostgresRows } from './postgres/row-source.ts';
 import { countPostgres } from './postgres/counted.ts';
 import { withImageAccount } from './postgres/server.ts';
 import { queryPostgres } from './postgres/query.ts';
@@ -45,4 +48,10 @@ export async function queryDatabase(
 export async function countDatabase({ kind, database, ...service }: DatabaseRef): Promise<Counted> {
   if (kind === 'postgres') return countPostgres(await withImageAccount(service, database));
   return countMariadb({ ...service, ...(database !== undefined && { database }) });
+}
+
+/** Returns all databases of a server, for a check that reads their rows. @throws as `findServer` */
+export async function openRows({ kind, swarm, service }: DatabaseRef): Promise<RowSource[]> {
+  if (kind === 'postgres') return openPostgresRows(await withImageAccount({ swarm, service }));
+  return [await openMariadbRows({ swarm, service })];
 }

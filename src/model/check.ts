@@ -20,6 +20,16 @@ export interface Exclusion {
   readonly count: number;
 }
 
+/** What a check of the restored application has found, for the first screen. */
+export const FindingFact = z.object({
+  text: z.string(),
+  is: z
+    .enum(['fault', 'doubt', 'remark'])
+    .describe('a fault fails the check, a doubt leaves it unproven, and a remark decides nothing'),
+  accept: z.string().optional().describe('the command that accepts a fault or a doubt'),
+});
+export type FindingFact = Fact<typeof FindingFact>;
+
 /** What an observation saw: how many things it compared and how they differ, or why it could not compare any. */
 export type Observation =
   /**
@@ -37,12 +47,14 @@ export type Observation =
       readonly excluded?: readonly Exclusion[];
       /** With production and earlier backups. */
       readonly comparison?: Comparison;
+      readonly findings?: readonly FindingFact[];
     }
   /** Nothing could be observed here, and why. */
   | {
       readonly unproven: string;
       /** True where it can't be otherwise, such as with the first backup: even a required check may stay unproven then. */
       readonly isOpen?: boolean;
+      readonly findings?: readonly FindingFact[];
     };
 
 /** A comparison of the restored swarm with the baseline or with an expectation. */
@@ -60,6 +72,8 @@ export interface Check {
   readonly disrupts?: boolean;
   /** Whether it passes if it finds differences, and fails if all is equal. `checks.mustDiffer` sets it. Default false. */
   readonly mustDiffer?: boolean;
+  /** @internal Whether there is anything for it to look at, where only a look can tell. Default: there is. */
+  applies?(): Promise<boolean>;
   /**
    * Compares, and returns what it saw. One that throws a finding fails; with any other error it is unproven.
    * @param situation `isLast`: nothing comes after it, so what it has stopped may stay stopped
@@ -88,6 +102,7 @@ export const CheckResult = z.object({
   excluded: z.array(z.object({ what: z.string(), count })).describe('what was there and not compared'),
   aspects: z.array(z.object({ aspect: z.string(), compared: count, mismatched: count })),
   comparison: Comparison.optional().describe('with production and earlier backups'),
+  findings: z.array(FindingFact).optional().describe('of a check of the restored application'),
   seconds: duration,
 });
 export type CheckResult = Fact<typeof CheckResult>;

@@ -39,6 +39,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
+  const newestFiles = selectFacts(events, 'newest-file');
   const nodesAt = (when: 'before' | 'after') =>
     selectEvents(events, 'topology').findLast((event) => event.when === when)?.nodes ?? [];
 
@@ -72,6 +73,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
       stored: {
         differences: selectEvents(events, 'adapted').flatMap(({ differences }) => differences),
         ...(plan.earlier !== undefined && { earlier: plan.earlier }),
+        ...(newestFiles.length > 0 && { newestFiles }),
         ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),
       },
     }),

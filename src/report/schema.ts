@@ -136,6 +136,10 @@ export const Report = z.object({
         .array(z.string())
         .describe('what differs from the compose files, because the lab can’t have it'),
       earlier: z.string().optional().describe('the backup that was asked for instead of the newest'),
+      newestFiles: z
+        .array(z.object({ of: z.string(), changedAt: utc }))
+        .optional()
+        .describe('time of the newest file of each restored folder'),
       inParts: z.array(z.string()).optional().describe('the entries of which only a part is restored'),
       parts: z.array(PartFact).optional().describe('of those of them that the drill got to'),
     })

@@ -22,14 +22,14 @@ import { type FoundBackup, restorerOf } from './restorer.ts';
 import { runbookWorks } from './runbook/check.ts';
 import { scopeOf } from './scope.ts';
 import { hasAllOfBefore } from './verify/changes.ts';
-import { checksOf } from './verify/checks.ts';
+import { checksOfAnswers, checksOfRestore } from './verify/checks.ts';
 import { databasesHaveRows } from './verify/copied-databases.ts';
 import { storesHaveData } from './verify/counted-stores.ts';
 import { coverageOfStack } from './verify/coverage.ts';
 import { tarsAreInPlace } from './verify/folder-of-tar.ts';
 import { partsCameBack } from './verify/parts.ts';
 import type { RestoredStacks } from './verify/restored.ts';
-import { servicesRun } from './verify/services-run.ts';
+import { dataCanBeUsed, servicesWork } from './verify/application.ts';
 import { needsData } from './verify/without-data.ts';
 import { filesCanBeUsed } from './verify/file-access.ts';
 import { lacksNothing } from './verify/lacks-nothing.ts';
@@ -101,10 +101,13 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     },
 
     // Did everything come back?
-    verify: ({ restored }) => [
+    verify: ({ restored, reports }) => [
       ...(restored.found.swarm ? [swarmCameBack(restored.session.swarm, restored.found.swarm.manifest)] : []),
       ...(restored.runbook ? [runbookWorks(restored.runbook)] : []),
-      ...checksOf(restored),
+      ...checksOfRestore(restored),
+      // Before the answers: a file of zeros is the reason why a page fails.
+      ...dataCanBeUsed(restored, { drillFile: file, reports }),
+      ...checksOfAnswers(restored),
       ...partsCameBack(restored),
       ...databasesHaveRows(restored),
       ...tarsAreInPlace(restored),
@@ -112,9 +115,9 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       ...filesCanBeUsed(restored),
       ...lacksNothing(restored),
     ],
-    // Does that prove anything, and is it all that there was?
+    // Does the application work, does that prove anything, and is it all that there was?
     controls: ({ restored, reports, spare }) => [
-      servicesRun(restored, { drillFile: file, reports }),
+      ...servicesWork(restored, { drillFile: file, reports, spare }),
       ...needsData(restored, file, spare),
       ...hasAllOfBefore(restored, { drillFile: file, reports, spare }),
     ],

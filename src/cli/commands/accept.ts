@@ -1,4 +1,4 @@
-// swarm-drill accept: says that production really deleted what a drill found missing.
+// swarm-drill accept: says that what a drill has found is no fault of the backup.
 import { userInfo } from 'node:os';
 import { relative, resolve } from 'node:path';
 import { Command } from 'commander';
@@ -25,13 +25,16 @@ interface Options {
 const examples = `
 Examples:
   swarm-drill accept shop order_items --because "moved to the archive"
-  swarm-drill accept shop uploads/2024 --because "deleted after two years"`;
+  swarm-drill accept shop uploads/2024 --because "deleted after two years"
+  swarm-drill accept shop web:80 --because "needs single sign-on, which the lab can't reach"`;
 
 export const acceptSubcommand = new Command('accept')
-  .description('accept that something is missing from a backup: production really deleted it')
+  .description(
+    'accept what a drill has found: production has deleted it, has the same flaw, or only the lab is the cause',
+  )
   .argument('<drill>', 'name of the drill that found it')
-  .argument('<thing...>', 'what is missing, as the drill named it: a table, a folder, a definition')
-  .requiredOption('--because <reason>', 'why it is missing; the signed plans of later runs repeat it')
+  .argument('<thing...>', 'as the drill named it: a table, a folder, a definition, a column, a service')
+  .requiredOption('--because <reason>', 'why it is so; the signed plans of later runs repeat it')
   .option('--by <name>', 'who accepts it (default: your name in git)')
   .option('--reports <directory>', 'where reports of runs are', DEFAULT_REPORTS)
   .option('--ledger-branch <branch>', 'branch of origin with the ledger of CI', 'swarm-drill-ledger')
@@ -71,8 +74,11 @@ export const acceptSubcommand = new Command('accept')
     await writeAccepted(drill.file, [...(await readAccepted(drill.file)), ...added]);
     for (const one of added) {
       const since = one.ofProduction ? one.takenAt : (known[one.of]?.at(-2)?.takenAt ?? '');
+      const night = { ...known[one.of]?.at(-1), takenAt: one.takenAt };
+      // What the checks of the application find is kept without the name of a backup.
+      const isOfApplication = night.backup === '';
       console.log(
-        `accepted: ${describeChange(one.of, { ...one, since }, { ...known[one.of]?.at(-1), takenAt: one.takenAt })}`,
+        `accepted: ${isOfApplication ? one.name : describeChange(one.of, { ...one, since }, night)}`,
       );
     }
     console.log(

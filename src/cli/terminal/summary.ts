@@ -5,6 +5,7 @@ import { describeGain } from '../../report/concurrency.ts';
 import type { Report, Run } from '../../report/schema.ts';
 import { adviseOn } from '../../report/view/advice.ts';
 import { buildChanges } from '../../report/view/drill/changes-view.ts';
+import { buildFindings } from '../../report/view/drill/findings-view.ts';
 import { formatLongDate, formatObjective, formatTime, NOT_MEASURED } from '../../report/view/format.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { asReachedHere } from '../../support/project.ts';
@@ -47,13 +48,17 @@ export function formatDrill(report: Report, colours: Palette): string[] {
       : [`  lost writes: ${actual.lostWrites ?? 'unknown'} of ${actual.acknowledgedWrites} acknowledged`]),
     `  checks: ${report.checks.length - open.length} of ${report.checks.length} passed`,
     ...open
-      .filter(({ comparison }) => !comparison)
+      .filter(({ comparison, findings }) => !comparison && !findings)
       .map(({ name, result, required, detail }) =>
         [
           `    ${result === 'fail' ? colours.red('failed') : colours.yellow('unproven')}`,
           `${required || result === 'fail' ? '' : ' (not required)'}: ${name}: ${detail}`,
         ].join(''),
       ),
+    ...(buildFindings(report)?.rows ?? []).flatMap(({ is, check, text, accept }) => [
+      `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: 'seen' }[is]}: ${check}: ${text}`,
+      ...(accept === undefined ? [] : [`      if that is no fault of the backup: ${accept}`]),
+    ]),
     ...(changes
       ? [
           `  since ${changes.since}, compared with ${changes.basis}: ${changes.rows.length === 0 ? 'nothing changed' : ''}`.trimEnd(),

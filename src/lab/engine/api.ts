@@ -246,6 +246,12 @@ export type ContainerSpec = ReadonlyDeep<Docker.ContainerCreateOptions> & {
 export type ContainerSummary = Docker.ContainerInfo;
 export type ContainerInspection = Docker.ContainerInspectInfo;
 
+/** Which lines of a log: the last `tail`, and of these the ones before `until`, in seconds since 1970. */
+export interface LogLines {
+  readonly tail?: number;
+  readonly until?: number;
+}
+
 export interface ContainerStats {
   /** In nanoseconds. */
   readonly cpu_stats: { readonly cpu_usage: { readonly total_usage: number } };

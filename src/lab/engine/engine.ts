@@ -195,10 +195,10 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
         return cpu_stats.cpu_usage.total_usage / 1e9;
       },
       /** Standard output and error in order. @param options.tail number of last lines */
-      logs: async (container: string, { tail }: { readonly tail?: number } = {}) => {
+      logs: async (container: string, lines: api.LogLines = {}) => {
         const raw = await docker
           .getContainer(container)
-          .logs({ stdout: true, stderr: true, follow: false, ...(tail !== undefined && { tail }) })
+          .logs({ stdout: true, stderr: true, follow: false, ...lines })
           .catch(refused);
         return demultiplex(raw).toString('utf8');
       },

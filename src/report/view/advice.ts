@@ -1,5 +1,14 @@
 // What to do about the result of a drill, for its page and the terminal.
-import { ASKED_ONLY, HAS_ALL, SERVICES_RUN } from '../../drill/plan.ts';
+import {
+  ASKED_ONLY,
+  FILES_ARE_WHOLE,
+  FOLDERS_IN_USE,
+  HAS_ALL,
+  ROWS_FIND_FILES,
+  SERVICES_ANSWER,
+  SERVICES_ASKED,
+  SERVICES_RUN,
+} from '../../drill/plan.ts';
 import { listObjectives } from '../../drill/verdict/verdict.ts';
 import type { CheckResult } from '../../model/check.ts';
 import type { Report } from '../schema.ts';
@@ -19,6 +28,18 @@ const OF_FAILED: readonly (readonly [(check: CheckResult) => boolean, string])[]
   ],
   [({ name }) => name.endsWith('would meet the RTO'), 'Make the restore faster, or agree on a longer RTO.'],
   [
+    ({ name }) => name === FILES_ARE_WHOLE,
+    'Keep the older backups, and look at the same files in production: `--in-full <file>` lists them. If they are whole there, repair the backup job. If they are broken there, too, restore them from an older backup, or accept it.',
+  ],
+  [
+    ({ name }) => name === ROWS_FIND_FILES,
+    'Look for the same files in production: `--in-full <file>` lists some. If they are there, the job copies an old folder, or only a part: repair it. If production lacks them, too, accept it.',
+  ],
+  [
+    ({ name }) => name === SERVICES_ANSWER,
+    'Ask production for the same pages: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If only the lab is the cause, accept it.',
+  ],
+  [
     ({ name }) => name === SERVICES_RUN,
     'Read the log of this service: its data may be damaged. If it must not run in drills, name it in `leave-out`.',
   ],
@@ -27,6 +48,15 @@ const OF_FAILED: readonly (readonly [(check: CheckResult) => boolean, string])[]
     'Ask production the same. If it answers as expected, the backup lacks this: repair its job. If not, change the expectation.',
   ],
 ];
+
+const IN_THE_LAB =
+  'Read the error of the service: `--keep` lets you look at it with its data. If it refuses the data, repair the backup. If only the lab is the cause, which has no internet, say why with the `accept` command of this finding.';
+const OF_FOLDERS =
+  'Compare the folder that the job copies with the one that production writes to. If they are the same, and production has no other files, say why with the `accept` command of this finding.';
+const OF_DOUBTED: Readonly<Record<string, string>> = {
+  [ROWS_FIND_FILES]: OF_FOLDERS,
+  [FOLDERS_IN_USE]: OF_FOLDERS,
+};
 
 const REPAIR =
   'This would happen in an emergency, too. Repair the backup or its restore, and run the drill again.';
@@ -42,6 +72,8 @@ export function adviseOn(report: Report): string {
         ? REPAIR
         : 'Nothing is known against the backup. Check the machine with `swarm-drill doctor`, and run the drill again.')
     );
+  const doubted = checks.find(({ findings = [] }) => findings.some(({ is }) => is === 'doubt'));
+  if (!isRed && doubted) return OF_DOUBTED[doubted.name] ?? IN_THE_LAB;
   if (!isRed)
     return complete && stored
       ? `The backup is neither proven nor refuted. Change \`${report.file ?? 'the drill file'}\` as it says above, and run the drill again.`
@@ -56,9 +88,24 @@ export function adviseOn(report: Report): string {
   return stored ? BACKUP_JOB : 'Back up more often, or agree on a longer RPO.';
 }
 
+/** While one of these is unproven, nobody knows whether the application is back. */
+const LEFT_OPEN: Readonly<Record<string, string>> = {
+  [SERVICES_RUN]: 'a service does not run',
+  [SERVICES_ANSWER]: 'a page fails',
+  [SERVICES_ASKED]: 'a service was not asked for its data',
+};
+
 function adviseOnGreen({ checks, stored }: Report): string {
-  const open = checks.filter(({ result }) => result === 'unproven').length;
+  const open = checks.filter(({ result }) => result === 'unproven');
+  const gap = open.find(({ name }) => name in LEFT_OPEN);
+  if (gap) return `No check has failed, but ${LEFT_OPEN[gap.name]}: ${gap.detail}`;
   const more =
-    open === 0 ? '' : ` The report says why ${open === 1 ? 'one check is' : `${open} checks are`} unproven.`;
-  return `Nothing has to be repaired.${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
+    open.length === 0
+      ? ''
+      : ` The report says why ${open.length === 1 ? 'one check is' : `${open.length} checks are`} unproven.`;
+  const hasRemarks = checks.some(({ findings }) => findings);
+  const first = hasRemarks
+    ? 'No check has failed. Look whether production has what else was seen, too.'
+    : 'Nothing has to be repaired.';
+  return `${first}${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
 }

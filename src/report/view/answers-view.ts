@@ -86,7 +86,11 @@ function describeMissing({ checks, actual, verdict, stored, failure }: Report) {
       ? [`The backup is ${formatRpa(actual, '')} old: what came later is not in it.`]
       : [];
   const shares = (stored?.parts ?? []).map((part) => `Of ${part.of}, ${describeShare(part)}.`);
-  return { value: 'No loss was found', tone: '', note: [...halved, ...age, ...shares].join(' ') };
+  return {
+    value: 'No loss was found',
+    tone: '',
+    note: [...halved, ...age, ...shares, ...describeRemarks(checks)].join(' '),
+  };
 }
 
 /** A comparison passes where the earlier backups are too few, or too uneven, to tell a loss. A person may know better. */
@@ -97,4 +101,17 @@ function describeHalved(checks: Report['checks']): string[] {
   if (!first) return [];
   const more = others.length > 0 ? ` (and ${others.length} more)` : '';
   return [`Look at ${first.text}${more}. The earlier backups can't tell whether that is usual.`];
+}
+
+/** What the checks of the application have counted, and what decides nothing. */
+function describeRemarks(checks: Report['checks']): string[] {
+  const remarks = checks.flatMap(({ findings = [] }) => findings).filter(({ is }) => is === 'remark');
+  if (remarks.length === 0) return [];
+  const more = remarks.length > SHOWN_LOSSES ? `; and ${remarks.length - SHOWN_LOSSES} more` : '';
+  return [
+    `Also seen: ${remarks
+      .slice(0, SHOWN_LOSSES)
+      .map(({ text }) => text)
+      .join('; ')}${more}.`,
+  ];
 }

@@ -2,12 +2,12 @@
 import { monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, finding, reworded } from '../../support/errors.ts';
 import { type Answer, waitUntil } from '../../support/poll.ts';
-import { lastLine } from '../../support/program/command-reason.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
 import { step } from '../../support/trace.ts';
 import { whyEnded } from './containers.ts';
+import { readLastWords, readLives } from './lives.ts';
 import { explainState, readState } from './project/container-state.ts';
 
 export type RunningService = Pick<ServiceFacts, 'name' | 'fullName' | 'inProject'>;
@@ -83,35 +83,28 @@ export const isNotRunning = (error: unknown): error is DrillError =>
 /** Removes dates, times and process numbers, so that two lines of a log that say the same are equal. */
 export const withoutTimes = (line: string): string => line.replaceAll(/\d[\d:.,/T-]{3,}\d|\[\d+\]/g, '');
 
-/** Time and process, which servers write before each line. */
-const LOGGED_AT = /^\d{4}-\d\d-\d\d[ T][\d:.,]+Z?(?: [A-Z]{3,4})?(?: \[\d+\])? +/gm;
+/** One end may be that of a service which was faster than its database. */
+const ENDS_OF_A_LOOP = 2;
 
-/** Returns the last line of the first service that ends with an error or is unhealthy; undefined if none is. */
+/** Returns the own error of the first service that ends with an error, ends again and again, or is unhealthy; undefined if none does. */
 export async function findCrash(
   swarm: Swarm,
   services: readonly RunningService[],
 ): Promise<DrillError | undefined> {
   for (const { name, fullName } of await withAwaited(swarm, services)) {
-    const missing = (await swarm.explainMissing(fullName)) ?? (await whyEnded(swarm, fullName)) ?? '';
-    const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing) ?? [];
-    if (ended === undefined) continue;
-    const who = missing.includes('unhealthy') ? `${name}, unhealthy` : name;
-    const filters = {
-      label: [`com.docker.swarm.service.name=${fullName}`],
-      status: ['exited', 'restarting'],
-    };
-    for (const { engine } of swarm.nodes) {
-      const [newest] = await engine.containers.list({ filters });
-      if (!newest) continue;
-      const output = await engine.containers.logs(newest.Id, { tail: 25 });
-      return finding(`${lastLine(output.replaceAll(LOGGED_AT, '')) ?? ended} (${who})`, {
-        code: 'service-crashes',
-        output,
-      });
-    }
+    const missing = (await swarm.explainMissing(fullName)) ?? (await whyEnded(swarm, fullName));
+    const lives = await readLives(swarm, fullName);
+    const isLooping = lives.ends >= ENDS_OF_A_LOOP && (lives.isRestarting || missing !== undefined);
+    const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing ?? '') ?? (isLooping ? [ENDS_AGAIN] : []);
+    if (ended === undefined || !lives.lastEnded) continue;
+    const { reason = ended, output } = await readLastWords(lives.lastEnded);
+    const who = missing?.includes('unhealthy') ? `${name}, unhealthy` : name;
+    return finding(`${reason} (${who})`, { code: 'service-crashes', output });
   }
   return undefined;
 }
+
+export const ENDS_AGAIN = 'it ends again and again';
 
 /** Adds the services for which one of a project is still waiting. */
 async function withAwaited(swarm: Swarm, services: readonly RunningService[]): Promise<RunningService[]> {

@@ -15,6 +15,7 @@ import type { MissingEntry } from '../origins/missing-entries.ts';
 import { findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
+import type { StoredTarget } from '../stored/find-stored.ts';
 import type { ReadValue } from './externals.ts';
 import { type NodePlan, type PlannedNode, planNodes } from './nodes.ts';
 
@@ -40,6 +41,8 @@ export interface Session extends Stacks {
   readonly missingEntries?: readonly MissingEntry[];
   /** Full names of database servers whose accounts no backup has brought: their image has created them anew. */
   readonly newAccounts?: Set<string> | undefined;
+  /** What a drill in TypeScript has restored of a stored backup, so far. */
+  readonly fromStore?: StoredTarget[] | undefined;
   /** Single files that are mounted, and restored by the drill. */
   readonly restoredFiles?: readonly string[];
 }

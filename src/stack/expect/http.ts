@@ -4,6 +4,8 @@ import { DrillError } from '../../support/errors.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
+import { listListeners } from '../deploy/listening.ts';
+import { readLives } from '../deploy/lives.ts';
 
 /** A port of a service. */
 export interface Endpoint {
@@ -32,15 +34,9 @@ answer = client.getresponse()
 print(answer.status, flush=True)
 sys.stdout.buffer.write(answer.read(1 << 20))`;
 
-/** The engine's proxy accepts connections for a container that does not listen, and closes them at once; a server waits or greets. */
 const CONNECT = `
 import socket, sys
-with socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=10) as server:
-    server.settimeout(1)
-    try:
-        sys.exit(0 if server.recv(1) else "it closes the connection")
-    except TimeoutError:
-        pass`;
+socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=10).close()`;
 
 /** Runs the program where 127.0.0.1 is the node of the service, or its container. @throws DrillError `no-answer` */
 async function runNextTo(
@@ -79,7 +75,20 @@ export async function get(
   return { status: Number(output.slice(0, end)), body: output.slice(end + 1) };
 }
 
-/** @throws DrillError `no-answer` unless a server accepts the connection and keeps it */
+/** @throws DrillError `no-answer` unless something in the container listens, and can be reached at this port */
 export async function connectTo(swarm: Swarm, endpoint: Endpoint): Promise<void> {
-  await runNextTo(swarm, endpoint, [CONNECT, String(endpoint.port)]);
+  const { service, port, isPublished } = endpoint;
+  const { running } = await readLives(swarm, service.fullName);
+  const published = isPublished
+    ? service.ports.find((one) => one.published === port && one.protocol === 'tcp')
+    : undefined;
+  const own = published?.target ?? port;
+  const listeners = running ? await listListeners(running) : [];
+  // The engine's proxy accepts connections also for a container that does not listen.
+  if (!listeners.some((one) => one.port === own && !(published && one.isLocal)))
+    throw new DrillError(`nothing in ${service.name} listens on port ${own}`, {
+      code: 'no-answer',
+      blame: 'finding',
+    });
+  await runNextTo(swarm, endpoint, [CONNECT, String(port)]);
 }

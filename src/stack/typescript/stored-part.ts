@@ -56,6 +56,7 @@ export async function restoreFiles(session: Session, found: StoredTarget<FilesTa
   const { target } = found;
   const { name, path } = target;
   hideNamesIn(target.source);
+  session.fromStore?.push(found);
   const arrived = await putFiles(session, withRecord(found, record));
   const { compared, differences } = arrived;
   if (compared === 0) throw finding(`${name}: the backup is empty`, { code: 'empty-backup' });
@@ -74,6 +75,7 @@ export async function restoreFiles(session: Session, found: StoredTarget<FilesTa
 /** @throws DrillError a finding if the server refuses the dump, or if it has no row */
 export async function restoreDump(session: Session, found: StoredTarget<DumpTarget>): Promise<void> {
   const { name, service } = found.target;
+  session.fromStore?.push(found);
   // Then the accounts have the passwords that this server made.
   if (!found.roles || !(await hasPasswords(found.roles))) session.newAccounts?.add(service.fullName);
   const read: ArtifactFact[] = [];

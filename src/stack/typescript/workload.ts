@@ -2,14 +2,14 @@
 // they were before the backup.
 import { dirname } from 'node:path';
 import { callingFile } from '../../drill/drill.ts';
-import type { Application, Restored } from '../../drill/plan.ts';
+import type { Application, Restored, StoredContext } from '../../drill/plan.ts';
 import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import type { ImageRecipe, NamedImage } from '../../lab/lab.ts';
 import { removeVolume } from '../../method/container/empty-volume.ts';
 import { evictAndEmptyVolume } from '../../method/container/evict.ts';
 import type { Volume } from '../../method/container/volume.ts';
 import type { Check } from '../../model/check.ts';
-import { seconds } from '../../support/clock.ts';
+import { monotonic, seconds } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { readText } from '../../support/read-text.ts';
 import { step } from '../../support/trace.ts';
@@ -17,6 +17,7 @@ import type { Inventory } from '../../swarm/inventory.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
+import type { Started } from '../application/application.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { asWritten } from '../compose/names.ts';
 import { runsSql } from '../databases/recognise.ts';
@@ -57,6 +58,8 @@ import {
 } from './stack-contents.ts';
 import { databaseTarget, type DatabaseTarget } from './stack-database.ts';
 import { imagesForRunbook, type NeededImages } from './images-for-runbook.ts';
+import { checksOfStored, type Restore } from './stored-checks.ts';
+import { startWithoutData } from '../runbook/without-backup.ts';
 import { findMounted } from './mounted.ts';
 import { findRecordStorage, type RecordCommands, type RecordStorage, recordsOf, runIn } from './records.ts';
 
@@ -96,6 +99,10 @@ export interface RunbookOptions extends Omit<RunbookFields, 'place'> {
   /** By path on the manager: what a drill file can place there, or the artifact of a volume, which becomes a folder. */
   readonly place?: Readonly<Record<string, PlaceField | RestoresInto<Volume>>>;
 }
+
+/** Returns the same places, with nothing to restore. */
+const withoutData = (places: object): Record<string, RestoresInto<unknown>> =>
+  Object.fromEntries(Object.keys(places).map((name) => [name, { restoreInto: async () => undefined }]));
 
 /** How long the services may take to start. */
 const START_LIMIT = seconds(300);
@@ -181,7 +188,27 @@ export class StackWorkload {
    */
   async restoreInto(swarm: Swarm, { volumes = {}, databases = {} }: StackData): Promise<DeployedStacks> {
     const newAccounts = new Set<string>();
-    const session = { ...this.#stacks, swarm, ofProject: this.#ofProject, newAccounts };
+    const session = { ...this.#stacks, swarm, ofProject: this.#ofProject, newAccounts, fromStore: [] };
+    const began = monotonic();
+    await this.#fill(session, { volumes, databases });
+    const startedAt = monotonic();
+    const startEmpty = async (): Promise<Started> => {
+      await this.#fill(session, { volumes: withoutData(volumes), databases: withoutData(databases) });
+      await deploymentOf(session).release(START_LIMIT);
+      return { session, startedAt: monotonic() };
+    };
+    return this.#start(session, {
+      session,
+      startedAt,
+      seconds: startedAt - began,
+      isByRunbook: false,
+      startEmpty,
+    });
+  }
+
+  /** Fills the volumes and the servers, while no other service runs. */
+  async #fill(session: Session, { volumes, databases }: Required<StackData>): Promise<void> {
+    const { swarm } = session;
     const deployed = this.on(swarm);
     const servers = Object.keys(databases).map((name) => deployed.service(name));
     const started = await listStarted(swarm);
@@ -211,7 +238,6 @@ export class StackWorkload {
         ),
       );
     }
-    return this.#start(session);
   }
 
   /**
@@ -220,25 +246,33 @@ export class StackWorkload {
    * @throws DrillError `runbook-stopped`, a finding, for a line that fails, also if the runbook goes on
    */
   async runbook(swarm: Swarm, { place = {}, ...fields }: RunbookOptions): Promise<DeployedStacks> {
-    const session = { ...this.#stacks, swarm, ofProject: this.#ofProject };
+    const session = { ...this.#stacks, swarm, ofProject: this.#ofProject, fromStore: [] };
+    const began = monotonic();
     const { stacks } = session;
     const others: Record<string, PlaceField> = {};
     for (const [path, one] of Object.entries(place))
       if (typeof one === 'object' && 'restoreInto' in one) await this.#putOnManager(session, path, one);
       else others[path] = one;
     const runbook = await planRunbook(parseRunbook({ ...fields, place: others }), this.#base);
+    const broughtAlong = await readBroughtAlong(runbook.fields, { base: this.#base, stacks });
     const { trouble } = await followRunbook(
       session,
       { stored: [], externals: [] },
       {
         ...{ runbook, limit: undefined, onArtifact: () => undefined },
-        broughtAlong: await readBroughtAlong(runbook.fields, { base: this.#base, stacks }),
+        broughtAlong,
         starts: await commandToStart(runbook.fields, { base: this.#base, stacks, env: session.env }),
         foreign: findForeign(runbook, { restore: {}, runbook: runbook.fields }, stacks),
       },
     );
     if (trouble.length > 0) throw stoppedError(trouble);
-    const deployed = new DeployedStacks(session, this.#records, { isRebuilt: true });
+    const startedAt = monotonic();
+    const startEmpty = async (): Promise<Started> => {
+      await startWithoutData(session, broughtAlong);
+      return { session, startedAt: monotonic() };
+    };
+    const restore = { session, startedAt, seconds: startedAt - began, isByRunbook: true, startEmpty };
+    const deployed = new DeployedStacks(session, this.#records, { isRebuilt: true }, restore);
     await step('the stack answers', () =>
       waitUntil('the first answer', async () => ({ done: await deployed.present(['']) }), {
         blame: 'finding',
@@ -300,13 +334,13 @@ export class StackWorkload {
     await awaitServers(swarm, services.filter(runsSql), START_LIMIT);
   }
 
-  async #start(session: Session): Promise<DeployedStacks> {
+  async #start(session: Session, restore?: Restore): Promise<DeployedStacks> {
     await this.#release(session, servicesToStart(session));
     // A task that Swarm had moved creates its volume as soon as its network is there, also if it is to end: that can take half a minute.
     await removeStrayVolumes(session);
     await constrainServices(session, false);
     const { swarm, newAccounts } = session;
-    const deployed = new DeployedStacks({ ...this.#stacks, swarm, newAccounts }, this.#records);
+    const deployed = new DeployedStacks({ ...this.#stacks, swarm, newAccounts }, this.#records, {}, restore);
     await step('the stack answers', () =>
       waitUntil('the first answer', async () => ({ done: await deployed.present(['']) }), {
         blame: 'finding',
@@ -323,9 +357,11 @@ export class DeployedStacks implements Application, Restored {
   readonly #session: Session;
   readonly #records: Application;
   readonly #usual: ChecksOptions;
+  readonly #restore: Restore | undefined;
 
-  /** @internal @param usual of its checks, unless they are asked for with others */
-  constructor(session: Session, storage: RecordStorage, usual: ChecksOptions = {}) {
+  /** @internal @param usual of its checks, unless they are asked for with others @param restore set if the stacks were restored */
+  constructor(session: Session, storage: RecordStorage, usual: ChecksOptions = {}, restore?: Restore) {
+    this.#restore = restore;
     this.#usual = usual;
     this.swarm = session.swarm;
     this.#session = session;
@@ -338,6 +374,11 @@ export class DeployedStacks implements Application, Restored {
 
   present(ids: readonly string[]): Promise<readonly string[]> {
     return this.#records.present(ids);
+  }
+
+  /** @internal */
+  checksOfStored(context: StoredContext): Check[] {
+    return this.#restore ? checksOfStored(this.#restore, context) : [];
   }
 
   /**

@@ -1,6 +1,5 @@
 // Compares what came back with the backups before, and with production where its backup job wrote down what there was.
-import { resolve } from 'node:path';
-import { readAccepted } from '../../contents/accepted.ts';
+import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
 import { SMALLER } from '../../contents/count-files.ts';
 import { readCounts } from '../../contents/counts-file.ts';
 import { changeOf, findGone, reasonToRemove } from '../../contents/gone.ts';
@@ -13,7 +12,6 @@ import type { Contents, Counted } from '../../model/contents.ts';
 import { NEWEST_FILE } from '../../store/age.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
 import { reasonOf } from '../../support/errors.ts';
-import { DEFAULT_REPORTS } from '../../support/project.ts';
 import type { StoredTarget } from '../stored/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
@@ -52,8 +50,7 @@ async function compareAll(
 ): Promise<ReadonlyMap<string, Observation>> {
   const { name: drill } = toDrillFile(drillFile);
   const file = reports && contentsFile(reports, drill);
-  const isUsual = resolve(reports ?? DEFAULT_REPORTS) === resolve(DEFAULT_REPORTS);
-  const words = [drill, ...(isUsual ? [] : [`--reports=${reports}`])];
+  const accept = (thing: string): string => acceptCommand(drill, thing, reports);
   const known = withoutOtherTops(file === undefined ? {} : await readContents(file), restored.found.stored);
   const accepted = await readAccepted(drillFile);
   const production = await readProduction(restored.found.stored);
@@ -84,7 +81,7 @@ async function compareAll(
             unproven: 'only its size was compared: nothing has counted what it and an earlier backup have',
             isOpen: true,
           }
-        : observeChanges(words, compared, changes, notes);
+        : observeChanges(accept, compared, changes, notes);
     const excluded = unknown === undefined ? [] : [{ what: unknown, count: 1 }];
     observations.set(name, 'unproven' in observed ? observed : { ...observed, excluded });
     // It is missing in the store, and not in the backup that is left.

@@ -18,8 +18,7 @@ import { mayExplain } from './may-explain.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** If a check looks at one service or volume, its name begins with it: `db: the dump is loaded`. */
-export function checksOf(restored: RestoredStacks): Check[] {
-  const { drill, found, data, answers } = restored;
+export function checksOfRestore({ drill, found, data }: RestoredStacks): Check[] {
   const entries = [...data.entries];
   return [
     ...(drill.rpo === undefined || found.at !== undefined ? [] : [isRecent(found, drill.rpo)]),
@@ -27,10 +26,13 @@ export function checksOf(restored: RestoredStacks): Check[] {
     ...entries.flatMap(dumpIsLoaded),
     ...entries.flatMap(dumpLoadsWithoutWarning),
     ...entries.flatMap(toolHasRestored),
-    ...answers.map((one) => answersAsExpected(one, restored)),
-    ...(answers.length === 0 ? [nothingExpected(restored)] : []),
   ];
 }
+
+export const checksOfAnswers = (restored: RestoredStacks): Check[] =>
+  restored.answers.length === 0
+    ? [nothingExpected(restored)]
+    : restored.answers.map((one) => answersAsExpected(one, restored));
 
 type Named = readonly [name: string, entry: RestoredEntry];
 

@@ -1,12 +1,35 @@
 // Takes the data of the restored stacks away again: for what is asked of empty volumes, and for an earlier backup.
 import { posix } from 'node:path';
 import { evictAndEmptyVolume } from '../../method/container/evict.ts';
+import { minutes, monotonic } from '../../support/clock.ts';
+import type { Started } from '../application/application.ts';
+import { startServers } from '../restore/fill-servers.ts';
+import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
+import { startWithoutData } from '../runbook/without-backup.ts';
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
 import { isOfHost } from '../places/data.ts';
 import { isWithin, type ProjectPath } from '../places/project.ts';
 import { replaceValues } from '../restore/swarm/swarm-contents.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import type { RestoredStacks } from './restored.ts';
+
+/** How long services may wait for each other. */
+const START_LIMIT = minutes(3);
+
+/** Starts the stacks again on empty volumes, in the order of a restore, unless they run there already. */
+export async function startEmpty(restored: RestoredStacks): Promise<Started> {
+  const { session, targets, runbook, state } = restored;
+  if (state.emptySince !== undefined) return { session, startedAt: state.emptySince };
+  if (runbook) await startWithoutData(session, runbook.broughtAlong);
+  else {
+    await emptyStacks(restored);
+    const servers = targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
+    await startServers(session, servers, DEFAULT_LIMIT, servers);
+    await deploymentOf(session).release(START_LIMIT);
+  }
+  state.emptySince = monotonic();
+  return { session, startedAt: state.emptySince };
+}
 
 /** Kills every task, lets none start, and empties all volumes and directories. */
 export async function emptyStacks({ session, targets, found, state }: RestoredStacks): Promise<void> {

@@ -3,7 +3,7 @@
 import { NEEDS_DATA, SERVICES_ASKED } from '../../drill/plan.ts';
 import { isShownAs } from '../../drill/shown-text.ts';
 import type { Check } from '../../model/check.ts';
-import { minutes, monotonic, seconds } from '../../support/clock.ts';
+import { minutes, seconds } from '../../support/clock.ts';
 import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { nameOf } from '../compose/names.ts';
@@ -11,11 +11,7 @@ import { runsSql } from '../databases/recognise.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
-import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
-import { startWithoutData } from '../runbook/without-backup.ts';
-import { deploymentOf } from '../deploy/deployment.ts';
-import { startServers } from '../restore/fill-servers.ts';
-import { emptyStacks } from './empty-stacks.ts';
+import { startEmpty } from './empty-stacks.ts';
 import { everyPlaceHasEntry } from './every-place.ts';
 import { keepProof, readProof } from './kept-proof.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -90,7 +86,10 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
   },
 });
 
-function servicesWithData({ session, targets }: RestoredStacks): ServiceFacts[] {
+function servicesWithData({ session, targets, runbook }: RestoredStacks): ServiceFacts[] {
+  // Nobody knows which volumes a runbook has filled.
+  if (runbook)
+    return servicesOf(session).filter(({ mounts }) => mounts.some(({ kind }) => kind === 'volume'));
   const fromBackup = targets.filter(({ kind }) => kind === 'files' || kind === 'dump');
   const names = fromBackup.flatMap(({ services }) => services);
   return servicesOf(session).filter(({ fullName }) => names.includes(fullName));
@@ -145,8 +144,7 @@ async function askWithoutData(emptied: RestoredStacks, longest: number): Promise
   // Longer than with its data: it has to set up what is missing.
   const limit = seconds(PATIENCE.silence + 30 + 2 * longest);
   return step('ask the same of empty volumes', async () => {
-    if (emptied.state.emptySince === undefined) await startEmpty(emptied);
-    const since = (emptied.state.emptySince ??= monotonic());
+    const { startedAt: since } = await startEmpty(emptied);
     const asked = emptied.questions.map((one) => ({
       ...one,
       ask: () => (one.askWithoutData ?? one.ask)(),
@@ -154,14 +152,4 @@ async function askWithoutData(emptied: RestoredStacks, longest: number): Promise
     const empty = await askAll(emptied.session.swarm, asked, limit, sinceStart(PATIENCE, since));
     return empty.filter(({ reply }) => reply.holds).map(({ question }) => question.name);
   });
-}
-
-/** Starts the stacks again on empty volumes, in the order of a restore. */
-async function startEmpty(restored: RestoredStacks): Promise<void> {
-  const { session, targets, runbook } = restored;
-  if (runbook) return startWithoutData(session, runbook.broughtAlong);
-  await emptyStacks(restored);
-  const servers = targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
-  await startServers(session, servers, DEFAULT_LIMIT, servers);
-  await deploymentOf(session).release(PATIENCE.silence);
 }

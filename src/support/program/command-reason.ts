@@ -98,6 +98,15 @@ const HELP = /^(See '|Run '|Usage:|Try '|Platform: )/i;
 /** Returns what may be shown of the last line that gives a reason; undefined if there is none, or if it may be data. */
 export const lastLine = (output: string): string | undefined => harmless(findLastLine(output)) || undefined;
 
+/** How logs mark an error: by a level, or by the name of an exception. */
+const OF_ERROR = /\b(?:fatal|panic|error|exception|critical|emerg)\b|\[[EF]\]|[a-z](?:Error|Exception):/i;
+
+/** Returns what may be shown of the last error in the log of a service; undefined if it has none. */
+export function errorLine(log: string): string | undefined {
+  const line = log.split('\n').findLast((one) => OF_ERROR.test(one));
+  return line === undefined ? undefined : harmless(line) || undefined;
+}
+
 /** Returns the last line that gives a reason, else the last that is not blank. */
 function findLastLine(output: string): string {
   const all = output.split('\n').flatMap((line) => line.trim() || []);

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Compared } from '../../../src/contents/compare.ts';
 import { parseCounts } from '../../../src/contents/counts-file.ts';
+import { acceptCommand } from '../../../src/contents/accepted.ts';
 import { listChanges, observeChanges } from '../../../src/contents/judge.ts';
 import type { Accepted, Contents } from '../../../src/model/contents.ts';
 
@@ -19,7 +20,7 @@ const nights = Array.from({ length: 10 }, (_, index) =>
 
 function judge(now: Contents, more: Partial<Compared> = {}) {
   const compared: Compared = { of: 'db', now, before: nights, accepted: [], production: undefined, ...more };
-  return observeChanges(['shop'], compared, listChanges(compared));
+  return observeChanges((name) => acceptCommand('shop', name), compared, listChanges(compared));
 }
 
 test('a loss names the table, both numbers, both dates, and the command that accepts it', () => {

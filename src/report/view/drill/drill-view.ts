@@ -8,6 +8,7 @@ import { FINDING_SIGNS, VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { buildAvailability } from './availability-view.ts';
 import { buildChanges } from './changes-view.ts';
+import { buildFindings } from './findings-view.ts';
 import { buildFigures } from './objectives-view.ts';
 import { buildParts } from './parts-view.ts';
 import { buildRecovery } from './recovery-view.ts';
@@ -24,6 +25,7 @@ export function buildDrillView(report: Report) {
     swarm: `${pluralize(topology.managers, 'manager')}, ${pluralize(topology.workers, 'worker')}`,
     commit: environment?.commit ?? 'unknown',
     answers: buildAnswers(report),
+    findings: buildFindings(report),
     figures: buildFigures(report),
     ownBackup: report.stored && {
       ...report.stored,
@@ -59,10 +61,11 @@ export function buildDrillView(report: Report) {
 }
 
 /** What a drill of a stored backup read: the name of an artifact is `<data>: <path>`. */
-const listRead = ({ artifacts }: Report) =>
+const listRead = ({ artifacts, stored }: Report) =>
   artifacts.map((artifact) => {
     const [part = '', path = ''] = artifact.name.split(/: ([^]*)/);
-    return { ...artifact, part, path };
+    const changedAt = stored?.newestFiles?.find(({ of }) => of === part)?.changedAt ?? artifact.createdAt;
+    return { ...artifact, part, path, changedAt };
   });
 
 /** What no check of a stored backup looked at. */

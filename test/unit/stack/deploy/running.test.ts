@@ -4,6 +4,7 @@ import { awaitRunning } from '../../../../src/stack/deploy/running.ts';
 import { seconds } from '../../../../src/support/clock.ts';
 import { DrillError } from '../../../../src/support/errors.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
+import { ENDED } from '../../../support/ended-container.ts';
 
 const web = { name: 'web', fullName: 'shop_web' };
 
@@ -13,6 +14,7 @@ function swarmWith(why: string, logs: readonly string[], code = 'wait-timeout') 
   const engine = {
     containers: {
       list: async () => [{ Id: 'newest' }, { Id: 'older' }],
+      inspect: async (Id: string) => ({ Id, ...ENDED }),
       logs: async () => logs[Math.min(looks++, logs.length - 1)] ?? '',
     },
   };

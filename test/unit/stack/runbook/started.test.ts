@@ -6,6 +6,7 @@ import type { StackFacts } from '../../../../src/stack/compose/facts.ts';
 import type { Session } from '../../../../src/stack/deploy/session.ts';
 import type { Question } from '../../../../src/stack/expect/question.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
+import { ENDED } from '../../../support/ended-container.ts';
 
 const SERVICE = 'com.docker.swarm.service.name';
 const PROJECT = 'com.docker.compose.project';
@@ -36,7 +37,7 @@ const containers = {
     Mounts: [{ Type: 'volume', Name: 'pages_data', Source: '/x', Destination: '/data', RW: true }],
   },
   worker: {
-    State: { ExitCode: 3 },
+    ...ENDED,
     Config: {
       Labels: { [SERVICE]: 'pages_worker', [PROJECT]: 'pages' },
       Image: 'web:1',

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { Answered } from '../../../../src/stack/expect/ask.ts';
 import type { Loaded } from '../../../../src/stack/restore/load-dumps.ts';
-import { checksOf } from '../../../../src/stack/verify/checks.ts';
+import { checksOfAnswers, checksOfRestore } from '../../../../src/stack/verify/checks.ts';
 import type { RestoredStacks } from '../../../../src/stack/verify/restored.ts';
 
 const DAY = 24 * 60 * 60_000;
@@ -21,7 +21,7 @@ async function findFaults(restored: {
 }): Promise<string[]> {
   const { daysOld = 0, uploads, db, answers = [{ holds: true, found: '500' }] } = restored;
   const item = { path: '/dumps/shop-1.sql', changedAt: daysAgo(daysOld), doubts: [] };
-  const checks = checksOf({
+  const stacks = {
     drill: { rpo: 26 * 60 * 60 },
     found: restored.found ?? { stored: [{ target: { name: 'db' }, item }] },
     data: {
@@ -39,7 +39,8 @@ async function findFaults(restored: {
       leftOut: new Set(),
       swarm: { site: { lab: { images: [{ reference: DB.image, ...restored.image }] } } },
     },
-  } as unknown as RestoredStacks);
+  } as unknown as RestoredStacks;
+  const checks = [...checksOfRestore(stacks), ...checksOfAnswers(stacks)];
   const results = await Promise.all(checks.map((check) => runCheck(check)));
   return results.flatMap(({ result, differences, detail }) =>
     result === 'pass' ? [] : (differences[0] ?? detail),

@@ -1,0 +1,58 @@
+// A restored application as its checks see it, whoever has restored it: swarm-drill, a runbook, or a drill in TypeScript.
+import type { Volume } from '../../method/container/volume.ts';
+import type { StoredFile } from '../../store/store.ts';
+import { monotonic, type Seconds } from '../../support/clock.ts';
+import type { Session } from '../deploy/session.ts';
+
+/** Services that were let start. */
+export interface Started {
+  readonly session: Session;
+  /** On the monotonic clock. */
+  readonly startedAt: number;
+}
+
+export interface RestoredApplication extends Started {
+  /** How long the restore took. */
+  readonly seconds: number;
+  /** When the newest part of the backup was made. */
+  readonly backupAt: Date;
+  readonly rpo: Seconds | undefined;
+  /** Undefined if only databases came back. */
+  readonly findFolders: (() => Promise<readonly Folder[]>) | undefined;
+  /** SQLite files that were restored as dumps. */
+  readonly databaseFiles: readonly DatabaseFile[];
+  /** Full names of the services that have answered the drill already. */
+  readonly answered: ReadonlySet<string>;
+  /** A runbook may leave services out. */
+  readonly isByRunbook: boolean;
+  /** Returns what the drill did not bring back and the service may need; undefined if it has everything. */
+  readonly whatMayLack: (service: string) => string | undefined;
+  /** Starts the same services on empty volumes, which destroys the data. Undefined if that could not change the verdict. */
+  readonly startEmpty: (() => Promise<Started>) | undefined;
+}
+
+/** A volume, or a folder of a node, with restored files of the application. Those of a database server are its own business. */
+export interface Folder {
+  /** As the user's files call it: `uploads`, `./data`. */
+  readonly name: string;
+  /** The entry of `restore` that brought it; undefined with a runbook. */
+  readonly entry: string | undefined;
+  readonly volume: Volume;
+  /** Full names of the services that mount it. */
+  readonly services: readonly string[];
+  /** Paths in it that belong to a database server, or are folders of their own. */
+  readonly except: readonly string[];
+  /** When the backup job copied its files. */
+  readonly copiedAt: Date;
+  /** Set if only a part of it is there: all that the store lists. */
+  readonly listed?: Iterable<StoredFile> | undefined;
+}
+
+export interface DatabaseFile {
+  readonly volume: Volume;
+  /** Relative to the volume. */
+  readonly path: string;
+}
+
+/** Returns a time of the monotonic clock in ms since 1970, as files and containers have it. */
+export const asWallTime = (at: number): number => Date.now() - (monotonic() - at) * 1000;

@@ -1,0 +1,125 @@
+// The checks that a restored application can live with its data. They need no line in the drill, and know no application by name.
+import {
+  FILES_ARE_WHOLE,
+  FOLDERS_IN_USE,
+  ROWS_FIND_FILES,
+  SERVICES_ANSWER,
+  SERVICES_RUN,
+} from '../../drill/plan.ts';
+import type { Check, Observation } from '../../model/check.ts';
+import { DrillError, reasonOf } from '../../support/errors.ts';
+import { once } from '../../support/once.ts';
+import { reportFact, step } from '../../support/trace.ts';
+import type { ServiceFacts } from '../compose/facts.ts';
+import type { RestoredApplication } from './application.ts';
+import { type Judged, type Past, readPast, type Remembering } from './findings.ts';
+import { judgeFolders } from './folders-in-use.ts';
+import { checkFiles } from './judge-files.ts';
+import { checkRows } from './rows/rows-find-files.ts';
+import { judgeAnswers, judgeServices } from './services/judge-services.ts';
+import { type Looked, lookWithData, lookWithoutData } from './services/look.ts';
+import type { Seen } from './services/seen.ts';
+import { surveyFolders } from './survey.ts';
+
+/** The checks of rows and files, which only read. The first of them starts all three, side by side. */
+export function checksOfData(application: RestoredApplication, memory: Remembering): Check[] {
+  if (!application.findFolders) return [];
+  const observe = async (subject: string, judge: (past: Past) => Promise<Judged>): Promise<Observation> => {
+    const past = await readPast(subject, memory);
+    return judge(past).then(past.conclude, notMade);
+  };
+  const all = onceAsStep('read the restored files and rows', async () => {
+    const survey = surveyFolders(application);
+    // Each check reports that for itself.
+    survey.catch(() => undefined);
+    const [files, rows, folders] = await Promise.all([
+      observe('/files', (past) => checkFiles(application, past)),
+      observe('/rows', (past) => checkRows(application, survey, past)),
+      observe('/folders', async (past) => judgeFolders((await survey).folders, past)),
+    ]);
+    const surveyed = await survey.catch(() => undefined);
+    return { files, rows, folders, surveyed: surveyed?.folders ?? [] };
+  });
+  const files: Check = {
+    name: FILES_ARE_WHOLE,
+    required: true,
+    doesNotProve: 'that each file has the contents that it had, or anything about those that were not read',
+    covers: [],
+    applies: async () => hasSeen((await all()).files),
+    observe: async () => (await all()).files,
+  };
+  const rows: Check = {
+    name: ROWS_FIND_FILES,
+    required: true,
+    doesNotProve:
+      'that a column has its files if fewer than five of them came back, or if it does not have their names',
+    covers: [],
+    applies: async () => hasSeen((await all()).rows),
+    observe: async () => (await all()).rows,
+  };
+  const folders: Check = {
+    name: FOLDERS_IN_USE,
+    required: true,
+    doesNotProve: 'that a folder is still in use which never got files every day',
+    covers: [],
+    applies: async () => hasSeen((await all()).folders),
+    async observe() {
+      const { surveyed, folders: observation } = await all();
+      for (const { entry, newest } of surveyed)
+        if (entry !== undefined && newest !== undefined)
+          reportFact({ event: 'newest-file', of: entry, changedAt: new Date(newest).toISOString() });
+      return observation;
+    },
+  };
+  return [files, rows, folders];
+}
+
+/** What the drill itself can't read is never the fault of the backup. @throws what is a fault of the machine, or of this program */
+function notMade(error: unknown): Observation {
+  if (!(error instanceof DrillError) || error.blame !== 'finding') throw error;
+  const text = `not looked at: ${reasonOf(error)}`;
+  return { unproven: text, isOpen: true, findings: [{ text, is: 'remark' }] };
+}
+
+/** An application without a database has no rows, and one without a web server no pages. */
+const hasSeen = (observation: Observation): boolean =>
+  'compared' in observation || (observation.findings ?? []).length > 0;
+
+const onceAsStep = <T>(name: string, work: () => Promise<T>): (() => Promise<T>) =>
+  once(() => step(name, work));
+
+/** The checks of services and pages. They come after all that reads the data: a request may change it, and a doubt empties the volumes. */
+export function checksOfServices(application: RestoredApplication, memory: Remembering): Check[] {
+  const all = onceAsStep('look at the services and their pages', async () => {
+    const [ofServices, ofPages] = await Promise.all([
+      readPast('/services', memory),
+      readPast('/pages', memory),
+    ]);
+    const looked = await lookWithData(application, { services: ofServices.usual, pages: ofPages.usual });
+    const lookAtEmpty = emptyLooks(application);
+    const services = await judgeServices(looked, { application, past: ofServices, lookAtEmpty });
+    const answers = await judgeAnswers(looked, { application, past: ofPages, lookAtEmpty });
+    return { services: await ofServices.conclude(services), answers: await ofPages.conclude(answers) };
+  });
+  const run: Check = {
+    name: SERVICES_RUN,
+    required: true,
+    doesNotProve: 'that they do their work: `expect` asks them',
+    covers: ['services', 'tasks'],
+    observe: async () => (await all()).services,
+  };
+  const answer: Check = {
+    name: SERVICES_ANSWER,
+    required: true,
+    doesNotProve: 'that the pages show the data, or anything behind a sign-in: `expect` asks that',
+    covers: [],
+    applies: async () => hasSeen((await all()).answers),
+    observe: async () => (await all()).answers,
+  };
+  return [run, answer];
+}
+
+const emptyLooks =
+  (application: RestoredApplication) =>
+  (doubtful: readonly Seen[]): Promise<Looked | undefined> =>
+    lookWithoutData(application, [...new Set<ServiceFacts>(doubtful.map(({ service }) => service))]);

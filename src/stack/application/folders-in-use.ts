@@ -1,0 +1,60 @@
+// Whether the job copies the folders that the application writes to: it may go on copying one that nobody uses any longer.
+import { DAY } from '../../store/age.ts';
+import { count } from '../../support/count.ts';
+import type { Finding, Judged, Past } from './findings.ts';
+import type { SurveyedFolder } from './survey.ts';
+
+/** A folder got files every day if it did on so many of the four weeks before its last one: offices have weekends. */
+const BUSY = { days: 16, of: 28 };
+/** Longer than holidays. */
+const QUIET_DAYS = 18;
+const NAMED = 8;
+
+export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past, 'settle'>): Judged {
+  const quiet = folders.map(findQuiet);
+  const newest = Math.max(...folders.map((one) => one.newest ?? -Infinity));
+  return {
+    findings: [...quiet.flatMap((one) => (one ? past.settle(one) : [])), ...folders.flatMap(nameEmpty)],
+    usual: {},
+    sound: folders.flatMap((one, index) => (quiet[index] ? [] : thingOf(one))),
+    compared: folders.filter((one) => one.newest !== undefined).length,
+    detail: Number.isFinite(newest)
+      ? `the newest file is of ${formatDay(newest)}`
+      : 'no file has kept its time',
+  };
+}
+
+const thingOf = ({ name }: SurveyedFolder): string => `no new files in ${name}`;
+export const formatDay = (time: number): string => new Date(time).toISOString().slice(0, 10);
+
+type Days = ReadonlyMap<number, number>;
+const filesOf = (days: Days): number => [...days.values()].reduce((sum, files) => sum + files, 0);
+
+/** Looks at the whole, and at a folder that has most of its files: logs beside it may be new. One with a number in its name has had its time. */
+function findQuiet(folder: SurveyedFolder): Finding | undefined {
+  const whole = new Map<number, number>();
+  for (const days of folder.days.values())
+    for (const [day, files] of days) whole.set(day, (whole.get(day) ?? 0) + files);
+  const files = filesOf(whole);
+  const parts = [...folder.days]
+    .filter(([top, days]) => !/^\.$|\d/.test(top) && filesOf(days) * 2 > files)
+    .map(([top, days]) => [`${folder.name}/${top}`, days] as const);
+  for (const [name, days] of [[folder.name, whole] as const, ...parts]) {
+    const last = [...days.keys()].reduce((latest, day) => Math.max(latest, day), -Infinity);
+    const busy = [...days.keys()].filter((day) => last - day < BUSY.of).length;
+    const quiet = Math.floor(Number(folder.copiedAt) / DAY) - last;
+    if (busy < BUSY.days || quiet < QUIET_DAYS) continue;
+    const text = `${name} got files on ${busy} of ${BUSY.of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a folder that is no longer used`;
+    return { thing: thingOf(folder), text, is: 'doubt', number: 1 };
+  }
+  return undefined;
+}
+
+/** Applications make many folders that stay empty. Only a person knows whether production has files there. */
+function nameEmpty({ name, empty }: SurveyedFolder): Finding[] {
+  const tops = empty.filter((path) => path !== '.' && !path.includes('/'));
+  if (tops.length === 0) return [];
+  const more = tops.length > NAMED ? ` and ${tops.length - NAMED} more` : '';
+  const text = `${name} has ${count(tops.length, 'empty folder')} at its top: ${tops.slice(0, NAMED).join(', ')}${more}`;
+  return [{ thing: name, text, is: 'remark', number: tops.length }];
+}

@@ -1,0 +1,93 @@
+// Finds the columns whose values name files, from the first rows of each table. No application is known by name.
+import type { RowSource } from '../../../method/container/row-source.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
+import { type FileNames, MOST_PARTS } from './file-names.ts';
+import { listTables, readRows, type Table } from './tables.ts';
+import { isSet, readReference, readTime } from './values.ts';
+
+/** By shape of a value: in how many parts its end is that of its file's path. */
+export type Shapes = ReadonlyMap<string, number>;
+
+export interface SampledColumn {
+  readonly table: Table;
+  readonly name: string;
+  /** As reports call it: `attachment.uuid`. */
+  readonly label: string;
+  /** The column that says when its rows were written. */
+  readonly time: string | undefined;
+  /** Of the values that name files; empty if none do. */
+  readonly shapes: Shapes;
+  /** By shape, some different values that look like names of files, where next to none has a file. */
+  readonly unfound: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Fewer values with a file may be chance. */
+export const ENOUGH = 5;
+/** Of one table, and of all tables together. */
+const SAMPLED = { most: 2000, least: 100, all: 200_000 };
+
+/** Returns each column of text. @throws DrillError if the database can't be asked */
+export async function sampleColumns(source: RowSource, names: FileNames): Promise<SampledColumn[]> {
+  const tables = await listTables(source);
+  if (tables.length === 0) return [];
+  const limit = Math.max(SAMPLED.least, Math.min(SAMPLED.most, Math.floor(SAMPLED.all / tables.length)));
+  const selections = tables.map(({ schema, name, texts, times, deleted }) => ({
+    schema,
+    table: name,
+    columns: [...texts, ...times, ...(deleted === undefined ? [] : [deleted])],
+    limit,
+  }));
+  const columns: SampledColumn[] = [];
+  let [current, rows] = [0, [] as string[][]];
+  const finishTable = (): void =>
+    void columns.push(...describeColumns(tables[current] as Table, rows, names));
+  const take = ([index, ...values]: string[]): void => {
+    if (Number(index) !== current) {
+      finishTable();
+      [current, rows] = [Number(index), []];
+    }
+    rows.push(values);
+  };
+  await source.select(selections, (output) => readRows(output, take), { mayFail: true });
+  finishTable();
+  return columns;
+}
+
+/** @param all with the texts, then the times, then the mark of a deleted row */
+function describeColumns(table: Table, all: readonly string[][], names: FileNames): SampledColumn[] {
+  const { texts, times, deleted } = table;
+  const rows = all.filter((row) => deleted === undefined || !isSet(row.at(-1) ?? ''));
+  if (rows.length === 0) return [];
+  const time = times.find(
+    (_, index) => rows.filter((row) => readTime(row[texts.length + index] ?? '')).length >= rows.length * 0.9,
+  );
+  return texts.map((name, index) => {
+    const references = [...new Set(rows.map((row) => row[index] ?? ''))].flatMap(
+      (one) => readReference(one) ?? [],
+    );
+    const shapes = new Map<string, number>();
+    const unfound = new Map<string, string[]>();
+    for (const [shape, ofShape] of groupBy(references, (one) => one.shape)) {
+      if (ofShape.length < ENOUGH) continue;
+      const paths = ofShape.map(({ path }) => path);
+      const parts = partsThatMatch(paths, names);
+      if (parts !== undefined) shapes.set(shape, parts);
+      else if (paths.filter((path) => names.find(path, 1) !== undefined).length * 10 <= paths.length)
+        unfound.set(shape, paths.slice(0, ENOUGH));
+    }
+    return { table, name, label: `${table.label}.${name}`, time, shapes, unfound };
+  });
+}
+
+/** Returns undefined unless the values name files: most have one, from the first that does to the last. The newest ones may have none. */
+function partsThatMatch(paths: readonly string[], names: FileNames): number | undefined {
+  const findAll = (parts: number): number[] =>
+    paths.flatMap((path, row) => (names.find(path, parts) === undefined ? [] : row));
+  const found = findAll(1);
+  const span = (found.at(-1) ?? 0) - (found[0] ?? 0) + 1;
+  if (found.length < ENOUGH || found.length * 2 < span) return undefined;
+  // Each month may have its own photo.jpg.
+  let parts = MOST_PARTS;
+  while (parts > 1 && findAll(parts).length < found.length * 0.9) parts--;
+  return parts;
+}

@@ -1,0 +1,105 @@
+// One rule for a service that does not run, a port that is closed, and a front page that fails. The lab has no internet, so none of them
+// alone blames the backup: an earlier drill or the same services on empty volumes have to do better.
+import { sha256 } from '../../../support/sha256.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import type { RestoredApplication } from '../application.ts';
+import type { Finding, Past, Usual } from '../findings.ts';
+
+/** A service, a port or a front page. */
+export interface Seen {
+  /** Among what drills remember: `shop_web`, `shop_web:80`. */
+  readonly key: string;
+  /** As `accept` and messages call it: `web`, `web:80`. */
+  readonly thing: string;
+  readonly service: ServiceFacts;
+  /** Undefined if it works. */
+  readonly trouble: Trouble | undefined;
+}
+
+export interface Trouble {
+  /** With the service's own error, if it has one. */
+  readonly reason: string;
+  /** The same for two failures that look alike. Undefined if two failures can't be told apart. */
+  readonly mark?: string;
+  /** Set if empty volumes can't show more: nothing has started the service. */
+  readonly isFinal?: true;
+}
+
+/** What earlier drills have seen of it. */
+export type Before = 'works' | 'fails' | 'unknown';
+
+/** Released versions have written both. */
+const [RUNS, FAILS] = ['runs', 'fails'];
+/** Another image may do better. */
+const failsAnyway = ({ image }: ServiceFacts): string =>
+  `fails without data, too: ${sha256(image).slice(0, 8)}`;
+
+export const beforeOf = (usual: Usual, key: string): Before =>
+  usual[key] === RUNS ? 'works' : usual[key]?.startsWith(FAILS) ? 'fails' : 'unknown';
+
+export interface Words {
+  /** `web ran in the drill before, and does not now`. */
+  readonly worseThanBefore: (thing: string) => string;
+  /** `web runs on empty volumes, and not with the restored data`. */
+  readonly worseThanEmpty: (thing: string) => string;
+}
+
+interface Judging {
+  readonly application: Pick<RestoredApplication, 'whatMayLack'>;
+  readonly past: Omit<Past, 'conclude'>;
+  readonly wordsFor: (seen: Seen) => Words;
+  /** Looks at the same on empty volumes; undefined if they can't be had. */
+  readonly lookAtEmpty: (doubtful: readonly Seen[]) => Promise<readonly Seen[] | undefined>;
+}
+
+/** @returns a finding for each that does not work, and what the next drill has to know */
+export async function judgeSeen(all: readonly Seen[], judging: Judging) {
+  const { past, lookAtEmpty } = judging;
+  const doubtful = all.filter((one) => needsEmpty(one, past));
+  const empty = doubtful.length === 0 ? undefined : await lookAtEmpty(doubtful);
+  const judged = all.map((one) => {
+    const onEmpty = doubtful.includes(one) ? empty?.find(({ key }) => key === one.key) : undefined;
+    return { key: one.key, ...judgeOne(one, onEmpty, judging) };
+  });
+  return {
+    findings: judged.flatMap(({ finding }) => finding ?? []),
+    usual: Object.fromEntries(judged.map(({ key, usual }) => [key, usual])),
+    sound: all.flatMap(({ thing, trouble }) => (trouble ? [] : thing)),
+  };
+}
+
+function needsEmpty({ key, thing, service, trouble }: Seen, { usual, settle }: Judging['past']): boolean {
+  if (!trouble || trouble.isFinal || usual[key] === RUNS || usual[key] === failsAnyway(service)) return false;
+  return settle({ thing, text: '', is: 'doubt', number: 1 }).is !== 'remark';
+}
+
+function judgeOne(
+  seen: Seen,
+  onEmpty: Seen | undefined,
+  { application, past, wordsFor }: Judging,
+): { readonly finding?: Finding; readonly usual: string } {
+  const { key, thing, service, trouble } = seen;
+  if (!trouble) return { usual: RUNS };
+  const lacking = application.whatMayLack(service.fullName);
+  const reason = lacking === undefined ? trouble.reason : `${trouble.reason}; ${lacking}`;
+  const words = wordsFor(seen);
+  const found = (is: Finding['is'], text: string): Finding => past.settle({ thing, text, is, number: 1 });
+  if (past.usual[key] === RUNS) {
+    const finding = found(
+      lacking === undefined ? 'fault' : 'doubt',
+      `${words.worseThanBefore(thing)}: ${reason}`,
+    );
+    return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
+  }
+  if (!onEmpty) {
+    const accepted = found('doubt', reason);
+    const finding = accepted.is === 'remark' ? accepted : found('remark', reason);
+    return { finding, usual: past.usual[key] ?? FAILS };
+  }
+  if (!onEmpty.trouble)
+    return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS };
+  // An application may need its tables. Only the same failure shows that the lab is the cause.
+  if (onEmpty.trouble.mark !== trouble.mark)
+    return { finding: found('doubt', `${reason}; on empty volumes it fails in another way`), usual: FAILS };
+  return { finding: found('remark', `${reason}; the same on empty volumes`), usual: failsAnyway(service) };
+}
