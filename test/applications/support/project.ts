@@ -3,6 +3,7 @@ import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { parseDocument } from 'yaml';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import type { Report } from '../../../src/report/schema.ts';
 import { outcome } from '../../compose/support/projects.ts';
@@ -50,6 +51,12 @@ export class Project implements AsyncDisposable {
     await mkdir(store, { recursive: true });
     await this.#application.backUp(night, store);
     await rm(copy, { recursive: true });
+  }
+
+  async addExpectation(expectation: object): Promise<void> {
+    const drill = parseDocument(await readFile(this.drillFile, 'utf8'));
+    drill.addIn(['expect'], expectation);
+    await writeFile(this.drillFile, drill.toString());
   }
 
   /** Runs the drill, which the project remembers for the next one. @returns `verdict: reason` */
