@@ -7,10 +7,10 @@ import { hideCryptoWarning } from './quiet-node.ts';
 const COMMANDS: Commands = {
   run: async () => (await import('./commands/run.ts')).runSubcommand,
   watch: async () => (await import('./commands/watch.ts')).watchSubcommand,
-  open: async () => (await import('./commands/open.ts')).openSubcommand,
   list: async () => (await import('./commands/list.ts')).listSubcommand,
   doctor: async () => (await import('./commands/doctor.ts')).doctorSubcommand,
   clean: async () => (await import('./commands/clean.ts')).cleanSubcommand,
+  open: async () => (await import('./commands/open.ts')).openSubcommand,
   init: async () => (await import('./commands/init.ts')).initSubcommand,
   validate: async () => (await import('./commands/validate.ts')).validateSubcommand,
   accept: async () => (await import('./commands/accept.ts')).acceptSubcommand,

@@ -10,6 +10,9 @@ import { listen, LOCAL } from './listen.ts';
 import { findPorts, type LabPort } from './ports.ts';
 import { Relays } from './relays.ts';
 
+/** How often the engine is asked whether the lab is still there. */
+const LOOK_MS = 2000;
+
 /** @param asked further ports, each `service:port` @throws DrillError `usage` as `findKept` and `findPorts`; `lab-gone` */
 export async function openKept(request: KeptRequest, asked: readonly string[]): Promise<void> {
   await using drill = await findKept(request);
@@ -20,9 +23,9 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
     stopGracefully: () => end.resolve('stopped'),
     stopImmediately: () => process.exit(EXIT.interrupted),
   });
-  await using relays = new Relays(drill, () => {
-    void drill.isThere().then((isThere) => isThere || end.resolve('gone'));
-  });
+  const look = (): void => void drill.isThere().then((isThere) => isThere || end.resolve('gone'));
+  setInterval(look, LOOK_MS).unref();
+  await using relays = new Relays(drill);
   // The first page does not wait for them. One that does not start says why when somebody connects.
   await Promise.allSettled(ports.map((port) => relays.reach(port)));
 

@@ -17,14 +17,11 @@ const placeOf = ({ published, service }: LabPort): Place => published?.node ?? s
 
 export class Relays implements AsyncDisposable {
   readonly #drill: KeptDrill;
-  readonly #onEnd: () => void;
   readonly #current = new Map<Place, Promise<Relay>>();
   readonly #running = new Set<Relay>();
 
-  /** @param onEnd is called when a relay is gone; the next connection starts another one */
-  constructor(drill: KeptDrill, onEnd: () => void) {
+  constructor(drill: KeptDrill) {
     this.#drill = drill;
-    this.#onEnd = onEnd;
   }
 
   /** Returns the relay for this port, which it starts if there is none. @throws why it does not start */
@@ -78,7 +75,6 @@ export class Relays implements AsyncDisposable {
     void relay.ended.then(() => {
       tool.input.destroy();
       this.#running.delete(relay);
-      this.#onEnd();
     });
     return relay;
   }
