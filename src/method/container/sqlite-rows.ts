@@ -18,18 +18,23 @@ const DIALECT = {
     `CASE WHEN length(${column}) <= ${LONGEST_VALUE} THEN CAST(${column} AS TEXT) ELSE '' END`,
 };
 
-/** A file that is no database has no tables. @param path relative to the volume */
-export function openSqliteRows(volume: Volume, path: string): RowSource {
-  const run = async (
-    selects: readonly string[],
-    read: (output: Readable) => Promise<void>,
-    mayFail: boolean,
-  ) => {
-    // Not in an argument: each user of the machine could read the name.
-    const input = JSON.stringify({ path: `/volume/${path}`, selects, mayFail });
-    const ended = await runAsRoot(volume, '/volume:ro', ['python3', '-I', '-c', PROGRAM], { input, read });
+type Read = (output: Readable) => Promise<void>;
+
+/** @param path relative to the volume */
+export const openSqliteRows = (volume: Volume, path: string): RowSource =>
+  sqliteSource(`/volume/${path}`, async (argv, input, read) => {
+    const ended = await runAsRoot(volume, '/volume:ro', argv, { input, read });
     outputOrThrow('sqlite3', volume.node, 'sqlite-failed', ended);
-  };
+  });
+
+/** A file that is no database has no tables. @param execute runs a program where the file is */
+export function sqliteSource(
+  path: string,
+  execute: (argv: readonly string[], input: string, read: Read) => Promise<void>,
+): RowSource {
+  // The path is in no argument: each user of the machine could read it.
+  const run = (selects: readonly string[], read: Read, mayFail: boolean): Promise<void> =>
+    execute(['python3', '-I', '-c', PROGRAM], JSON.stringify({ path, selects, mayFail }), read);
   return {
     listColumns: (read) => run([COLUMNS], read, true),
     select: (selections, read, { mayFail }) =>

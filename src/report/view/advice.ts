@@ -15,6 +15,11 @@ import type { Report } from '../schema.ts';
 
 const BACKUP_JOB = 'Look at the log of the backup job: it has made no backup in time.';
 
+const READ_LOG =
+  'Read the log of this service, which `--keep` leaves running with its data: the data may be damaged, or of another version. If the service must not run in drills, name it in `leave-out`.';
+const ASK_PRODUCTION =
+  'Ask production the same. If it answers as expected, the backup lacks this: repair its job. If not, change the expectation.';
+
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [(check: CheckResult) => boolean, string])[] = [
   [
@@ -39,14 +44,8 @@ const OF_FAILED: readonly (readonly [(check: CheckResult) => boolean, string])[]
     ({ name }) => name === SERVICES_ANSWER,
     'Ask production for the same pages: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If only the lab is the cause, accept it.',
   ],
-  [
-    ({ name }) => name === SERVICES_RUN,
-    'Read the log of this service: its data may be damaged. If it must not run in drills, name it in `leave-out`.',
-  ],
-  [
-    ({ doesNotProve }) => doesNotProve === ASKED_ONLY,
-    'Ask production the same. If it answers as expected, the backup lacks this: repair its job. If not, change the expectation.',
-  ],
+  [({ name }) => name === SERVICES_RUN, READ_LOG],
+  [({ doesNotProve }) => doesNotProve === ASKED_ONLY, ASK_PRODUCTION],
 ];
 
 const IN_THE_LAB =
@@ -81,7 +80,10 @@ export function adviseOn(report: Report): string {
   // A loss is why expectations fail, too.
   const failed = checks.filter(({ result }) => result === 'fail');
   const [, advice] = OF_FAILED.find(([fits]) => failed.some(fits)) ?? [];
-  if (failed.length > 0) return advice ?? REPAIR;
+  const isDown = checks.some(
+    ({ name, result }) => [SERVICES_RUN, SERVICES_ANSWER].includes(name) && result === 'unproven',
+  );
+  if (failed.length > 0) return advice === ASK_PRODUCTION && isDown ? READ_LOG : (advice ?? REPAIR);
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
   if (missed === 'RTO')
     return 'See in the report which step took longest, and make it faster. Or agree on a longer RTO.';

@@ -4,6 +4,7 @@ import { DrillError, reasonOf } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import { waitUntil } from '../../support/poll.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
+import { readLastError, readLives } from '../deploy/lives.ts';
 import { awaitRunning, findCrash, isNotRunning, withoutTimes } from '../deploy/running.ts';
 import { inUsersWords } from '../compose/names.ts';
 import type { Question, Reply } from './question.ts';
@@ -97,9 +98,15 @@ async function askUntilClear(
     missing = 'answer';
     const reply = await waitUntil('the answer', ask, { limit });
     if (reply instanceof DrillError) throw reply;
-    return reply;
+    return reply.isServerError ? await withOwnError(swarm, question, reply) : reply;
   } catch (error) {
     if (isNotRunning(error)) return noAnswer(error, missing);
     throw error;
   }
+}
+
+async function withOwnError(swarm: Swarm, { services: [service] }: Question, reply: Reply): Promise<Reply> {
+  const { running } = service ? await readLives(swarm, service.fullName) : {};
+  const error = running && (await readLastError(running));
+  return error === undefined ? reply : { ...reply, found: `${reply.found} (${error})` };
 }

@@ -119,7 +119,12 @@ function askPage(expectation: Of<'http'>, session: Session, { base = '.' }: Meas
   const judge = (answer: Page): Reply => {
     if (answer.status !== status && OF_GATEWAYS.has(answer.status))
       throw new DrillError(`status ${answer.status}`, { code: 'no-answer', blame: 'finding' });
-    if (answer.status !== status) return { holds: false, found: `status ${answer.status}` };
+    if (answer.status !== status)
+      return {
+        holds: false,
+        found: `status ${answer.status}`,
+        ...(answer.status >= 500 && { isServerError: true }),
+      };
     if (contains === undefined || answer.body.includes(contains))
       return { holds: true, found: `status ${status}` };
     return { holds: false, found: `status ${status}, without that text` };

@@ -101,10 +101,13 @@ export const lastLine = (output: string): string | undefined => harmless(findLas
 /** How logs mark an error: by a level, or by the name of an exception. */
 const OF_ERROR = /\b(?:fatal|panic|error|exception|critical|emerg)\b|\[[EF]\]|[a-z](?:Error|Exception):/i;
 
+/** Time, level, process and client in brackets, or the place in the source before a level. */
+const BEFORE_ERROR = /^(?:\[[^\]]*\] +){2,}|^\S+ \[[EF]\] /;
+
 /** Returns what may be shown of the last error in the log of a service; undefined if it has none. */
 export function errorLine(log: string): string | undefined {
   const line = log.split('\n').findLast((one) => OF_ERROR.test(one));
-  return line === undefined ? undefined : harmless(line) || undefined;
+  return line === undefined ? undefined : harmless(line.replace(BEFORE_ERROR, '')) || undefined;
 }
 
 /** Returns the last line that gives a reason, else the last that is not blank. */

@@ -81,13 +81,15 @@ function describeColumns(table: Table, all: readonly string[][], names: FileName
 
 /** Returns undefined unless the values name files: most have one, from the first that does to the last. The newest ones may have none. */
 function partsThatMatch(paths: readonly string[], names: FileNames): number | undefined {
-  const findAll = (parts: number): number[] =>
-    paths.flatMap((path, row) => (names.find(path, parts) === undefined ? [] : row));
-  const found = findAll(1);
-  const span = (found.at(-1) ?? 0) - (found[0] ?? 0) + 1;
-  if (found.length < ENOUGH || found.length * 2 < span) return undefined;
+  const findAll = (parts: number) => paths.map((path) => names.find(path, parts));
+  const countFiles = (parts: number): number =>
+    new Set(findAll(parts).filter((file) => file !== undefined)).size;
+  const byName = countFiles(1);
+  if (byName === 0) return undefined;
   // Each month may have its own photo.jpg.
   let parts = MOST_PARTS;
-  while (parts > 1 && findAll(parts).length < found.length * 0.9) parts--;
-  return parts;
+  while (parts > 1 && countFiles(parts) < byName * 0.9) parts--;
+  const rows = findAll(parts).flatMap((file, row) => (file === undefined ? [] : row));
+  const span = (rows.at(-1) ?? 0) - (rows[0] ?? 0) + 1;
+  return countFiles(parts) >= ENOUGH && rows.length * 2 >= span ? parts : undefined;
 }

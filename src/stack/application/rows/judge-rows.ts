@@ -86,7 +86,7 @@ function findingOf(
     return {
       ...finding,
       is: 'fault',
-      text: `the newest ${newest} of ${all} files that ${label} names are missing${describeDates(matched)}`,
+      text: `${newest === all ? 'all' : `the newest ${newest} of`} ${all} files that ${label} names are missing${describeDates(matched)}`,
     };
   const text = `${missing} of ${all} files that ${label} names ${missing === 1 ? 'is' : 'are'} missing`;
   return before && missing > mostUsual(before, all)

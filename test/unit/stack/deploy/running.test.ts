@@ -13,7 +13,7 @@ function swarmWith(why: string, logs: readonly string[], code = 'wait-timeout') 
   let looks = 0;
   const engine = {
     containers: {
-      list: async () => [{ Id: 'newest' }, { Id: 'older' }],
+      list: async () => (why.includes('pending') ? [] : [{ Id: 'newest' }, { Id: 'older' }]),
       inspect: async (Id: string) => ({ Id, ...ENDED }),
       logs: async () => logs[Math.min(looks++, logs.length - 1)] ?? '',
     },

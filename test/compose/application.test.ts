@@ -1,0 +1,241 @@
+// Backups that load without an error, and that the application can't live with: a drill for each kind, without a line about it.
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Report } from '../../src/report/schema.ts';
+import { adviseOn } from '../../src/report/view/advice.ts';
+import { runDrills } from '../own-backup/support/drills.ts';
+import { daysAgo, Shop } from '../own-backup/support/shop.ts';
+import { MAIN } from '../support/program.ts';
+import {
+  type Files,
+  outcome,
+  type Project,
+  PYTHON,
+  web,
+  writeFiles,
+  writeProject,
+} from './support/projects.ts';
+
+const shop = await Shop.open();
+afterAll(() => shop[Symbol.asyncDispose]());
+
+/** What it does depends on the file `mode` among its data. Without data, it works. */
+const APP = `
+import http.server, os, sys, time
+mode = open("/media/mode").read() if os.path.exists("/media/mode") else ""
+if mode == "ends":
+    time.sleep(4)
+    sys.exit(print("the database is of a newer version"))
+if mode == "hangs":
+    time.sleep(9999)
+class Page(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        fails = mode == "fails" or (mode == "page" and self.path == "/anna-hunter")
+        if fails:
+            print("Error: the plugin is not compatible", flush=True)
+        self.send_response(500 if fails else 200)
+        self.send_header("Content-Type", "text/html")
+        self.end_headers()
+        self.wfile.write(b"<a href=/anna-hunter>a page</a>")
+    def log_message(self, *said): pass
+http.server.ThreadingHTTPServer(("", 3000), Page).serve_forever()
+`;
+
+const app = {
+  image: PYTHON,
+  init: true,
+  command: ['python', '-c', APP],
+  volumes: ['media:/media'],
+  ports: ['3000:3000'],
+};
+const files = { ...web, volumes: ['media:/media'] };
+const NOTE = { http: 'files:8080/note.txt', contains: 'a note' };
+
+const project = (mode: string, more: Files = {}): Project => ({
+  files: {
+    'compose.yml': { services: { app: { ...app, restart: 'always' }, files }, volumes: { media: null } },
+  },
+  backup: { 'media/note.txt': 'a note', 'media/mode': mode, ...more },
+  drill: { restore: { media: { files: '/media' } }, expect: [NOTE], rto: '50s' },
+});
+
+const byRunbook = (name: string, { files: own, backup }: Project): Project => ({
+  files: {
+    ...own,
+    'restore.sh': `#!/bin/sh -e\ncd /opt/${name}\ndocker compose create\ndocker compose cp /srv/media/. files:/media\ndocker compose up -d\n`,
+  },
+  backup,
+  drill: {
+    restore: { '/srv/media': { files: '/media' } },
+    runbook: { run: `../${name}/restore.sh`, place: { [`/opt/${name}`]: `../${name}` } },
+    expect: [NOTE],
+  },
+});
+
+const ZEROS = Object.fromEntries(
+  [1, 2, 3].map((id) => [`media/2026/anna-hunter-${id}.jpg`, Buffer.alloc(20_000)]),
+);
+
+const ROWS = `
+import sqlite3, sys, time
+db = sqlite3.connect(sys.argv[1])
+db.execute("PRAGMA journal_mode = wal")
+db.execute("CREATE TABLE scan (id integer, path text, created_at integer)")
+db.executemany("INSERT INTO scan VALUES (?, ?, ?)", [(n, f"scans/anna-hunter-{n}.txt", int(time.time()) - (41 - n) * 86400) for n in range(1, 41)])
+db.commit()
+db.close()`;
+
+const IN_TYPESCRIPT = `
+import { disasters, drill, recoveries, stack, storedBackup } from 'swarm-drill';
+
+const site = await stack({ site: '../typescript/compose.yml' }, { dataOn: 'worker' });
+const night = storedBackup({ directory: '../srv/typescript' });
+
+export default drill('in TypeScript', {
+  topology: site.topology,
+  images: site.images,
+  seed: ({ swarm }) => site.deploy(swarm),
+  backup: async () => ({}),
+  drift: ({ write }) => write(1),
+  disaster: ({ swarm }) => disasters.destroyNodes(swarm, 'worker-1'),
+  async restore({ survivors }) {
+    await recoveries.replaceLostNodes(survivors);
+    return site.restoreInto(survivors, { volumes: { media: night.files('/media') } });
+  },
+  verify: () => [],
+});
+`;
+
+const withTcp = ({ drill, ...rest }: Project): Project => ({
+  ...rest,
+  drill: { ...drill, expect: [NOTE, { tcp: ':3000' }] },
+});
+const asStack = (name: string, { drill, backup }: Project): Project => ({
+  files: { 'compose.yml': { version: '3.8', services: { app, files }, volumes: { media: null } } },
+  backup,
+  drill: { ...drill, stack: { site: `../${name}/compose.yml` } },
+});
+
+const PROJECTS = {
+  loop: withTcp(project('ends')),
+  ends: project('ends'),
+  'ends-in-swarm': asStack('ends-in-swarm', project('ends')),
+  hangs: project('hangs'),
+  stale: project(''),
+  unused: project(''),
+  'no-refs': project('', { 'media/mods/.keep': '' }),
+  runbook: byRunbook('runbook', project('fails', ZEROS)),
+  typescript: asStack('typescript', project('fails', ZEROS)),
+};
+
+describe('a first night', () => {
+  let reports: Readonly<Record<keyof typeof PROJECTS, Report>>;
+  let naming = 'not looked for';
+
+  beforeAll(async () => {
+    const drills = {} as Record<keyof typeof PROJECTS, string>;
+    for (const [name, one] of Object.entries(PROJECTS))
+      drills[name as keyof typeof PROJECTS] = await writeProject(shop, name, one);
+    await rm(drills.typescript);
+    await writeFiles(shop, 'drills', { 'typescript.drill.ts': IN_TYPESCRIPT });
+    drills.typescript = join(shop.path, 'drills/typescript.drill.ts');
+
+    await execa('python3', ['-c', ROWS, join(shop.data, 'stale/media/app.db')]);
+    for (let id = 1; id <= 19; id++)
+      await shop.write(`srv/stale/media/scans/anna-hunter-${id}.txt`, 'a scan', daysAgo(41 - id));
+    for (let day = 60; day < 90; day++)
+      await shop.write(`srv/unused/media/scans/${day}.txt`, 'a scan', daysAgo(day));
+    const repository = join(shop.data, 'no-refs/media/team/app.git');
+    await mkdir(repository, { recursive: true });
+    await execa('git', ['init', '--quiet', '--bare', repository]);
+    await rm(join(repository, 'refs'), { recursive: true });
+
+    reports = await runDrills(drills, async (directory) => {
+      naming = (await execa('grep', ['-rli', 'anna-hunter-', directory], { reject: false })).stdout;
+    });
+  });
+
+  const findings = (name: keyof typeof PROJECTS): string[] =>
+    reports[name].checks.flatMap((check) => check.findings ?? []).map(({ is, text }) => `${is}: ${text}`);
+
+  test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
+    expect(outcome(reports.loop)).toMatch(/^not-recovered: .*the database is of a newer version \(app\)/);
+  });
+
+  test.each(['ends', 'ends-in-swarm'] as const)(
+    'is inconclusive if nobody asks a service that ends only with its data: %s',
+    (name) => {
+      expect(outcome(reports[name])).toBe(
+        'inconclusive: not proven that services run: app runs on empty volumes, and not with the restored data: the database is of a newer version (app)',
+      );
+    },
+  );
+
+  test('is inconclusive if a port opens only on empty volumes', () => {
+    expect(outcome(reports.hangs)).toMatch(
+      /^inconclusive: .*app:3000 is open on empty volumes, and not with the restored data/,
+    );
+  });
+
+  test('is red if the newest rows of an SQLite file find no file', () => {
+    expect(outcome(reports.stale)).toMatch(
+      /^not-recovered: the newest 21 of 40 files that scan.path names are missing/,
+    );
+  });
+
+  test('is inconclusive if a folder has got no file for two months', () => {
+    expect(outcome(reports.unused)).toMatch(/^inconclusive: .*media\/scans got files on 28 of 28 days/);
+    expect(reports.unused.stored?.newestFiles).toMatchObject([{ of: 'media' }]);
+  });
+
+  test('is red for a repository without refs, and names an empty folder', () => {
+    expect(outcome(reports['no-refs'])).toMatch(
+      /^not-recovered: 1 of 1 git repositories of media is refused by git fsck/,
+    );
+    expect(findings('no-refs')).toContain('remark: media has 1 empty folder at its top: mods');
+  });
+
+  test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {
+    expect(outcome(reports[name])).toMatch(
+      /^not-recovered: .*3 of 3 pictures of media have zeros in place of their contents/,
+    );
+    expect(findings(name)).toContain(
+      'doubt: it answers on empty volumes, and not with the restored data: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
+    );
+  });
+
+  test('writes the name of no file', () => {
+    expect(naming).toBe('');
+  });
+});
+
+test('a page that fails is inconclusive at first, can be accepted, and is red once it has worked', async () => {
+  const drill = await writeProject(shop, 'nights', project('fails'));
+  const program = (...words: string[]) =>
+    execa(process.execPath, [MAIN, ...words], { cwd: shop.path, reject: false, all: true });
+  const night = async (mode: string): Promise<Report> => {
+    await shop.write('srv/nights/media/mode', mode);
+    await program('run', drill, '--in-full', 'full.txt');
+    return JSON.parse(await readFile(join(shop.path, 'reports/latest/nights/report.json'), 'utf8')) as Report;
+  };
+  expect(outcome(await night('fails'))).toMatch(
+    /^inconclusive: .*answers \/ with status 500 \(Error: the plugin is not compatible\)$/,
+  );
+  expect((await program('accept', drill, 'app:3000', '--because', 'needs single sign-on')).all).toContain(
+    'accepted: app:3000',
+  );
+  const accepted = await night('fails');
+  expect(accepted.verdict).toBe('recovered');
+  expect(adviseOn(accepted)).toMatch(
+    /^No check has failed, but a page fails: .*accepted: needs single sign-on/,
+  );
+  expect((await night('works')).verdict).toBe('recovered');
+  const worse = await night('page');
+  expect(outcome(worse)).toMatch(
+    /^not-recovered: .*of app:3000 answers with status 500, and 1 of them did not in the drill before/,
+  );
+  expect(JSON.stringify(worse)).not.toContain('anna-hunter');
+  expect(await readFile(join(shop.path, 'full.txt'), 'utf8')).toContain('app:3000/anna-hunter: status 500');
+});

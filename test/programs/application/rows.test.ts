@@ -1,0 +1,245 @@
+// Which columns name files, and which missing files are a finding: with a real SQLite file, read by the program that reads it in the lab.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, describe, expect, test } from 'vitest';
+import { sqliteSource } from '../../../src/method/container/sqlite-rows.ts';
+import { FileNames } from '../../../src/stack/application/rows/file-names.ts';
+import { compareRows } from '../../../src/stack/application/rows/rows-find-files.ts';
+import { folderCollector } from '../../../src/stack/application/survey.ts';
+import { sha256 } from '../../../src/support/sha256.ts';
+import { openNights } from '../../support/past.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'rows-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const HOUR = 3_600_000;
+const BACKUP = Date.UTC(2026, 11, 20, 3);
+/** Row 1 to 40 came one a day, the last one five hours before the backup. */
+const timeOf = (row: number): number => BACKUP - 5 * HOUR - (40 - row) * 24 * HOUR;
+const rows = (last: number, first = 1): number[] =>
+  Array.from({ length: last - first + 1 }, (_, index) => first + index);
+const iso = (time: number): string => new Date(time).toISOString();
+
+type Tables = Readonly<Record<string, readonly Readonly<Record<string, string | number | null>>[]>>;
+interface Backup {
+  readonly tables: Tables;
+  /** Time by path; a path with a slash at its end is a folder. */
+  readonly files: Readonly<Record<string, number | undefined>>;
+  readonly copiedAt?: number;
+}
+
+const FILL = `
+import json, sqlite3, sys
+db = sqlite3.connect(sys.argv[1])
+for table, rows in json.load(sys.stdin).items():
+    columns = ", ".join(f'"{name}" {"INTEGER" if isinstance(value, int) else "TEXT"}' for name, value in rows[0].items())
+    db.execute(f'CREATE TABLE "{table}" ({columns})')
+    db.executemany(f'INSERT INTO "{table}" VALUES ({",".join("?" * len(rows[0]))})', [list(row.values()) for row in rows])
+db.commit()`;
+
+let made = 0;
+async function drill(
+  { tables, files, copiedAt = BACKUP }: Backup,
+  nights?: Awaited<ReturnType<typeof openNights>>,
+) {
+  const path = join(folder, `${made++} #?.db`);
+  await execa('python3', ['-c', FILL, path], { input: JSON.stringify(tables) });
+  const source = sqliteSource(path, async ([program = '', ...args], input, read) => {
+    const running = execa(program, args, { input, buffer: false });
+    await Promise.all([read(running.stdout), running]);
+  });
+  const names = new FileNames();
+  const collector = folderCollector({ name: 'data', entry: 'data', copiedAt: new Date(copiedAt) });
+  for (const [name, changedAt] of Object.entries(files)) {
+    const isFolder = name.endsWith('/');
+    collector.add({
+      path: name.replace(/\/$/, ''),
+      type: isFolder ? 'directory' : 'file',
+      bytes: 1,
+      changedAt,
+    });
+    if (!isFolder) names.add(name, { changedAt, copiedAt });
+  }
+  const survey = { names, folders: [collector.surveyed()] };
+  return (nights ?? (await openNights())).night((past) =>
+    compareRows([source], survey, { backupAt: BACKUP, allowed: 26 * HOUR }, past),
+  );
+}
+
+const scans = (all: readonly number[]): Tables => ({
+  scan: all.map((id) => ({ id, path: `scans/${id}.pdf`, created_at: iso(timeOf(id)) })),
+});
+const filesOf = (all: readonly number[], name = (id: number) => `scans/${id}.pdf`) =>
+  Object.fromEntries(all.map((id) => [name(id), timeOf(id)]));
+const without = (...ids: number[]): number[] => rows(40).filter((id) => !ids.includes(id));
+
+describe.each<[string, (id: number) => string, (id: number) => string]>([
+  ['a path', (id) => `2026/${id}.jpg`, (id) => `uploads/2026/${id}.jpg`],
+  ['a path with the mounted folder in front', (id) => `/var/www/uploads/${id}.jpg`, (id) => `${id}.jpg`],
+  ['a path of Windows', (id) => `scans\\${id}.pdf`, (id) => `scans/${id}.pdf`],
+  ['a name with spaces', (id) => `Offer no. ${id} (final).pdf`, (id) => `docs/Offer no. ${id} (final).pdf`],
+  [
+    'an address',
+    (id) => `https://shop.example/m/Gr%C3%BC%C3%9Fe%20${id}.jpg?v=2`,
+    (id) => `m/Grüße ${id}.jpg`.normalize('NFD'),
+  ],
+  ['an id', (id) => sha256(`${id}`), (id) => `a/b/${sha256(`${id}`)}`],
+  [
+    'an id that gets an ending',
+    (id) => sha256(`${id}`).slice(0, 32),
+    (id) => `${sha256(`${id}`).slice(0, 32)}.tar.gz`,
+  ],
+  [
+    'a hash that is cut into folders',
+    (id) => sha256(`${id}`),
+    (id) => `lfs/${sha256(`${id}`).replace(/(..)(..)/, '$1/$2/')}`,
+  ],
+  ['the same name in many folders', (id) => `post/${id}/cover.jpg`, (id) => `post/${id}/cover.jpg`],
+])('a column with %s', (_, value, file) => {
+  const tables = {
+    upload: rows(40).map((id) => ({ id, place: value(id), created_unix: timeOf(id) / 1000 })),
+  };
+
+  test('finds its files', async () => {
+    expect(await drill({ tables, files: filesOf(rows(40), file) })).toBe(
+      'pass: 40 of 40 files that rows name are there: upload.place',
+    );
+  });
+
+  test('fails with files that are three weeks older than the rows', async () => {
+    expect(await drill({ tables, files: filesOf(rows(19), file) })).toBe(
+      'fail: the newest 21 of 40 files that upload.place names are missing: the newest file is of 2026-11-28, the newest row of 2026-12-19',
+    );
+  });
+});
+
+test('finds the paths in a column of all kinds of settings, without a time', async () => {
+  const meta = rows(40).flatMap((id) => [
+    `2026/11/${id}.jpg`,
+    'a:2:{s:5:"width";i:8;}',
+    'closed',
+    `anna${id}@shop.example`,
+  ]);
+  const tables = { postmeta: meta.map((meta_value, meta_id) => ({ meta_id, meta_value })) };
+  const name = (id: number) => `uploads/2026/11/${id}.jpg`;
+  expect(await drill({ tables, files: filesOf(rows(40), name) })).toMatch(/^pass: 40 of 40/);
+  expect(await drill({ tables, files: filesOf(rows(19), name) })).toMatch(/^fail: the newest 21 of 40/);
+});
+
+test('fails if the old files were copied without their times', async () => {
+  const files = Object.fromEntries(rows(19).map((id) => [`scans/${id}.pdf`, BACKUP]));
+  expect(await drill({ tables: scans(rows(40)), files })).toMatch(/^fail: the newest 21 of 40/);
+});
+
+describe('rows that were written after the files were copied', () => {
+  const late = [1, 2, 3].map((id) => ({
+    id: 40 + id,
+    path: `scans/late-${id}.pdf`,
+    created_at: iso(BACKUP - id * 60_000),
+  }));
+  const backup = (last: number) => ({
+    tables: { scan: [...(scans(rows(last))['scan'] ?? []), ...late] },
+    files: filesOf(rows(last)),
+  });
+
+  test("don't count, also after a quiet week", async () => {
+    expect(await drill({ ...backup(40), copiedAt: BACKUP - HOUR })).toMatch(/^pass: 40 of 40/);
+    expect(await drill({ ...backup(30), copiedAt: BACKUP - HOUR })).toMatch(/^pass: 30 of 30/);
+  });
+
+  test("don't count if the job stored the files only hours after it had collected them", async () => {
+    expect(await drill(backup(40))).toMatch(/^pass: 40 of 40/);
+  });
+
+  test('count if the copy is older than the RPO allows', async () => {
+    expect(await drill({ ...backup(30), copiedAt: timeOf(30) })).toMatch(/^fail: the newest 3 of 33/);
+  });
+});
+
+test('counts old gaps, and fails each night from when there are more, until somebody accepts them', async () => {
+  const nights = await openNights();
+  const night = (...gaps: number[]) =>
+    drill({ tables: scans(rows(40)), files: filesOf(without(...gaps)) }, nights);
+  expect(await night(3, 9)).toBe(
+    'pass: 2 of 40 files that scan.path names are missing: production may lack them, too',
+  );
+  const more = 'fail: 7 of 40 files that scan.path names are missing, and 2 of 40 were in the backup before';
+  expect(await night(3, 9, ...rows(15, 11))).toBe(more);
+  expect(await night(3, 9, ...rows(15, 11))).toBe(more);
+  await nights.accept('a disk broke');
+  expect(await night(3, 9, ...rows(15, 11))).toMatch(/^pass: .*\(accepted: a disk broke\)$/);
+  expect(await night(3, 9, ...rows(20, 11))).toMatch(/^fail: 12 of 40/);
+  expect(readFileSync(nights.file, 'utf8')).not.toContain('scans');
+});
+
+test('knows a column from the night before when none of its files came back', async () => {
+  const nights = await openNights();
+  await drill({ tables: scans(rows(40)), files: filesOf(rows(40)) }, nights);
+  expect(await drill({ tables: scans(rows(40)), files: { 'app.log': BACKUP } }, nights)).toMatch(
+    /^fail: all 40 files/,
+  );
+});
+
+test('takes no row for a loss that is marked as deleted, or only mentions the file of another table', async () => {
+  const marked = rows(40).map((id) => ({
+    id,
+    path: `scans/${id}.pdf`,
+    deleted_at: id > 30 ? iso(BACKUP) : null,
+  }));
+  expect(await drill({ tables: { scan: marked }, files: filesOf(rows(30)) })).toMatch(/^pass: 30 of 30/);
+  const log = rows(40).map((id) => ({ id, title: `${id}.pdf`, timestamp: iso(timeOf(id)) }));
+  expect(await drill({ tables: { ...scans(rows(30)), log }, files: filesOf(rows(30)) })).toBe(
+    'pass: 30 of 30 files that rows name are there: scan.path',
+  );
+});
+
+test('takes neither commits nor names that a few files have by chance for files', async () => {
+  const commit = (id: number) => sha256(`${id}`).slice(0, 40);
+  const tables = { branch: rows(40).map((id) => ({ commit_id: commit(id), upload_name: `${id}.png` })) };
+  const files = {
+    ...filesOf(rows(20), (id) => `a.git/objects/${commit(id).replace(/../, '$&/')}`),
+    ...filesOf([1, 9, 18, 27, 36], (id) => `icons/${id}.png`),
+  };
+  expect(await drill({ tables, files })).toBe('pass: none of 2 columns with text names the restored files');
+});
+
+test('fails for a column in which only some rows have a file only if chance is no explanation', async () => {
+  const half = rows(36).filter((id) => id % 3 !== 0);
+  expect(await drill({ tables: scans(rows(39)), files: filesOf(half) })).toMatch(/^pass: 15 of 39/);
+});
+
+describe('rows of which no file came back', () => {
+  const attachment = rows(10).map((id) => ({ uuid: sha256(`${id}`), size: 5 }));
+  const others = { 'conf/': undefined, 'conf/app.ini': BACKUP, 'tmp/': undefined };
+
+  test('are not proven beside an empty folder of their name', async () => {
+    expect(
+      await drill({
+        tables: { attachment },
+        files: { ...others, 'app/': undefined, 'app/x': BACKUP, 'app/attachments/': undefined },
+      }),
+    ).toBe(
+      'unproven: attachment.uuid names files that did not come back, and a folder for them in data/app is empty',
+    );
+  });
+
+  test('are not proven beside any empty folder at the top if they name pictures', async () => {
+    const tables = { post: rows(10).map((id) => ({ cover: `${id}.jpg` })) };
+    expect(
+      await drill({ tables, files: { 'conf/': undefined, 'conf/a': BACKUP, 'bilder/': undefined } }),
+    ).toMatch(/^unproven: post.cover .* data\/bilder is empty$/);
+  });
+
+  test('are nothing if they are sessions, migrations or links to other sites', async () => {
+    const session = rows(10).map((id) => ({ key: sha256(`${id}`) }));
+    const migration = rows(10).map((id) => ({
+      script: `V${id}__more.sql`,
+      link: `https://cdn.example/${id}.jpg`,
+    }));
+    expect(
+      await drill({ tables: { session, migration }, files: { ...others, 'sessions/': undefined } }),
+    ).toMatch(/^pass: none of 3 columns/);
+  });
+});

@@ -1,0 +1,48 @@
+// Nights of one check of the application, with the files that drills and `accept` really write.
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { onTestFinished } from 'vitest';
+import { readAccepted, writeAccepted } from '../../src/contents/accepted.ts';
+import { contentsFile, readContents } from '../../src/contents/remembered.ts';
+import { runCheck } from '../../src/drill/run-check.ts';
+import { type Judged, type Past, readPast } from '../../src/stack/application/findings.ts';
+
+export async function openNights(subject = '/subject') {
+  const reports = await mkdtemp(join(tmpdir(), 'nights-'));
+  onTestFinished(() => rm(reports, { recursive: true }));
+  const drillFile = join(reports, 'shop.drill.yml');
+  const file = contentsFile(reports, 'shop');
+  return {
+    file,
+    /** Returns `pass`, `fail`, `unproven` or `open`, then what the check has found or seen. */
+    async night(judge: (past: Past) => Judged | Promise<Judged>): Promise<string> {
+      // Nights are told apart by their times.
+      await sleep(2);
+      const past = await readPast(subject, { drillFile, reports });
+      const observe = async () => past.conclude(await judge(past));
+      const { result, required, detail, findings } = await runCheck({
+        name: '',
+        required: true,
+        doesNotProve: '',
+        covers: [],
+        observe,
+      });
+      return `${required ? result : 'open'}: ${findings?.map(({ text }) => text).join('; ') ?? detail}`;
+    },
+    /** Accepts all that the last night has found. */
+    async accept(because: string): Promise<void> {
+      const { losses = [], takenAt = '' } = (await readContents(file))[subject]?.at(-1) ?? {};
+      const added = losses.map((loss) => ({
+        ...loss,
+        of: subject,
+        takenAt,
+        because,
+        by: 'a test',
+        at: takenAt,
+      }));
+      await writeAccepted(drillFile, [...(await readAccepted(drillFile)), ...added]);
+    },
+  };
+}
