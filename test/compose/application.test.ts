@@ -96,6 +96,7 @@ const night = storedBackup({ directory: '../srv/typescript' });
 export default drill('in TypeScript', {
   topology: site.topology,
   images: site.images,
+  objectives: {},
   seed: ({ swarm }) => site.deploy(swarm),
   backup: async () => ({}),
   drift: ({ write }) => write(1),

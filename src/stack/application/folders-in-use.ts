@@ -4,8 +4,11 @@ import { count } from '../../support/count.ts';
 import type { Finding, Judged, Past } from './findings.ts';
 import type { SurveyedFolder } from './survey.ts';
 
-/** A folder got files every day if it did on so many of the four weeks before its last one: offices have weekends. */
-const BUSY = { days: 16, of: 28 };
+/** A folder got files every day if it did on so many of its last four or two weeks: offices have weekends. */
+const BUSY = [
+  { least: 16, of: 28 },
+  { least: 10, of: 14 },
+];
 /** Longer than holidays. */
 const QUIET_DAYS = 18;
 const NAMED = 8;
@@ -41,10 +44,11 @@ function findQuiet(folder: SurveyedFolder): Finding | undefined {
     .map(([top, days]) => [`${folder.name}/${top}`, days] as const);
   for (const [name, days] of [[folder.name, whole] as const, ...parts]) {
     const last = [...days.keys()].reduce((latest, day) => Math.max(latest, day), -Infinity);
-    const busy = [...days.keys()].filter((day) => last - day < BUSY.of).length;
+    const daysIn = (period: number): number => [...days.keys()].filter((day) => last - day < period).length;
+    const busy = BUSY.find(({ least, of }) => daysIn(of) >= least);
     const quiet = Math.floor(Number(folder.copiedAt) / DAY) - last;
-    if (busy < BUSY.days || quiet < QUIET_DAYS) continue;
-    const text = `${name} got files on ${busy} of ${BUSY.of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a folder that is no longer used`;
+    if (!busy || quiet < QUIET_DAYS) continue;
+    const text = `${name} got files on ${daysIn(busy.of)} of ${busy.of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a folder that is no longer used`;
     return { thing: thingOf(folder), text, is: 'doubt', number: 1 };
   }
   return undefined;

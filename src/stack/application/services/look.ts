@@ -5,9 +5,11 @@ import { step } from '../../../support/trace.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { nameOf } from '../../compose/names.ts';
 import { listStarted } from '../../deploy/containers.ts';
-import { readLastError } from '../../deploy/lives.ts';
+import { runsSql } from '../../databases/recognise.ts';
+import { hasTalkedTo } from '../../deploy/listening.ts';
+import { type Container, readLastError, readLives } from '../../deploy/lives.ts';
 import { withoutTimes } from '../../deploy/running.ts';
-import { servicesToStart } from '../../deploy/session.ts';
+import { servicesOf, servicesToStart, type Session } from '../../deploy/session.ts';
 import { isLacking } from '../../origins/find-origins.ts';
 import type { RestoredApplication } from '../application.ts';
 import type { Usual } from '../findings.ts';
@@ -107,7 +109,7 @@ async function look(services: readonly ServiceFacts[], looking: Looking, ofPages
 /** @returns the key of a port that speaks no HTTP, and never did */
 async function askFronts(
   one: SeenService,
-  { startedAt }: Looking,
+  { session, startedAt }: Looking,
   { before, withPages }: OfPages,
 ): Promise<(Front | string)[]> {
   const [{ key: name, thing: called, service }] = one.seen;
@@ -119,6 +121,8 @@ async function askFronts(
   });
   const hasFailure = asked.some(({ status, pages }) => [status, ...Object.values(pages)].some(isFailure));
   const error = hasFailure && one.container ? await readLastError(one.container) : undefined;
+  const usesDatabase =
+    hasFailure && one.container !== undefined && (await talksToDatabase(one.container, session));
   return asked.map(({ port, status, mark, pages }) => {
     const [key, thing] = [`${name}:${port}`, `${called}:${port}`];
     if (status === null && before(key) !== 'works') return key;
@@ -128,8 +132,18 @@ async function askFronts(
     const reason = error === undefined ? answer : `${answer} (${error})`;
     const trouble =
       status === null || isFailure(status)
-        ? { reason, mark: `${mark} ${withoutTimes(error ?? '')}` }
+        ? { reason, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }
         : undefined;
     return { key, thing, service, trouble, pages, error };
   });
+}
+
+async function talksToDatabase(client: Container, session: Session): Promise<boolean> {
+  const answers = servicesOf(session)
+    .filter(runsSql)
+    .map(async ({ fullName }) => {
+      const { running } = await readLives(session.swarm, fullName);
+      return running !== undefined && hasTalkedTo(client, running);
+    });
+  return (await Promise.all(answers)).includes(true);
 }

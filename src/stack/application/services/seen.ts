@@ -21,6 +21,8 @@ export interface Trouble {
   readonly reason: string;
   /** The same for two failures that look alike. Undefined if two failures can't be told apart. */
   readonly mark?: string;
+  /** Whether it asks a database before it fails: on empty volumes, that has no tables. */
+  readonly usesDatabase?: boolean;
   /** Set if empty volumes can't show more: nothing has started the service. */
   readonly isFinal?: true;
 }
@@ -98,7 +100,9 @@ function judgeOne(
   }
   if (!onEmpty.trouble)
     return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS };
-  // An application may need its tables. Only the same failure shows that the lab is the cause.
+  // Only the same failure for the same reason shows that the lab is the cause.
+  if (trouble.usesDatabase === true)
+    return { finding: found('doubt', `${reason}, after it has asked its database`), usual: FAILS };
   if (onEmpty.trouble.mark !== trouble.mark)
     return { finding: found('doubt', `${reason}; on empty volumes it fails in another way`), usual: FAILS };
   return { finding: found('remark', `${reason}; the same on empty volumes`), usual: failsAnyway(service) };

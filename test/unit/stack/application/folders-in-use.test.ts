@@ -41,6 +41,10 @@ test('doubts it also beside a log of last night', async () => {
   );
 });
 
+test('doubts a folder that was only two weeks old when its files stopped', async () => {
+  expect(await judge(daily('media', 34, 22))).toMatch(/^unproven: data got files on 13 of 14 days/);
+});
+
 test.each([
   ['is in use', daily('media', 60, 1)],
   ['has had two weeks of holidays', daily('media', 60, 14)],
