@@ -21,6 +21,8 @@ export interface RestoredApplication extends Started {
   readonly findFolders: (() => Promise<readonly Folder[]>) | undefined;
   /** SQLite files that were restored as dumps. */
   readonly databaseFiles: readonly DatabaseFile[];
+  /** Folders of which the drill says that they are empty in production, too: `data/media`. */
+  readonly meantEmpty: readonly string[];
   /** Full names of the services that have answered the drill already. */
   readonly answered: ReadonlySet<string>;
   /** A runbook may leave services out. */
@@ -40,7 +42,7 @@ export interface Folder {
   readonly volume: Volume;
   /** Full names of the services that mount it. */
   readonly services: readonly string[];
-  /** Paths in it that belong to a database server, or are folders of their own. */
+  /** Paths in it that belong to a database server, are folders of their own, or have something mounted over them. */
   readonly except: readonly string[];
   /** When the backup job copied its files. */
   readonly copiedAt: Date;

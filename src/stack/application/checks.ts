@@ -9,15 +9,14 @@ import {
 import type { Check, Observation } from '../../model/check.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { once } from '../../support/once.ts';
-import { reportFact, step } from '../../support/trace.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
+import { currentSignal, reportFact, step } from '../../support/trace.ts';
 import type { RestoredApplication } from './application.ts';
 import { type Judged, type Past, readPast, type Remembering } from './findings.ts';
 import { judgeFolders } from './folders-in-use.ts';
 import { checkFiles } from './judge-files.ts';
 import { checkRows } from './rows/rows-find-files.ts';
 import { judgeAnswers, judgeServices } from './services/judge-services.ts';
-import { type Looked, lookWithData, lookWithoutData } from './services/look.ts';
+import { lookWithData, lookWithoutData } from './services/look.ts';
 import type { Seen } from './services/seen.ts';
 import { surveyFolders } from './survey.ts';
 
@@ -74,33 +73,43 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   return [files, rows, folders];
 }
 
-/** What the drill itself can't read is never the fault of the backup. @throws what is a fault of the machine, or of this program */
+/** What the drill itself can't do is never the fault of the backup. Only a server's refusal leaves the verdict as it is. */
 function notMade(error: unknown): Observation {
-  if (!(error instanceof DrillError) || error.blame !== 'finding') throw error;
+  currentSignal().throwIfAborted();
+  if (!(error instanceof DrillError) || error.blame !== 'finding') return failedItself(error);
   const text = `not looked at: ${reasonOf(error)}`;
   return { unproven: text, isOpen: true, findings: [{ text, is: 'remark' }] };
 }
 
+function failedItself(error: unknown): Observation {
+  currentSignal().throwIfAborted();
+  return { unproven: `the check itself failed: ${reasonOf(error)}` };
+}
+
 /** An application without a database has no rows, and one without a web server no pages. */
 const hasSeen = (observation: Observation): boolean =>
-  'compared' in observation || (observation.findings ?? []).length > 0;
+  !('unproven' in observation && observation.isOpen === true && (observation.findings ?? []).length === 0);
 
 const onceAsStep = <T>(name: string, work: () => Promise<T>): (() => Promise<T>) =>
   once(() => step(name, work));
 
 /** The checks of services and pages. They come after all that reads the data: a request may change it, and a doubt empties the volumes. */
 export function checksOfServices(application: RestoredApplication, memory: Remembering): Check[] {
-  const all = onceAsStep('look at the services and their pages', async () => {
+  const judgeBoth = async () => {
     const [ofServices, ofPages] = await Promise.all([
       readPast('/services', memory),
       readPast('/pages', memory),
     ]);
     const looked = await lookWithData(application, { services: ofServices.usual, pages: ofPages.usual });
-    const lookAtEmpty = emptyLooks(application);
+    const lookAtEmpty = (doubtful: readonly Seen[]) =>
+      lookWithoutData(application, [...new Set(doubtful.map(({ service }) => service))]);
     const services = await judgeServices(looked, { application, past: ofServices, lookAtEmpty });
     const answers = await judgeAnswers(looked, { application, past: ofPages, lookAtEmpty });
     return { services: await ofServices.conclude(services), answers: await ofPages.conclude(answers) };
-  });
+  };
+  const all = onceAsStep('look at the services and their pages', () =>
+    judgeBoth().catch((error: unknown) => ({ services: failedItself(error), answers: failedItself(error) })),
+  );
   const run: Check = {
     name: SERVICES_RUN,
     required: true,
@@ -118,8 +127,3 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
   };
   return [run, answer];
 }
-
-const emptyLooks =
-  (application: RestoredApplication) =>
-  (doubtful: readonly Seen[]): Promise<Looked | undefined> =>
-    lookWithoutData(application, [...new Set<ServiceFacts>(doubtful.map(({ service }) => service))]);

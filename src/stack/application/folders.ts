@@ -105,6 +105,22 @@ function withoutServers(folders: readonly Omit<Folder, 'except'>[], mounts: read
   return own.map((folder) => {
     const { name: source } = folder.volume;
     const inner = others.filter((other) => other !== source && isWithin(other, source));
-    return { ...folder, except: inner.map((other) => posix.relative(source, other)) };
+    const except = [...inner.map((other) => posix.relative(source, other)), ...mountedOver(source, mounts)];
+    return { ...folder, except };
   });
 }
+
+/** Returns the paths in a volume where a service mounts something else: the engine makes an empty folder there. */
+const mountedOver = (source: string, mounts: readonly Mount[]): string[] =>
+  mounts
+    .filter((outer) => outer.source === source)
+    .flatMap((outer) =>
+      mounts
+        .filter(
+          (inner) =>
+            inner.service === outer.service &&
+            inner.target !== outer.target &&
+            isWithin(inner.target, outer.target),
+        )
+        .map((inner) => posix.relative(outer.target, inner.target)),
+    );

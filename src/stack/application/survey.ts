@@ -1,6 +1,7 @@
 // What the lists of the restored folders show: the names of all files, the days on which they came, and the folders that are empty.
 import { folderOf } from '../../contents/count-files.ts';
 import { DAY } from '../../store/age.ts';
+import { isWithin } from '../places/project.ts';
 import { asWallTime, type DatabaseFile, type Folder, type RestoredApplication } from './application.ts';
 import { mayBeSqlite } from './folders.ts';
 import { type ListedFile, listFiles } from './list-files.ts';
@@ -43,7 +44,10 @@ export async function surveyFolders(application: RestoredApplication): Promise<S
       if (type === 'file' || type === 'symlink') names.add(path, { changedAt, copiedAt: Number(copiedAt) });
       if (type === 'file' && mayBeSqlite(path)) databases.push({ volume, path, bytes });
     });
-    folders.push(collector.surveyed());
+    const surveyed = collector.surveyed();
+    const isMeant = (path: string): boolean =>
+      application.meantEmpty.some((one) => isWithin(`${folder.entry}/${path}`, one));
+    folders.push({ ...surveyed, empty: surveyed.empty.filter((path) => !isMeant(path)) });
   }
   return {
     folders,

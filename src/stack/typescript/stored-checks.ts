@@ -24,6 +24,7 @@ export function checksOfStored(restore: Restore, { rpo, mayDestroy, ...memory }:
     startedAt,
     seconds,
     rpo,
+    meantEmpty: [],
     answered: new Set<string>(),
     startEmpty: mayDestroy ? once(startEmpty) : undefined,
   };

@@ -5,7 +5,7 @@ import type { SurveyedFolder } from '../survey.ts';
 import type { SampledColumn } from './find-columns.ts';
 
 /** What people upload. Migrations and templates have names of files, too. */
-const OF_PEOPLE = /\.(?:jpe?g|png|gif|webp|heic|tiff?|pdf|docx?|xlsx?|od[ts]|mp[34]|mov|flac)$/i;
+const OF_UPLOADS = /\.(?:jpe?g|png|gif|webp|heic|tiff?|pdf|docx?|xlsx?|od[ts]|mp[34]|mov|flac)$/i;
 
 export function findEmptyBesideRows(
   columns: readonly SampledColumn[],
@@ -18,7 +18,7 @@ export function findEmptyBesideRows(
     const { table, label, unfound } = column;
     if (served.has(table) || findings.has(table)) continue;
     for (const [shape, paths] of unfound) {
-      const areUploads = paths.every((path) => OF_PEOPLE.test(path));
+      const areUploads = paths.every((path) => OF_UPLOADS.test(path));
       const isAddress = shape.startsWith('address');
       if (!areUploads && !table.describesFiles) continue;
       const words = [

@@ -17,8 +17,9 @@ const OF_GIT = /(?:^|\/)objects\/[\da-f]{2}\/[\da-f]{38}(?:[\da-f]{24})?$/;
 const CUT_ID = /(?:^|\/)((?:[\da-f]{1,4}\/){1,4}[\da-f]{16,})[^/]*$/i;
 
 export class FileNames {
-  /** Pairs of a hash and the number of a file plus one, each in the first free place from its hash on. */
-  #table = new Uint32Array(2 * 1024);
+  /** Each hash is in the first free place from its own on. The same place of `#files` has the number of its file, plus one. */
+  #hashes = new Float64Array(1024);
+  #files = new Uint32Array(1024);
   #keys = 0;
   readonly #changedAt: number[] = [];
   readonly #copiedAt: number[] = [];
@@ -45,7 +46,7 @@ export class FileNames {
 
   /** Returns the number of a file whose path ends as this one does, in so many parts; undefined if there is none. */
   find(path: string, parts: number): number | undefined {
-    const file = this.#table[this.#placeOf(hashOfEnd(composed(path), parts)) + 1] ?? 0;
+    const file = this.#files[this.#placeOf(hashOfEnd(composed(path), parts))] ?? 0;
     return file === 0 ? undefined : file - 1;
   }
 
@@ -58,26 +59,26 @@ export class FileNames {
   }
 
   #placeOf(hash: number): number {
-    const table = this.#table;
-    let place = (hash << 1) & (table.length - 1);
-    while (table[place + 1] !== 0 && table[place] !== hash) place = (place + 2) & (table.length - 1);
+    const last = this.#files.length - 1;
+    let place = hash & last;
+    while (this.#files[place] !== 0 && this.#hashes[place] !== hash) place = (place + 1) & last;
     return place;
   }
 
   #put(hash: number, file: number): void {
     const place = this.#placeOf(hash);
-    if (this.#table[place + 1] !== 0) return;
-    this.#table[place] = hash;
-    this.#table[place + 1] = file + 1;
-    if (++this.#keys * 3 > this.#table.length) this.#grow();
+    if (this.#files[place] !== 0) return;
+    this.#hashes[place] = hash;
+    this.#files[place] = file + 1;
+    if (++this.#keys > this.#files.length * 0.75) this.#grow();
   }
 
   #grow(): void {
-    const full = this.#table;
-    this.#table = new Uint32Array(2 * full.length);
+    const [hashes, files] = [this.#hashes, this.#files];
+    this.#hashes = new Float64Array(2 * hashes.length);
+    this.#files = new Uint32Array(2 * files.length);
     this.#keys = 0;
-    for (let place = 0; place < full.length; place += 2)
-      if (full[place + 1] !== 0) this.#put(full[place] ?? 0, (full[place + 1] ?? 0) - 1);
+    files.forEach((file, place) => file !== 0 && this.#put(hashes[place] ?? 0, file - 1));
   }
 }
 
@@ -86,15 +87,21 @@ const composed = (path: string): string => (/\P{ASCII}/u.test(path) ? path.norma
 
 const SLASH = 47;
 
-/** FNV-1a of the last parts of a path, from its end, with the last steps of MurmurHash3 to spread it. */
+/** Returns 53 bits for the last parts of a path: with 32, hundreds of a million files would have the hash of another. */
 export function hashOfEnd(path: string, parts: number): number {
-  let hash = 0x811c9dc5;
+  let [low, high] = [0x811c9dc5, 0x9e3779b9];
   for (let at = path.length - 1, left = parts; at >= 0; at--) {
     const code = path.charCodeAt(at);
     if (code === SLASH && --left === 0) break;
-    hash = Math.imul(hash ^ code, 0x01000193);
+    low = Math.imul(low ^ code, 0x01000193);
+    high = Math.imul(high ^ (high >>> 15) ^ code, 0x5bd1e995);
   }
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+  return (spread(high) >>> 11) * 2 ** 32 + spread(low);
+}
+
+/** The last steps of MurmurHash3. */
+function spread(bits: number): number {
+  const once = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
+  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
+  return (twice ^ (twice >>> 16)) >>> 0;
 }

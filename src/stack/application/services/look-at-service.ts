@@ -109,6 +109,7 @@ async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Live
 function awaitSettled(service: ServiceFacts, { session, startedAt, before, answered }: Looking) {
   const { swarm } = session;
   const { fullName } = service;
+  let firstStart: string | undefined;
   const look = async () => {
     const lives = await readLives(swarm, fullName, asWallTime(startedAt));
     const listeners = lives.running ? await listListeners(lives.running) : [];
@@ -120,7 +121,11 @@ function awaitSettled(service: ServiceFacts, { session, startedAt, before, answe
     const state = { lives, listeners, isUp };
     const age = monotonic() - startedAt;
     if (!isUp) {
-      const isOver = age >= TO_SETTLE[before(fullName)] && (lives.ends > 1 || !lives.running);
+      const start = lives.running?.inspection.State.StartedAt;
+      firstStart ??= start;
+      // The restarts of one that runs may have stopped just now.
+      const mayStay = lives.isRestarting && start !== undefined && start === firstStart;
+      const isOver = age >= TO_SETTLE[before(fullName)] && !mayStay;
       return isOver ? { done: state } : { notYet: 'it has ended, and its restarts have not stopped' };
     }
     if (age < STEADY_AFTER && !answered.has(fullName)) return { notYet: 'it has just started' };

@@ -1,6 +1,5 @@
 // Looks at the services and their pages: once with the restored data and, if that leaves a doubt, once on empty volumes.
 import { noteInFull } from '../../../support/said/in-full.ts';
-import { DrillError } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { nameOf } from '../../compose/names.ts';
@@ -90,15 +89,21 @@ export async function lookWithoutData(
 type OfPages = Pick<Asking, 'withPages'> & { readonly before: (key: string) => Before | 'silent' };
 
 async function look(services: readonly ServiceFacts[], looking: Looking, ofPages: OfPages): Promise<Looked> {
-  const all = await Promise.all(services.map((service) => lookAtService(service, looking)));
-  const waiting = [...all];
+  const first = await Promise.all(services.map((service) => lookAtService(service, looking)));
+  const waiting = [...first];
   const ports = new Map<SeenService, (Front | string)[]>();
   const askNext = async (): Promise<void> => {
     for (let one = waiting.shift(); one; one = waiting.shift())
       ports.set(one, await askFronts(one, looking, ofPages));
   };
   await Promise.all(Array.from({ length: AT_ONCE }, askNext));
-  const asked = all.flatMap((one) => ports.get(one) ?? []);
+  const asked = first.flatMap((one) => ports.get(one) ?? []);
+  // The first requests may have been too much for one.
+  const all = await Promise.all(
+    first.map(async (one) =>
+      (await hasEnded(one, looking.session)) ? lookAtService(one.seen[0].service, looking) : one,
+    ),
+  );
   return {
     services: all.flatMap(({ seen }) => seen),
     fronts: asked.filter((one) => typeof one !== 'string'),
@@ -114,11 +119,12 @@ async function askFronts(
 ): Promise<(Front | string)[]> {
   const [{ key: name, thing: called, service }] = one.seen;
   const asking = { startedAt, withPages, before: (port: number) => before(`${name}:${port}`) };
-  const asked = await askPages(one, asking).catch((error: unknown) => {
-    if (error instanceof DrillError && error.blame === 'lab') throw error;
+  const asked = await askPages(one, asking).catch(async (error: unknown) => {
     // A container that ends takes its network with it.
-    return askPages(one, asking);
+    if (await hasEnded(one, session)) return undefined;
+    throw error;
   });
+  if (!asked) return [];
   const hasFailure = asked.some(({ status, pages }) => [status, ...Object.values(pages)].some(isFailure));
   const error = hasFailure && one.container ? await readLastError(one.container) : undefined;
   const usesDatabase =
@@ -146,4 +152,11 @@ async function talksToDatabase(client: Container, session: Session): Promise<boo
       return running !== undefined && hasTalkedTo(client, running);
     });
   return (await Promise.all(answers)).includes(true);
+}
+
+/** Whether the container that was seen running has ended since. */
+async function hasEnded({ seen: [{ key }], container }: SeenService, { swarm }: Session): Promise<boolean> {
+  if (!container) return false;
+  const { running } = await readLives(swarm, key);
+  return running?.inspection.State.StartedAt !== container.inspection.State.StartedAt;
 }
