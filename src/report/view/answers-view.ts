@@ -79,7 +79,10 @@ function describeMissing({ checks, actual, verdict, stored, failure }: Report) {
     return {
       value: pluralize(lostWrites, 'write'),
       tone: '',
-      note: `Of ${formatInteger(acknowledgedWrites)}, from the last ${formatRpa(actual, '')} before the disaster.`,
+      note: [
+        `Of ${formatInteger(acknowledgedWrites)}, from the last ${formatRpa(actual, '')} before the disaster.`,
+        ...describeRemarks(checks),
+      ].join(' '),
     };
   const age =
     stored && actual.rpaSeconds !== null

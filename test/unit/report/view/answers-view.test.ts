@@ -1,5 +1,7 @@
 // The first screen: how long a recovery takes, what is missing, what to do next.
 import { expect, test } from 'vitest';
+import { SERVICES_ANSWER, SERVICES_ASKED, SERVICES_RUN } from '../../../../src/drill/plan.ts';
+import type { CheckResult } from '../../../../src/model/check.ts';
 import type { ChangeFact } from '../../../../src/model/contents.ts';
 import { buildReport } from '../../../../src/report/build.ts';
 import { renderIndex } from '../../../../src/report/html.ts';
@@ -43,4 +45,26 @@ test('a green one names what has lost more than half', () => {
   const change = { text: 'folder 2026: 9 files, 62 before', isLoss: false };
   expect(noteWith({ ...change, isHalved: true })).toContain('Look at folder 2026: 9 files, 62 before.');
   expect(noteWith(change)).not.toContain('folder 2026');
+});
+
+function greenWith(check: Partial<CheckResult>) {
+  const report = buildReport(recoveredSample());
+  const added = { ...(report.checks[0] as CheckResult), required: false, ...check };
+  return buildAnswers({ ...report, checks: [...report.checks, added] });
+}
+
+test.each([SERVICES_RUN, SERVICES_ANSWER, SERVICES_ASKED])(
+  'a green one does not say that all is well while "%s" is open',
+  (name) => {
+    expect(greenWith({ name, result: 'unproven', detail: 'web is the one' }).next).toMatch(
+      /^No check has failed, but .*: web is the one$/,
+    );
+  },
+);
+
+test('a green one counts what is broken and no finding', () => {
+  const text = '2 of 900 pictures of uploads are cut or damaged';
+  const { next, missing } = greenWith({ findings: [{ text, is: 'remark' }] });
+  expect(missing.note).toContain(text);
+  expect(next).not.toContain('Nothing has to be repaired');
 });
