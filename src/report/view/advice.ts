@@ -92,15 +92,15 @@ export function adviseOn(report: Report): string {
 
 /** While one of these is unproven, nobody knows whether the application is back. */
 const LEFT_OPEN: Readonly<Record<string, string>> = {
-  [SERVICES_RUN]: 'a service does not run',
-  [SERVICES_ANSWER]: 'a page fails',
-  [SERVICES_ASKED]: 'a service was not asked for its data',
+  [SERVICES_RUN]: 'a service does not run: ',
+  [SERVICES_ANSWER]: 'a page fails: ',
+  [SERVICES_ASKED]: '',
 };
 
 function adviseOnGreen({ checks, stored }: Report): string {
   const open = checks.filter(({ result }) => result === 'unproven');
   const gap = open.find(({ name }) => name in LEFT_OPEN);
-  if (gap) return `No check has failed, but ${LEFT_OPEN[gap.name]}: ${gap.detail}`;
+  if (gap) return `No check has failed, but ${LEFT_OPEN[gap.name]}${gap.detail}`;
   const more =
     open.length === 0
       ? ''

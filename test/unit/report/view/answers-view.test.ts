@@ -57,7 +57,7 @@ test.each([SERVICES_RUN, SERVICES_ANSWER, SERVICES_ASKED])(
   'a green one does not say that all is well while "%s" is open',
   (name) => {
     expect(greenWith({ name, result: 'unproven', detail: 'web is the one' }).next).toMatch(
-      /^No check has failed, but .*: web is the one$/,
+      /^No check has failed, but .*web is the one$/,
     );
   },
 );
