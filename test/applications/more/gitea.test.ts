@@ -1,9 +1,10 @@
 // A real Gitea on Postgres, drilled as `init` writes it: its good backups, and each damage on a first night.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { wrongSecretKey } from '../gitea/damages.ts';
+import { cutPack, newerDatabase, wrongSecretKey, zeros } from '../gitea/damages.ts';
 import { GITEA } from '../gitea/gitea.ts';
-import { Project } from '../support/project.ts';
+import { cutPictures, staleFiles } from '../support/damages.ts';
+import { firstNight, Project } from '../support/project.ts';
 
 test('recovers from a good backup, and from that of the next night', async () => {
   await using project = await Project.open(GITEA);
@@ -23,4 +24,18 @@ test('shows a wrong SECRET_KEY to an expectation that signs in, which the right 
 
   await project.backUp('next');
   expect(await project.drill()).toMatch(/^recovered/);
+});
+
+test.each([
+  [
+    'files that are three weeks older than the rows',
+    staleFiles,
+    /^not-recovered: the newest 46 of 75 files that attachment\.uuid names are missing/,
+  ],
+  ['files of zeros', zeros, /^not-recovered: .* of \.\/gitea have zeros in place of their contents/],
+  ['a cut pack of git', cutPack, /^not-recovered: 1 of 5 git repositories .* is refused by git fsck/],
+  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures .* are cut/],
+  ['the database of a newer version', newerDatabase, /^not-recovered: .*Your database .* is for a newer/],
+])('is not green with %s, and says why', async (_, damage, reason) => {
+  expect(await firstNight(GITEA, damage)).toMatch(reason);
 });
