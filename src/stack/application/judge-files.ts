@@ -128,6 +128,8 @@ function describeBroken(
 }
 
 const NOUNS: Partial<Record<FileKind, string>> = {
+  // A picture of zeros that has no ending is one of them.
+  'other files': 'files',
   repositories: 'git repositories',
   databases: 'SQLite databases',
 };

@@ -62,7 +62,8 @@ function withoutMentions(all: readonly Matched[]): Matched[] {
   const best = (a: Matched, b: Matched): number =>
     a.missing.length - b.missing.length ||
     b.found.length - a.found.length ||
-    Number(b.isDated) - Number(a.isDated);
+    Number(b.isDated) - Number(a.isDated) ||
+    Number(b.column.table.describesFiles) - Number(a.column.table.describesFiles);
   for (const one of all.toSorted(best)) {
     const shared = (other: Matched): number =>
       one.files.reduce((sum, isNamed, file) => sum + (isNamed & (other.files[file] ?? 0)), 0);

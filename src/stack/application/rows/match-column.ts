@@ -6,7 +6,7 @@ import { readRows } from './tables.ts';
 import { isSet, readReference, readTime } from './values.ts';
 
 export interface Matched {
-  readonly column: Pick<SampledColumn, 'label' | 'shapes'>;
+  readonly column: SampledColumn;
   /** By the number of a file: 1 if a row names it. */
   readonly files: Uint8Array;
   /** Of each different value that has its file, and of each that has none: the first row with it, in ascending order. */

@@ -1,7 +1,7 @@
 // The first screen: how long a recovery takes, what is missing, what to do next.
 import { expect, test } from 'vitest';
 import { SERVICES_ANSWER, SERVICES_ASKED, SERVICES_RUN } from '../../../../src/drill/plan.ts';
-import type { CheckResult } from '../../../../src/model/check.ts';
+import type { Report } from '../../../../src/report/schema.ts';
 import type { ChangeFact } from '../../../../src/model/contents.ts';
 import { buildReport } from '../../../../src/report/build.ts';
 import { renderIndex } from '../../../../src/report/html.ts';
@@ -47,9 +47,9 @@ test('a green one names what has lost more than half', () => {
   expect(noteWith(change)).not.toContain('folder 2026');
 });
 
-function greenWith(check: Partial<CheckResult>) {
+function greenWith(check: Partial<Report['checks'][number]>) {
   const report = buildReport(recoveredSample());
-  const added = { ...(report.checks[0] as CheckResult), required: false, ...check };
+  const added = { ...(report.checks[0] as Report['checks'][number]), required: false, ...check };
   return buildAnswers({ ...report, checks: [...report.checks, added] });
 }
 
