@@ -69,7 +69,7 @@ describe.skipIf(!canRun)('a night after a store was damaged', () => {
     ['removed', /^the newest backup is older than snapshot \w{8} of .* UTC, which came back before \(/],
   ] as const)('%s', ([name, reason]) => {
     const of = ({ drills }: Run) => drills.find((one) => one.name === name);
-    expect(of(first)).toMatchObject({ verdict: 'recovered' });
+    expect(of(first), of(first)?.reason).toMatchObject({ verdict: 'recovered' });
     expect(of(second)).toMatchObject({
       verdict: 'not-recovered',
       reason: expect.stringMatching(reason) as string,

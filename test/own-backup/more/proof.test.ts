@@ -60,7 +60,7 @@ beforeAll(async () => {
       }),
       asked: await shop.writeDrill('asked', {
         ...{ from, stack: { keys: '../deploy/keys.yml' }, restore: files },
-        expect: [{ command: 'valkey-cli dbsize', in: 'keys', 'at-least': 1 }],
+        expect: [{ count: '*', in: 'keys', 'at-least': 1 }],
       }),
       silent: await shop.writeDrill('silent', {
         ...{ from, stack: { shop: '../deploy/silent.yml' } },
@@ -97,7 +97,7 @@ test('a service that ignores its restored files is not green, and the reason has
   expect(reports.ignored).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /no service was asked for its data: keys\/\*\.rdb: at least 1 finds .* - \{ command: valkey-cli dbsize, in: keys, /,
+      /no service was asked for its data: keys\/\*\.rdb: at least 1 finds .* - \{ count: "\*", in: keys, /,
     ) as string,
   });
 });
@@ -105,7 +105,7 @@ test('a service that ignores its restored files is not green, and the reason has
 test('that line shows that the service has none of its data', () => {
   expect(reports.asked).toMatchObject({
     verdict: 'not-recovered',
-    reason: expect.stringMatching(/valkey-cli.*at least 1, got 0$/) as string,
+    reason: expect.stringMatching(/^keys: all keys: at least 1, got 0$/) as string,
   });
 });
 
