@@ -17,7 +17,7 @@ export async function openNights(subject = '/subject') {
   return {
     file,
     /** Returns `pass`, `fail`, `unproven` or `open`, then what the check has found or seen. */
-    async night(judge: (past: Past) => Judged | Promise<Judged>): Promise<string> {
+    night: async (judge: (past: Past) => Judged | Promise<Judged>): Promise<string> => {
       // Nights are told apart by their times.
       await sleep(2);
       const past = await readPast(subject, { drillFile, reports });
@@ -32,7 +32,7 @@ export async function openNights(subject = '/subject') {
       return `${required ? result : 'open'}: ${findings?.map(({ text }) => text).join('; ') ?? detail}`;
     },
     /** Accepts all that the last night has found. */
-    async accept(because: string): Promise<void> {
+    accept: async (because: string): Promise<void> => {
       const { losses = [], takenAt = '' } = (await readContents(file))[subject]?.at(-1) ?? {};
       const added = losses.map((loss) => ({
         ...loss,

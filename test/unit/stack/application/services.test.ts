@@ -28,7 +28,7 @@ function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boole
 async function open(isPage: boolean) {
   const nights = await openNights();
   const emptied = { times: 0 };
-  const night = (tonight: Tonight, { empty = {} as Tonight, lacks = undefined as string | undefined } = {}) =>
+  const night = (tonight: Tonight, { empty = {}, lacks }: { empty?: Tonight; lacks?: string } = {}) =>
     nights.night((past) =>
       (isPage ? judgeAnswers : judgeServices)(lookedAt(tonight, isPage), {
         application: { whatMayLack: () => lacks },
