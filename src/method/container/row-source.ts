@@ -12,7 +12,7 @@ export interface Selection {
   readonly limit?: number;
 }
 
-type Read = (output: Readable) => Promise<void>;
+export type Read = (output: Readable) => Promise<void>;
 
 /** One database. Nothing is written to it. */
 export interface RowSource {
@@ -27,11 +27,33 @@ export interface RowSource {
   labelOf(schema: string, table: string): string;
 }
 
-/** Returns the statement for one selection. @param dialect how the server writes a name, and a value that is not too long */
-export function selectStatement(
+/** How a server is asked. */
+export interface Dialect {
+  /** The statement for `listColumns`. */
+  readonly columns: string;
+  readonly quote: (name: string) => string;
+  /** Returns the expression for a value that is not too long. */
+  readonly short: (column: string) => string;
+}
+
+/** Runs statements, and prints their rows. @param mayFail whether the others go on after one that fails */
+type Run = (selects: readonly string[], read: Read, mayFail: boolean) => Promise<void>;
+
+export const rowSource = (dialect: Dialect, run: Run, labelOf: RowSource['labelOf']): RowSource => ({
+  listColumns: (read) => run([dialect.columns], read, false),
+  select: (selections, read, { mayFail }) =>
+    run(
+      selections.map((one, index) => selectStatement(one, index, dialect)),
+      read,
+      mayFail,
+    ),
+  labelOf,
+});
+
+function selectStatement(
   { schema, table, columns, limit }: Selection,
   index: number,
-  { quote, short }: { readonly quote: (name: string) => string; readonly short: (column: string) => string },
+  { quote, short }: Dialect,
 ): string {
   const values = columns.map((column) => short(quote(column))).join(', ');
   return `SELECT ${index}, ${values} FROM ${quote(schema)}.${quote(table)}${limit === undefined ? '' : ` LIMIT ${limit}`}`;

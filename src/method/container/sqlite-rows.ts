@@ -1,9 +1,8 @@
 // An SQLite file in a volume as a source of rows, also while its application runs.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
 import { quoteIdentifier } from '../../support/sql.ts';
-import { LONGEST_VALUE, type RowSource, selectStatement } from './row-source.ts';
+import { type Dialect, LONGEST_VALUE, type Read, rowSource, type RowSource } from './row-source.ts';
 import { outputOrThrow } from './sidecar.ts';
 import { runAsRoot, type Volume } from './volume.ts';
 
@@ -12,13 +11,12 @@ const PROGRAM = readFileSync(join(import.meta.dirname, 'sqlite-rows.py'), 'utf8'
 const COLUMNS = `SELECT 'main', t.name, c.name, c.type FROM sqlite_master t, pragma_table_info(t.name) c
   WHERE t.type = 'table' AND t.rootpage > 0 AND t.name NOT LIKE 'sqlite%' ORDER BY t.name, c.cid`;
 
-const DIALECT = {
+const DIALECT: Dialect = {
+  columns: COLUMNS,
   quote: quoteIdentifier,
   short: (column: string): string =>
     `CASE WHEN length(${column}) <= ${LONGEST_VALUE} THEN CAST(${column} AS TEXT) ELSE '' END`,
 };
-
-type Read = (output: Readable) => Promise<void>;
 
 /** @param path relative to the volume */
 export const openSqliteRows = (volume: Volume, path: string): RowSource =>
@@ -36,13 +34,7 @@ export function sqliteSource(
   const run = (selects: readonly string[], read: Read, mayFail: boolean): Promise<void> =>
     execute(['python3', '-I', '-c', PROGRAM], JSON.stringify({ path, selects, mayFail }), read);
   return {
+    ...rowSource(DIALECT, run, (_schema, table) => table),
     listColumns: (read) => run([COLUMNS], read, true),
-    select: (selections, read, { mayFail }) =>
-      run(
-        selections.map((one, index) => selectStatement(one, index, DIALECT)),
-        read,
-        mayFail,
-      ),
-    labelOf: (_schema, table) => table,
   };
 }

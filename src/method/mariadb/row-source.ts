@@ -1,7 +1,12 @@
 // A MariaDB or MySQL server as a source of rows: its databases are the schemas.
-import type { Readable } from 'node:stream';
 import { quoteName, quoteText, SYSTEM_DATABASES } from '../../support/mariadb-sql.ts';
-import { LONGEST_VALUE, type RowSource, selectStatement } from '../container/row-source.ts';
+import {
+  type Dialect,
+  LONGEST_VALUE,
+  type Read,
+  rowSource,
+  type RowSource,
+} from '../container/row-source.ts';
 import { findServer, IF_IT_EXISTS, type MariadbService, runClient, SCRIPT_OPTIONS } from './server.ts';
 
 const OF_USERS = `table_schema NOT IN (${SYSTEM_DATABASES.map(quoteText).join(', ')})`;
@@ -9,7 +14,8 @@ const COLUMNS = `SELECT table_schema, table_name, column_name, data_type FROM in
   WHERE ${OF_USERS} AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.views WHERE ${OF_USERS})
   ORDER BY table_schema, table_name, ordinal_position`;
 
-const DIALECT = {
+const DIALECT: Dialect = {
+  columns: COLUMNS,
   quote: quoteName,
   short: (column: string): string => `IF(LENGTH(${column}) <= ${LONGEST_VALUE}, ${column}, '')`,
 };
@@ -19,7 +25,7 @@ const SESSION = `SET time_zone = '+00:00'; SET SESSION TRANSACTION READ ONLY; SE
 /** @throws as `findServer` */
 export async function openMariadbRows(service: MariadbService): Promise<RowSource> {
   const server = await findServer(service);
-  const run = (selects: readonly string[], read: (output: Readable) => Promise<void>, mayFail = false) => {
+  const run = (selects: readonly string[], read: Read, mayFail: boolean) => {
     // Without --quick, the client would keep all rows in memory.
     const options = [
       '--batch',
@@ -31,14 +37,7 @@ export async function openMariadbRows(service: MariadbService): Promise<RowSourc
     const input = SESSION + selects.map((select) => `${select};\n`).join('');
     return runClient(server, [server.client, ...options], { input, read });
   };
-  return {
-    listColumns: (read) => run([COLUMNS], read),
-    select: (selections, read, { mayFail }) =>
-      run(
-        selections.map((one, index) => selectStatement(one, index, DIALECT)),
-        read,
-        mayFail,
-      ),
-    labelOf: (schema, table) => (schema === server.database ? table : `${schema}.${table}`),
-  };
+  return rowSource(DIALECT, run, (schema, table) =>
+    schema === server.database ? table : `${schema}.${table}`,
+  );
 }

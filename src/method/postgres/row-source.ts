@@ -1,7 +1,12 @@
 // The databases of a Postgres server as sources of rows.
-import type { Readable } from 'node:stream';
 import { FIRST_USER_OBJECT, quoteIdentifier } from '../../support/sql.ts';
-import { LONGEST_VALUE, type RowSource, selectStatement } from '../container/row-source.ts';
+import {
+  type Dialect,
+  LONGEST_VALUE,
+  type Read,
+  rowSource,
+  type RowSource,
+} from '../container/row-source.ts';
 import { listDatabases } from './counted.ts';
 import { findServer, type PostgresServer, type PostgresService, psql, runClient } from './server.ts';
 
@@ -12,7 +17,8 @@ const COLUMNS = `SELECT nspname, relname, attname, typname
     AND attnum > 0 AND NOT attisdropped AND typcategory <> 'A'
   ORDER BY c.oid, attnum`;
 
-const DIALECT = {
+const DIALECT: Dialect = {
+  columns: COLUMNS,
   quote: quoteIdentifier,
   short: (column: string): string =>
     `CASE WHEN octet_length(${column}::text) <= ${LONGEST_VALUE} THEN ${column}::text ELSE '' END`,
@@ -36,26 +42,14 @@ export async function openPostgresRows(service: PostgresService): Promise<RowSou
 }
 
 function sourceOf(server: PostgresServer, database: string): RowSource {
-  const copy = async (
-    selects: readonly string[],
-    read: (output: Readable) => Promise<void>,
-    mayFail = false,
-  ) => {
+  const copy = async (selects: readonly string[], read: Read, mayFail: boolean) => {
     const input = selects.map((select) => `COPY (${select}) TO STDOUT;\n`).join('');
     const argv = [...psql(database), ...(mayFail ? ['-v', 'ON_ERROR_STOP=0'] : [])];
     await runClient(server, argv, { settings: SETTINGS, input, read });
   };
-  return {
-    listColumns: (read) => copy([COLUMNS], read),
-    select: (selections, read, { mayFail }) =>
-      copy(
-        selections.map((one, index) => selectStatement(one, index, DIALECT)),
-        read,
-        mayFail,
-      ),
-    labelOf: (schema, table) =>
-      database === server.service.database
-        ? `${schema}.${table}`.replace(/^public\./, '')
-        : `${database}.${schema}.${table}`,
-  };
+  return rowSource(DIALECT, copy, (schema, table) =>
+    database === server.service.database
+      ? `${schema}.${table}`.replace(/^public\./, '')
+      : `${database}.${schema}.${table}`,
+  );
 }

@@ -40,8 +40,6 @@ export interface Folder {
   /** The entry of `restore` that brought it; undefined with a runbook. */
   readonly entry: string | undefined;
   readonly volume: Volume;
-  /** Full names of the services that mount it. */
-  readonly services: readonly string[];
   /** Paths in it that belong to a database server, are folders of their own, or have something mounted over them. */
   readonly except: readonly string[];
   /** When the backup job copied its files. */

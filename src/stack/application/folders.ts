@@ -38,7 +38,6 @@ export async function findRestoredFolders(
       name: stack && name.startsWith('/') ? nameInDrill({ name, isOfProject: false, stack }, stacks) : name,
       entry: name,
       volume: { swarm, node: homeOf(session, services), name: source },
-      services,
       copiedAt: item.changedAt,
       listed: part?.lacksFiles ? item.inParts?.files : undefined,
     };
@@ -61,7 +60,6 @@ export async function findMountedFolders(session: Session, copiedAt: Date): Prom
       name: isAnonymous ? `${service.name}:${target}` : asWritten(source, session.stacks),
       entry: undefined,
       volume: { swarm: session.swarm, node, name: source },
-      services: users.map((one) => one.service.fullName),
       copiedAt,
     };
   });

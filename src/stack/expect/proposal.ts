@@ -50,7 +50,7 @@ export function proposeLine(services: readonly ServiceFacts[]): string {
 }
 
 /** Of the container: ssh, mail, directories, databases, queues. */
-export const OTHER_PROTOCOLS: readonly number[] = [
+const OTHER_PROTOCOLS: readonly number[] = [
   ...[21, 22, 25, 53, 110, 143, 389, 465, 587, 636, 993, 995],
   ...[1883, 3306, 5432, 5672, 6379, 8883, 9092, 27_017],
 ];
@@ -87,8 +87,5 @@ export function addressOf(
 /** Returns the ports of its container that the service offers: those that it publishes, and those that a proxy connects to. */
 export function portsOf({ ports, labels }: Pick<ServiceFacts, 'ports' | 'labels'>): number[] {
   const published = ports.flatMap(({ protocol, target }) => (protocol === 'tcp' ? target : []));
-  const ofProxy = Object.entries(labels).flatMap(([label, port]) =>
-    PROXY_PORT.test(label) ? Number(port) : [],
-  );
-  return [...new Set([...published, ...ofProxy])].filter((port) => port > 0);
+  return [...new Set([...published, ...portsOfProxy(labels).map(Number)])].filter((port) => port > 0);
 }

@@ -8,7 +8,7 @@ import { commandReason } from '../../../support/program/command-reason.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { databaseOf } from '../../databases/recognise.ts';
 import type { Listener } from '../../deploy/listening.ts';
-import { OTHER_PROTOCOLS, portsOf } from '../../expect/proposal.ts';
+import { portsOf, speaksOtherProtocol } from '../../expect/proposal.ts';
 import type { SeenService } from './look-at-service.ts';
 import type { Before } from './seen.ts';
 
@@ -90,7 +90,7 @@ function listenersToAsk(service: ServiceFacts, listeners: readonly Listener[], n
   if (databaseOf(service) !== undefined || network.startsWith('container:')) return [];
   const own = listeners.filter(
     ({ port, isLocal }) =>
-      !isLocal && !OTHER_PROTOCOLS.includes(port) && !(network === 'host' && OF_NODES.includes(port)),
+      !isLocal && !speaksOtherProtocol(port) && !(network === 'host' && OF_NODES.includes(port)),
   );
   return [...new Map(own.map((one) => [one.port, one])).values()]
     .sort((a, b) => a.port - b.port)
