@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { dateOfDump } from '../support/date-of-dump.ts';
-import { HOUR, readNames, type WrittenDate } from '../support/dates-in-names.ts';
+import { HOUR, type WrittenDate } from '../support/dates-in-names.ts';
 import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
@@ -107,8 +107,13 @@ async function timeOfCopy(point: RecoveryPoint, { path }: StoredFile): Promise<E
   return self ? says(`the time of ${copy}`, new Date(self.changedAt)) : [];
 }
 
-/** Where jobs write copies, which are as old as their files. */
-const OF_COPIES = /(?:^|[-_./])(?:backups?|dumps?|bak|exports?)\/[^/]+$/i;
+/** The file of a database, which a backup may have as its application had it open. */
+export interface LiveFile {
+  /** What the application calls it. */
+  readonly name: string;
+  /** Whether this path of the backup is in a copy of the application's volume. */
+  readonly isInVolume: (path: string) => boolean;
+}
 
 /**
  * Returns the evidence for the file of a running application, which stays as it is while nobody writes, or while its log takes the writes: it is
@@ -117,12 +122,11 @@ const OF_COPIES = /(?:^|[-_./])(?:backups?|dumps?|bak|exports?)\/[^/]+$/i;
 export async function evidenceOfLive(
   point: RecoveryPoint,
   file: StoredFile,
-  name: WrittenDate | undefined,
+  { name, isInVolume }: { readonly name: WrittenDate | undefined; readonly isInVolume: boolean },
   now: Date,
 ): Promise<Evidence[] | undefined> {
   const folder = posix.dirname(file.path);
   const hasLog = iterate(await point.list([folder])).some(({ path }) => path === `${file.path}-wal`);
-  const [{ date } = {}] = readNames([{ name: posix.basename(file.path) }]);
-  if (!hasLog && (date !== undefined || OF_COPIES.test(file.path))) return undefined;
+  if (!hasLog && !isInVolume) return undefined;
   return evidenceOf(point, { ...file, path: folder, type: 'directory' }, name, now);
 }

@@ -7,7 +7,7 @@ import { findIn, openPart } from './find.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import { partOf, select } from './part.ts';
 import type { RecoveryPoint, StoredItem } from './store.ts';
-import { type Age, decideAge, evidenceOfLive } from './age.ts';
+import { type Age, decideAge, evidenceOfLive, type LiveFile } from './age.ts';
 import { readNames } from '../support/dates-in-names.ts';
 
 /** As the drill names it, also inside of a tar. */
@@ -43,10 +43,10 @@ export async function itemOf(
   own: readonly RecoveryPoint[],
   pattern: string,
   now: Date,
-  liveName?: string,
+  live?: LiveFile,
 ): Promise<StoredItem> {
   const { point, file, tar } = match;
-  const age = (await ageOfLive(match, pattern, now, liveName)) ?? match.age;
+  const age = (await ageOfLive(match, pattern, now, live)) ?? match.age;
   const isDirectory = file.type === 'directory';
   const below = isDirectory ? await point.listAll(file.path) : [];
   const damaged = file.damage === undefined ? [] : [file];
@@ -110,7 +110,7 @@ export async function itemOf(
       const older =
         age === match.age ? own : own.filter(({ takenAt }) => !(Number(takenAt) >= Number(age.at)));
       const before = await newestUntil(older, pattern, { now, until: Number(age.at) - 1 });
-      const earlier = before && (await itemOf(before, own, pattern, now, liveName));
+      const earlier = before && (await itemOf(before, own, pattern, now, live));
       if (!earlier || (age !== match.age && earlier.changedAt >= age.at)) return;
       yield earlier;
       // Each further archive would be read from its beginning to its end.
@@ -121,13 +121,19 @@ export async function itemOf(
 }
 
 async function ageOfLive(
-  { point, file, tar }: Match,
+  match: Match,
   pattern: string,
   now: Date,
-  liveName: string | undefined,
+  live: LiveFile | undefined,
 ): Promise<Age | undefined> {
-  if (file.type !== 'file' || posix.basename(file.path) !== liveName) return undefined;
+  const { point, file, tar } = match;
+  if (file.type !== 'file' || posix.basename(file.path) !== live?.name) return undefined;
   const [{ date } = {}] = tar ? [] : readNames([{ name: openPart(pattern, file.path) }]);
-  const evidence = await evidenceOfLive(point, file, date, now);
+  const evidence = await evidenceOfLive(
+    point,
+    file,
+    { name: date, isInVolume: live.isInVolume(pathOf(match)) },
+    now,
+  );
   return evidence && (tar?.age ?? decideAge(evidence, now));
 }

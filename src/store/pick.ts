@@ -12,6 +12,7 @@ import { noBackupIn } from './unreadable.ts';
 import { findUnchanged } from './renewed.ts';
 import type { RecoveryPoint, Store, StoredItem } from './store.ts';
 import { BACK_UP_TARGET, findLinkAbove, ONLY_A_LINK } from './links.ts';
+import type { LiveFile } from './age.ts';
 
 export interface PickOptions {
   /** The machine whose backup it must be. */
@@ -23,8 +24,7 @@ export interface PickOptions {
   readonly at?: string | undefined;
   /** Whether a program writes the file anew for each backup: then that of the backup before does not count. */
   readonly isWrittenEachTime?: boolean | undefined;
-  /** What an application calls the file, if the backup may have it as it was in use. */
-  readonly liveName?: string | undefined;
+  readonly live?: LiveFile | undefined;
 }
 
 /**
@@ -92,7 +92,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const unchanged = written && (await findUnchanged(written, own, { ...wanted, pattern: outer }));
   if (unchanged?.isCertain)
     throw missing(`${unchanged.reason} (${name})`, 'Look at the log of the job that writes this file.');
-  const item = await itemOf(match, own, pattern, now, options.liveName);
+  const item = await itemOf(match, own, pattern, now, options.live);
   const { type, bytes } = match.file;
   const path = pathOf(match);
   const place = match.point.takenAt ? `${describePoint(match.point)} (${name})` : name;

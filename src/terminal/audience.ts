@@ -1,6 +1,7 @@
 // Who reads a stream decides what it shows. A person at a terminal sees what other programs said; a file, a pipe and CI get what may be published.
 import { isCI } from 'ci-info';
 import { type Gap, type LastLines, listLeftOut } from '../support/redaction/left-out.ts';
+import { isSwitchedOn } from '../support/switched-on.ts';
 
 /** As `--redact`, for every command. */
 export const REDACT = 'SWARM_DRILL_REDACT';
@@ -31,7 +32,7 @@ export const PERSON: Audience = {
 
 /** Some systems of CI give their jobs a terminal, and publish what it shows. */
 export const audienceOf = ({ isTTY }: { readonly isTTY?: boolean }): Audience =>
-  isTTY === true && !isCI && !process.env[REDACT] ? PERSON : EVERYBODY;
+  isTTY === true && !isCI && !isSwitchedOn(REDACT) ? PERSON : EVERYBODY;
 
 /** So many equal characters on one side of a gap are no chance. */
 const ENOUGH = 10;

@@ -70,16 +70,26 @@ describe('an SQLite file to which nobody has written for days', needs('restic'),
 
   test('is as old as its snapshot; a copy that a job no longer renews is not', async () => {
     const file = await sqliteWith('notes', project);
-    for (const path of ['data/notes.db', 'dumps/notes.db', 'data/copy.db'])
-      await write(`srv/${path}`, file, 9);
+    const live = ['data/notes.db', 'diary_notes/_data/notes.db', 'diary_notes/notes.db'];
+    const copies = ['dumps/notes.db', 'sqlite/notes.db', 'data/nightly/notes.db', 'data/copy.db'];
+    for (const path of [...live, ...copies]) await write(`srv/${path}`, file, 9);
     const from = await backUp();
-    expect(await validate({ from, restore: restore(at('srv/data/notes.db')) })).toMatch(
-      /ok restore\.notes: .* old by the snapshot/,
-    );
-    for (const path of ['dumps/notes.db', 'data/copy.db'])
+    for (const path of live)
+      expect(await validate({ from, restore: restore(at(`srv/${path}`)) })).toMatch(
+        /ok restore\.notes: .* old by the snapshot/,
+      );
+    for (const path of copies)
       expect(await validate({ from, restore: restore(at(`srv/${path}`)) })).toMatch(
         /missing restore\.notes: .* 9 d old/,
       );
+  });
+
+  test('is as old as the folder that restores its volume, whatever that is called', async () => {
+    await write('srv/live/notes.db', await sqliteWith('notes', project), 9);
+    const both = { ...restore(at('srv/live/notes.db')), diary_notes: { files: at('srv/live') } };
+    expect(await validate({ from: await backUp(), restore: both })).toMatch(
+      /ok restore\.notes: .* old by the snapshot/,
+    );
   });
 
   test('is as old as its -wal in a folder without a date, and that may be too old', async () => {

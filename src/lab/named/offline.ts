@@ -1,13 +1,12 @@
 // `--offline`: no registry is asked. Images come from archives, the engine and the cache, or are built from packages.
 import { labFailure } from '../../support/errors.ts';
+import { isSwitchedOn } from '../../support/switched-on.ts';
 
 export const OFFLINE = 'SWARM_DRILL_OFFLINE';
 
-export const NOT_ASKED = 'with --offline, no registry is asked';
-
-export const isOffline = (): boolean => !['', '0', 'false'].includes(process.env[OFFLINE] ?? '');
+export const isOffline = (): boolean => isSwitchedOn(OFFLINE);
 
 /** @throws DrillError `offline`, which counts as a registry that does not answer */
 export function requireOnline(): void {
-  if (isOffline()) throw labFailure(NOT_ASKED, { code: 'offline' });
+  if (isOffline()) throw labFailure('with --offline, no registry is asked', { code: 'offline' });
 }

@@ -1,6 +1,6 @@
 // Tells apart why a pull failed: the registry refused, as it would in a real recovery, wants a login first, has the image only for other
 // processors, or did not answer.
-import { wordsOf } from '../../support/errors.ts';
+import { causesOf, DrillError, wordsOf } from '../../support/errors.ts';
 
 export type PullFailure = 'limited' | 'other-processor' | 'refused' | 'unreachable' | 'other';
 
@@ -15,11 +15,13 @@ const MESSAGES: readonly (readonly [PullFailure, RegExp])[] = [
   // Clients first request `/v2/`; whatever does not answer that is no registry.
   [
     'unreachable',
-    /with --offline, no registry|pinging (container|docker) registry|Get "?https?:\/\/[^\s"]*\/v2\/"?:|dial tcp|no such host|connection refused|i\/o timeout|timeout exceeded|network is unreachable|no route to host/i,
+    /pinging (container|docker) registry|Get "?https?:\/\/[^\s"]*\/v2\/"?:|dial tcp|no such host|connection refused|i\/o timeout|timeout exceeded|network is unreachable|no route to host/i,
   ],
 ];
 
 export function pullFailure(error: unknown): PullFailure {
+  if (causesOf(error).some((cause) => cause instanceof DrillError && cause.code === 'offline'))
+    return 'unreachable';
   const reason = wordsOf(error);
   return MESSAGES.find(([, message]) => message.test(reason))?.[0] ?? 'other';
 }

@@ -24,7 +24,7 @@ export async function startEmpty(restored: RestoredStacks): Promise<Started> {
   else {
     await emptyStacks(restored);
     const servers = targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
-    await startServers(session, servers, DEFAULT_LIMIT, servers);
+    await startServers(session, servers, DEFAULT_LIMIT, { withDumps: servers });
     await deploymentOf(session).release(START_LIMIT);
   }
   state.emptySince = monotonic();

@@ -55,6 +55,8 @@ export interface DumpTarget extends Common {
   readonly isFurther?: true;
   /** Where its file goes, for a database that is filled before it starts; undefined for one that runs SQL. */
   readonly file: DatabaseFile | undefined;
+  /** Set if the backup has that file where it is among the other files of its volume. */
+  readonly isAmongFiles?: true;
   readonly from: StoreSource;
 }
 
@@ -106,11 +108,20 @@ export const findTargets = (
   drill: Pick<BackupDrill, 'restore' | 'from'>,
   stacks: readonly StackFacts[],
 ): Target[] =>
-  Object.entries(drill.restore).flatMap(([name, entry]) =>
-    'empty' in entry && !name.startsWith('/') && posix.dirname(name) in drill.restore
-      ? // A folder at the top of what another entry restores.
-        { kind: 'empty', name, reason: entry.empty, services: [] }
-      : findTarget(name, entry, drill.from, stacks),
+  Object.entries(drill.restore)
+    .flatMap(([name, entry]): Target | Target[] =>
+      'empty' in entry && !name.startsWith('/') && posix.dirname(name) in drill.restore
+        ? // A folder at the top of what another entry restores.
+          { kind: 'empty', name, reason: entry.empty, services: [] }
+        : findTarget(name, entry, drill.from, stacks),
+    )
+    .map((target, _, all) =>
+      target.kind === 'dump' && isAmongFiles(target, all) ? { ...target, isAmongFiles: true } : target,
+    );
+
+const isAmongFiles = ({ file, path }: DumpTarget, all: readonly Target[]): boolean =>
+  all.some(
+    (one) => one.kind === 'files' && one.source === file?.volume && posix.join(one.path, file.path) === path,
   );
 
 function findTarget(

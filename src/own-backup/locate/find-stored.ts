@@ -1,6 +1,5 @@
 // What the store has for each target: found before any node starts, and recorded for the report when it is read.
 import { createHash } from 'node:crypto';
-import { posix } from 'node:path';
 import { pipeline, type Readable, Transform } from 'node:stream';
 import { DUMPS } from '../../databases/all.ts';
 import type { ArtifactFact } from '../../model/artifact.ts';
@@ -17,7 +16,7 @@ import { isTyped } from '../drill-file/load-target.ts';
 import { findMountedFile } from './find-mounted-file.ts';
 import { findPart, type FoundPart, type PartMemory } from './find-part.ts';
 import { requireWhole } from './split-dump.ts';
-import { isWithoutServer } from '../../databases/recognise.ts';
+import { liveFileOf } from './live-file.ts';
 
 /** A target with what will be restored into it. */
 export interface StoredTarget<T extends StoredKind = StoredKind> {
@@ -58,20 +57,14 @@ export function storesOf(base: string): FindOptions['open'] {
 export const findItem = async (
   from: StoreSource,
   pattern: string,
-  {
-    rpo,
-    at,
-    open,
-    isWrittenEachTime,
-    liveName,
-  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'liveName'>,
+  { rpo, at, open, isWrittenEachTime, live }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live'>,
 ): Promise<StoredItem> =>
   pickItem(await open(from), pattern, {
     host: from.host,
     rpo,
     at,
     isWrittenEachTime,
-    liveName,
+    live,
     now: new Date(),
   });
 
@@ -83,9 +76,7 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
     target.kind === 'files'
       ? splitAtTar(`${path}/`) !== undefined
       : target.kind === 'load' || target.file === undefined;
-  const inUse = target.kind === 'dump' && isWithoutServer(target.database) ? target.file : undefined;
-  const liveName = inUse && posix.basename(inUse.path);
-  const item = await findItem(from, path, { ...options, isWrittenEachTime, liveName });
+  const item = await findItem(from, path, { ...options, isWrittenEachTime, live: liveFileOf(target) });
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, and no dump`,

@@ -44,7 +44,7 @@ export async function fillServers(session: Session, { dumps, loads }: ForServers
 
   const needed = loads.filter((one) => !written.has(one) || isCountable(one.target.service));
   const started = servicesOf([...dumps, ...needed]);
-  await startServers(session, started, limit, servicesOf(dumps));
+  await startServers(session, started, limit, { withDumps: servicesOf(dumps), filled: servicesOf(stopped) });
   await Promise.all([
     // One after the other in each server: they create the same roles.
     ...[...groupBy(dumps, ({ target }) => target.service).values()].map(async (ofServer) => {
@@ -94,13 +94,14 @@ async function countLoaded(session: Session, { name, service }: LoadTarget) {
 
 /**
  * Starts database servers, and nothing that could write to them. Those that don't answer SQL may not be ready then: their own tools say that.
- * @param withDumps they answer SQL, also if their image does not show it
+ * @param options.withDumps they answer SQL, also if their image does not show it
+ * @param options.filled a tool has written their files
  */
 export async function startServers(
   session: Session,
   servers: readonly ServiceFacts[],
   limit: Seconds,
-  withDumps: readonly ServiceFacts[] = [],
+  { withDumps = [], filled = [] }: Partial<Record<'withDumps' | 'filled', readonly ServiceFacts[]>> = {},
 ): Promise<void> {
   const { swarm } = session;
   const names = [...new Set(servers.map(({ fullName }) => fullName))];
@@ -112,7 +113,8 @@ export async function startServers(
   }).catch((error: unknown) => {
     const change = isNotRunning(error) && findBreaking(session.stacks, names);
     if (change) throw usage(`${change.reason}: ${reasonOf(error)}`, USE_COMPOSE);
-    if (!isNotRunning(error) || servers.some((one) => hasRestoredFiles(session, one))) throw error;
+    if (!isNotRunning(error) || servers.some((one) => filled.includes(one) || hasRestoredFiles(session, one)))
+      throw error;
     throw labFailure(`a database server does not start, before anything was loaded: ${reasonOf(error)}`, {
       code: error.code,
       output: error.output,
