@@ -15,7 +15,8 @@ export type Subject = `image ${string}` | `template ${string}`;
 
 const today = (): string => new Date().toISOString().slice(0, 10);
 
-const usesOf = async (engine: Engine, subject: Subject): Promise<VolumeInspection[]> =>
+/** Returns the volumes that mark it as ours. */
+export const usesOf = async (engine: Engine, subject: Subject): Promise<VolumeInspection[]> =>
   (await engine.volumes.list({ label: [`${SUBJECT_LABEL}=${subject}`] })).filter(
     ({ Labels }) => Labels?.[SUBJECT_LABEL] === subject,
   );

@@ -124,8 +124,15 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     ],
     coverage: ({ restored, results }) => coverageOfStack(restored, results),
   };
-  return declare(drill.title ?? titleOf(read), file, plan as unknown as BackupPlan);
+  const declared = declare(drill.title ?? titleOf(read), file, plan as unknown as BackupPlan);
+  readOfDrills.set(declared, read);
+  return declared;
 }
+
+const readOfDrills = new WeakMap<Drill, ReadDrill>();
+
+/** Returns the fields and files of a drill of a stored backup; undefined for any other drill. */
+export const readOf = (drill: Drill): ReadDrill | undefined => readOfDrills.get(drill);
 
 /** Returns what is known of the drill without looking into a store. */
 const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDrill) => ({
@@ -133,6 +140,7 @@ const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDr
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
   ...(drill.formerly !== undefined && { formerly: drill.formerly }),
   ...(areProjects({ stacks }) && { isProject: true as const }),
+  ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
   inOwnWords: ownWordsOf(stacks),
   topology: nodes.topology,
   objectives: { ...(drill.rto && { rto: drill.rto }), ...(drill.rpo && { rpo: drill.rpo }) },

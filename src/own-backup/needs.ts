@@ -200,7 +200,8 @@ async function checkObjects({ drill, options, readExternals }: Needs): Promise<C
   return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
 }
 
-function requireAccepted(request: Pick<Needs, 'stacks'>): void {
+/** @throws DrillError `usage` for files that Docker would refuse */
+export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
   const [first, ...others] = request.stacks
     .flatMap(({ problems }) => problems)
     .filter(({ isFatal }) => isFatal);
@@ -236,7 +237,13 @@ function requireImageName(name: string, stacks: readonly StackFacts[]): void {
   }
 }
 
-function requireNames({ drill, stacks, leftOut, targets }: Needs): void {
+/** @throws DrillError `usage` for a name in `secrets`, `configs` or `expect` that no stack has */
+export function requireNames({
+  drill,
+  stacks,
+  leftOut,
+  targets,
+}: Pick<Needs, 'drill' | 'stacks' | 'leftOut' | 'targets'>): void {
   for (const kind of ['secret', 'config'] as const) {
     const externals = stacks.flatMap((stack) => stack[`${kind}s`]).filter(({ isExternal }) => isExternal);
     // In the swarm, an external one has no other name.

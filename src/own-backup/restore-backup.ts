@@ -19,7 +19,7 @@ interface OnEmptySwarm {
   readonly found: FoundBackup;
 }
 
-const sessionOn = (
+export const sessionOn = (
   { stacks, env, leftOut, nodes, targets }: ReadDrill,
   { swarm, found }: OnEmptySwarm,
 ): Session => ({

@@ -117,6 +117,7 @@ export async function restartSwarm(
   manager: Manager,
   { init, node, raftIndex }: Manifest,
   strategy: RestoreStrategy,
+  onStart?: () => Promise<void>,
 ): Promise<string | undefined> {
   await requireDataRoot(manager);
   // A forced initialisation sets autolock to what its request says. While it is on, the manager seals its key file at once, with the
@@ -148,6 +149,7 @@ export async function restartSwarm(
       },
       operatorCommand(manager, forceCommand(request)),
     );
+  await onStart?.();
   await step('wait for the manager', () => waitUntilManaging(manager, node.id));
   // One that has expired is renewed only now, in the background; a restart before that would fail (swarmkit, ca/renewer.go).
   await step('wait for a valid certificate', () => waitForCertificate(manager));

@@ -44,6 +44,8 @@ interface RestoreRequest extends OpenableFile {
   readonly keepUnlockKey?: ((key: string) => Promise<void>) | undefined;
   /** Waits until the restored services run. Left out by drills, which first restore nodes and volumes. */
   readonly awaitsServices?: boolean;
+  /** Is awaited in the first moment of the restored swarm, before it has replaced the tasks that it has lost. */
+  readonly onStart?: () => Promise<void>;
 }
 
 export interface RestoreResult {
@@ -119,7 +121,7 @@ export async function restore(manager: Manager, request: RestoreRequest): Promis
     currentSignal().throwIfAborted();
     const began = monotonic();
     await swapDirectories(manager, operation, strategy);
-    const newUnlockKey = await restartSwarm(manager, manifest, strategy);
+    const newUnlockKey = await restartSwarm(manager, manifest, strategy, request.onStart);
     const now = await step('compare with the manifest', () => compareWithManifest(manager, manifest));
     const seconds = monotonic() - began;
     await unpinServices(manager.engine, manifest.pinned);

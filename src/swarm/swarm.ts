@@ -1,4 +1,5 @@
 // A running swarm: its nodes, and what an operator does with it.
+import { join } from 'node:path';
 import type { Member } from '../lab/engine/api.ts';
 import { unreachableReason } from '../lab/engine/connect.ts';
 import { EngineError } from '../lab/engine/errors.ts';
@@ -31,6 +32,7 @@ import type { NodeIdentity } from './node/container.ts';
 import type { Node } from './node/node.ts';
 import { permanentErrors } from './service/permanent-errors.ts';
 import type { Site } from './site.ts';
+import { PROJECT_LABEL, serviceOf } from './service/containers.ts';
 
 /** Time for a busy node to list its containers; a frozen one never does. */
 export const TASK_ANSWER_LIMIT = seconds(20);
@@ -162,6 +164,12 @@ export class Swarm {
   /** Reference of a workload image for a compose file. */
   imageOf(role: string): string {
     return imageReference(this.site.lab, role);
+  }
+
+  /** @internal Returns where this process finds the files of a node's volume or folder; undefined if only a container can reach them. */
+  localDirectory(node: Node, source: string): string | undefined {
+    const disk = source.startsWith('/') ? undefined : this.site.localDisk(node.volume);
+    return disk && join(disk, 'volumes', source, '_data');
   }
 
   /** Adds labels to the ready node of that name. */
@@ -323,18 +331,18 @@ export class Swarm {
    * @returns also its project, if `docker compose` has started the container
    */
   async taskContainer(service: string, on?: Node): Promise<{ node: Node; id: string; project?: string }> {
-    const filters = { label: [`com.docker.swarm.service.name=${service}`], status: ['running'] };
+    const filters = { status: ['running'] };
     const silent: string[] = [];
     const found = (on ? [on] : this.nodes).map(async (node) => {
       const engine = node.engine.withLimit(TASK_ANSWER_LIMIT);
-      const [first] = await engine.containers.list({ filters }).catch((error: unknown) => {
+      const running = await engine.containers.list({ filters }).catch((error: unknown) => {
         // A node that is down runs no task, but others may.
         silent.push(`${node.name}: ${reasonOf(error)}`);
         return [];
       });
+      const first = running.find((one) => serviceOf(one) === service);
       if (!first) throw new Error(`${node.name} runs no task of ${service}`);
-      const project =
-        'com.docker.swarm.task.id' in first.Labels ? undefined : first.Labels['com.docker.compose.project'];
+      const project = 'com.docker.swarm.task.id' in first.Labels ? undefined : first.Labels[PROJECT_LABEL];
       return { node, id: first.Id, ...(project !== undefined && { project }) };
     });
     try {

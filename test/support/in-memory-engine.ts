@@ -432,6 +432,8 @@ export class InMemoryEngine implements Engine {
     pull: async (image) => void this.imageNames.add(image),
     build: unsupported('images.build'),
     import: unsupported('images.import'),
+    load: unsupported('images.load'),
+    tag: unsupported('images.tag'),
     remove: async (image) => {
       if (!this.imageNames.delete(image)) notFound(`image: ${image}`);
     },

@@ -159,6 +159,7 @@ export interface ServiceSpec {
   readonly Name: string;
   readonly Labels?: Labels;
   readonly Mode?: ServiceMode;
+  readonly UpdateConfig?: object | undefined;
   /** Used by clients before API 1.25 instead of TaskTemplate.Networks. */
   readonly Networks?: readonly Attachment[];
   readonly EndpointSpec?: { readonly Mode?: string; readonly Ports?: readonly Port[] };

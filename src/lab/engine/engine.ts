@@ -258,6 +258,10 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
         const [repo, tag] = reference.split(':');
         await completed(await docker.importImage(tar, { repo, tag, changes: [...changes] }).catch(refused));
       },
+      /** @param tar as `docker save` writes it */
+      load: async (tar: Readable) => completed(await docker.loadImage(tar).catch(refused)),
+      /** @param repo another name, with its tag */
+      tag: (image: string, repo: string) => post(`/images/${image}/tag`, undefined, { repo }),
       /** Removes the name, and the image if it has no other. Refused while a container uses it. */
       remove: (reference: string) => remove(`/images/${reference}`),
       /** A tar for `docker load`. */

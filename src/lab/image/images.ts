@@ -197,7 +197,7 @@ async function buildOn(engine: Engine, base: string, { debian, ...recipe }: Imag
 }
 
 /** @returns the reference of the image with that role @throws DrillError `no-image` */
-export function imageReference({ images }: LabFacts, role: string): string {
+export function imageReference({ images }: Pick<LabFacts, 'images'>, role: string): string {
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   throw new DrillError(

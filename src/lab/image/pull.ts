@@ -4,22 +4,32 @@ import { makeOurs } from '../uses.ts';
 import { type Arrived, type ArrivalLimits, watchArrivals } from './arrivals.ts';
 import { requireOnline } from '../named/offline.ts';
 
-/** The image goes when no run has used it for some days. @throws EngineError with the registry's reason; DrillError `stalled` */
+type PullOptions = ArrivalLimits & { readonly platform?: string | undefined };
+
+/** The image goes when no run has used it for some days. @throws as `pullToStay` */
 export async function pullThrough(
   engine: Engine,
   reference: string,
-  { platform, ...limits }: ArrivalLimits & { readonly platform?: string | undefined } = {},
+  options: PullOptions = {},
 ): Promise<void> {
   requireOnline();
-  await makeOurs(engine, reference, () =>
-    watchArrivals(
-      `pulling ${reference}`,
-      async ({ signal, report }) => {
-        const layers = new Layers();
-        await engine.images.pull(reference, { signal, platform, onLine: (line) => report(layers.add(line)) });
-      },
-      limits,
-    ),
+  await makeOurs(engine, reference, () => pullToStay(engine, reference, options));
+}
+
+/** The image is the user's then. @throws EngineError with the registry's reason; DrillError `stalled` */
+export async function pullToStay(
+  engine: Engine,
+  reference: string,
+  { platform, ...limits }: PullOptions = {},
+): Promise<void> {
+  requireOnline();
+  await watchArrivals(
+    `pulling ${reference}`,
+    async ({ signal, report }) => {
+      const layers = new Layers();
+      await engine.images.pull(reference, { signal, platform, onLine: (line) => report(layers.add(line)) });
+    },
+    limits,
   );
 }
 

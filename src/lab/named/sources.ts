@@ -20,7 +20,7 @@ import { noteUseOfOurs } from '../uses.ts';
 const HAD_IT = "the lab's engine, which had it";
 
 /** The name for an engine: Docker ignores the tag if there is a digest. */
-const referenceOf = (name: ImageName): string =>
+export const referenceOf = (name: ImageName): string =>
   name.digest === undefined ? name.local : `${repositoryOf(name)}@${name.digest}`;
 
 /** @param info of the same engine */

@@ -10,7 +10,7 @@ import { asWritten } from '../compose/names.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
 import { groupBy } from '../../support/backports/backports.ts';
-import { SERVICE_LABEL } from '../deploy/containers.ts';
+import { listOfService } from '../../swarm/service/containers.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** A service with a volume or a folder of the node. */
@@ -58,10 +58,9 @@ export function filesCanBeUsed(restored: RestoredStacks): Check[] {
 }
 
 async function listUses({ swarm }: Session, service: ServiceFacts): Promise<Use[]> {
-  const filters = { label: [`${SERVICE_LABEL}=${service.fullName}`] };
   for (const node of swarm.nodes) {
     // One that can't write may have ended for that reason.
-    const all = await node.engine.containers.list({ all: true, filters });
+    const all = await listOfService(node.engine, service.fullName);
     const newest = all.find(({ State }) => State === 'running') ?? all[0];
     const inspection = newest && (await ignoreNotFound(node.engine.containers.inspect(newest.Id)));
     if (!inspection) continue;

@@ -30,6 +30,11 @@ export interface StackFacts {
 
 /** Never print any of it: it has passwords. */
 export interface ProjectFacts {
+  /** Where `docker compose` is typed, and with which options: `--project-name`, `--file`. */
+  readonly folder: string;
+  readonly options: readonly string[];
+  /** The files that Compose finds there by itself; none if the options name them. */
+  readonly foundFiles: readonly string[];
   /** What `docker compose config` prints. */
   readonly config: Readonly<Record<string, unknown>>;
   /** The variables that secrets and configs are made of. */

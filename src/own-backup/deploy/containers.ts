@@ -3,21 +3,16 @@ import type { ContainerSummary, Labels } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import { listOfService, serviceOf } from '../../swarm/service/containers.ts';
 
-/** Swarm sets it on each task, a drill on the containers of a project, and `engine.py` on other containers that a runbook starts. */
-export const SERVICE_LABEL = 'com.docker.swarm.service.name';
 /** Only Swarm sets it. */
 const TASK_LABEL = 'com.docker.swarm.task.id';
 
 export const isOfSwarm = ({ Labels: labels }: { readonly Labels: Labels }): boolean => TASK_LABEL in labels;
-export const serviceOf = ({ Labels: labels }: { readonly Labels: Labels }): string =>
-  labels[SERVICE_LABEL] ?? '';
 
 /** Returns those that stand for a service, also if they have ended. @param service full name. Default: all */
-export async function listOwn({ containers }: Engine, service?: string): Promise<ContainerSummary[]> {
-  const label = [service === undefined ? SERVICE_LABEL : `${SERVICE_LABEL}=${service}`];
-  return (await containers.list({ all: true, filters: { label } })).filter((one) => !isOfSwarm(one));
-}
+export const listOwn = async (engine: Engine, service?: string): Promise<ContainerSummary[]> =>
+  (await listOfService(engine, service)).filter((one) => !isOfSwarm(one));
 
 /** Returns how the service has ended, in the words of Swarm; undefined if it runs, did its work, or belongs to the swarm. */
 export async function whyEnded(

@@ -14,7 +14,8 @@ import type { StackFacts } from '../compose/facts.ts';
 import { servicesOf, type Session } from './session.ts';
 import { adaptStack, startConstraint, startLabel } from './adapt.ts';
 import { copyToNode, createBindSources } from './host-files.ts';
-import { SERVICE_LABEL } from './containers.ts';
+import { SERVICE_LABEL } from '../../swarm/service/containers.ts';
+import type { ServiceSpec } from '../../lab/engine/api.ts';
 
 /**
  * Deploys one stack after the other, in the order of the drill file: one may need a network of another.
@@ -80,13 +81,23 @@ async function deployStack(
 
 /** Lets services start: those with data of their own on the node that has it, all others anywhere. */
 export async function releaseServices(session: Session, services = namesOf(session)): Promise<void> {
-  const { swarm, nodes, addedVolumes } = session;
+  const { nodes, addedVolumes } = session;
   const pinned = servicesOf(session).filter(
     ({ fullName, mode, mounts }) =>
       mode.startsWith('replicated') &&
       (addedVolumes?.has(fullName) || mounts.some(({ kind }) => kind === 'volume' || kind === 'bind')),
   );
   const homes = new Map(pinned.map(({ fullName }) => [fullName, nodes.homes.get(fullName) ?? '']));
+  await releaseOn(session, services, homes);
+}
+
+/** @param homes by full name, the only node on which a service may start */
+export async function releaseOn(
+  session: Session,
+  services: readonly string[],
+  homes: ReadonlyMap<string, string>,
+): Promise<void> {
+  const { swarm } = session;
   for (const { name } of swarm.nodes) {
     const here = services.filter((service) => (homes.get(service) ?? name) === name);
     await swarm.label(name, startLabels(here, 'yes'));
@@ -106,15 +117,7 @@ export async function constrainServices(session: Session, isHeld: boolean): Prom
     ({ fullName, mode }) => there.includes(fullName) && !mode.endsWith('job'),
   );
   await Promise.all(
-    services.map(({ fullName }) =>
-      editService(swarm, fullName, (spec) => {
-        const own = startConstraint(fullName);
-        const { Placement, ...task } = spec.TaskTemplate;
-        const others = (Placement?.Constraints ?? []).filter((one) => one !== own);
-        const Constraints = isHeld ? [...others, own] : others;
-        return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, Constraints } } };
-      }),
-    ),
+    services.map(({ fullName }) => editService(swarm, fullName, (spec) => withHold(spec, isHeld))),
   );
   if (isHeld) return;
   const own = services.map(({ fullName }) => startLabel(fullName));
@@ -123,6 +126,15 @@ export async function constrainServices(session: Session, isHeld: boolean): Prom
       const others = Object.entries(Labels).filter(([name]) => !own.includes(name));
       return { ...spec, Labels: Object.fromEntries(others) };
     });
+}
+
+/** Returns the service with or without the constraint that holds it back. */
+export function withHold(spec: ServiceSpec, isHeld: boolean): ServiceSpec {
+  const own = startConstraint(spec.Name);
+  const { Placement, ...task } = spec.TaskTemplate;
+  const others = (Placement?.Constraints ?? []).filter((one) => one !== own);
+  const Constraints = isHeld ? [...others, own] : others;
+  return { ...spec, TaskTemplate: { ...task, Placement: { ...Placement, Constraints } } };
 }
 
 const namesOf = (session: Session): readonly string[] => servicesOf(session).map(({ fullName }) => fullName);

@@ -5,7 +5,7 @@ import { projectDeployment } from './project/project-deployment.ts';
 import { areProjects, type Deployment, type Session } from './session.ts';
 
 export const deploymentOf = (session: Session): Deployment =>
-  areProjects(session) ? projectDeployment(session) : stackDeployment(session);
+  session.deployment ?? (areProjects(session) ? projectDeployment(session) : stackDeployment(session));
 
 const stackDeployment = (session: Session): Deployment => ({
   async deploy(values, lacking = session.stacks) {

@@ -23,7 +23,7 @@ export async function giveToUsers(
 const NUMBERS = /^\d+(?::\d+)?$/;
 
 /** Returns user and group as numbers; undefined for root, and where the image does not tell them. */
-async function ownerOf(node: Node, service: ServiceFacts): Promise<string | undefined> {
+export async function ownerOf(node: Node, service: ServiceFacts): Promise<string | undefined> {
   const [image = ''] = service.image.split('@');
   const user = service.user || (await ignoreNotFound(node.engine.images.inspect(image)))?.Config?.User;
   if (!user || /^(?:root|0)(?::|$)/.test(user)) return undefined;

@@ -133,14 +133,24 @@ export async function copyFiles(
   files: readonly HostFile[],
   texts: Readonly<Record<string, string | Buffer>> = {},
 ): Promise<void> {
+  await node.exec(['tar', '-x', '-C', '/'], { input: tarOfFiles(files, texts) });
+}
+
+/** The stream fails if one of the files can't be read. */
+export function tarOfFiles(
+  files: readonly HostFile[],
+  texts: Readonly<Record<string, string | Buffer>> = {},
+): Readable {
   const tar = pack();
   const fill = async (): Promise<void> => {
     for (const file of files) await addFile(tar, file);
     for (const [path, text] of Object.entries(texts)) tar.entry({ name: nameOf(path), mode: 0o600 }, text);
     tar.finalize();
   };
-  const filled = fill().catch((error: unknown) => tar.destroy(error as Error));
-  await Promise.all([node.exec(['tar', '-x', '-C', '/'], { input: Readable.from(tar) }), filled]);
+  // The reader gets the error, also if it begins later.
+  const stream = Readable.from(tar.on('error', () => undefined));
+  fill().catch((error: unknown) => tar.destroy(error as Error));
+  return stream;
 }
 
 const nameOf = (path: string): string => path.replace(/^\/+/, '');

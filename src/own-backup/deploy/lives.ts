@@ -6,7 +6,7 @@ import { errorLine, reasonOfEnd } from '../../support/program/command-reason.ts'
 import type { Node } from '../../swarm/node/node.ts';
 import { STEADY_AFTER } from '../../swarm/service/steady.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
-import { SERVICE_LABEL } from './containers.ts';
+import { listOfService } from '../../swarm/service/containers.ts';
 import { noteLastLines } from '../../support/redaction/left-out.ts';
 
 export interface Container {
@@ -48,7 +48,7 @@ export async function readLives(swarm: Pick<Swarm, 'nodes'>, service: string, si
 
 async function listContainers(node: Node, service: string): Promise<Container[]> {
   const { containers } = node.engine;
-  const listed = await containers.list({ all: true, filters: { label: [`${SERVICE_LABEL}=${service}`] } });
+  const listed = await listOfService(node.engine, service);
   const inspections = await Promise.all(listed.map(({ Id }) => ignoreNotFound(containers.inspect(Id))));
   return inspections.flatMap((inspection) => (inspection ? { node, inspection } : []));
 }

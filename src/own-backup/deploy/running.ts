@@ -93,8 +93,11 @@ export async function findCrash(
   swarm: Swarm,
   services: readonly RunningService[],
 ): Promise<DrillError | undefined> {
+  // The engine of a project may be in no swarm.
+  const isProject = services.some(({ inProject }) => inProject);
   for (const { name, fullName } of await withAwaited(swarm, services)) {
-    const missing = (await swarm.explainMissing(fullName)) ?? (await whyEnded(swarm, fullName));
+    const ofSwarm = isProject ? undefined : await swarm.explainMissing(fullName);
+    const missing = ofSwarm ?? (await whyEnded(swarm, fullName));
     const lives = await readLives(swarm, fullName);
     const isLooping = lives.ends >= ENDS_OF_A_LOOP && (lives.isRestarting || missing !== undefined);
     const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing ?? '') ?? (isLooping ? [ENDS_AGAIN] : []);
@@ -121,27 +124,38 @@ async function withAwaited(swarm: Swarm, services: readonly RunningService[]): P
 /**
  * Waits until database servers accept connections of others. Their images set up a new database with a first server that only they can
  * reach, and end it: what is written to the service meanwhile fails, or is lost.
- * @throws DrillError `wait-timeout`, a finding
+ * @throws DrillError `wait-timeout` or `service-crashes`, both findings
  */
-export const awaitServers = async (
+export async function awaitServers(
   swarm: Swarm,
-  services: readonly Pick<ServiceFacts, 'name' | 'fullName'>[],
+  services: readonly RunningService[],
   limit: Seconds,
-): Promise<void> => {
-  await Promise.all(
-    services.map(({ name, fullName }) => {
-      let since: number | undefined;
-      const look = async (): Promise<Answer<undefined>> => {
-        const printed = await swarm.execInTask(fullName, ['sh', '-c', ASK]).catch(() => undefined);
-        since = printed === undefined ? undefined : (since ?? monotonic());
-        if (printed === undefined || since === undefined) return { notYet: 'it accepts no connections yet' };
-        const isFirst = mayBeFirstServer(readStarting(printed)) && monotonic() - since < LONGEST_SET_UP;
-        return isFirst ? { notYet: 'its first start is not over' } : { done: undefined };
-      };
-      return waitUntil(`the database server of ${name}`, look, { limit, blame: 'finding' });
-    }),
-  );
-};
+): Promise<void> {
+  await Promise.all(services.map((service) => awaitServer(swarm, service, limit)));
+}
+
+async function awaitServer(swarm: Swarm, service: RunningService, limit: Seconds): Promise<void> {
+  let since: number | undefined;
+  let nextLook = monotonic() + BETWEEN_LOOKS;
+  const look = async (): Promise<Answer<DrillError | undefined>> => {
+    const printed = await swarm.execInTask(service.fullName, ['sh', '-c', ASK]).catch(() => undefined);
+    since = printed === undefined ? undefined : (since ?? monotonic());
+    if (printed !== undefined && since !== undefined) {
+      const isFirst = mayBeFirstServer(readStarting(printed)) && monotonic() - since < LONGEST_SET_UP;
+      return isFirst ? { notYet: 'its first start is not over' } : { done: undefined };
+    }
+    // A server that refuses its files runs for a moment first. One that still runs may be replaying its log, and be unhealthy meanwhile.
+    if (monotonic() >= nextLook) {
+      nextLook = monotonic() + 1;
+      const { running } = await readLives(swarm, service.fullName);
+      const crash = running ? undefined : await findCrash(swarm, [service]);
+      if (crash) return { done: crash };
+    }
+    return { notYet: 'it accepts no connections yet' };
+  };
+  const crash = await waitUntil(`the database server of ${service.name}`, look, { limit, blame: 'finding' });
+  if (crash) throw crash;
+}
 
 /** A server that looks like a first one for longer is the one that stays. */
 const LONGEST_SET_UP = seconds(60);

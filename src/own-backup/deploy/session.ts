@@ -45,7 +45,17 @@ export interface Session extends Stacks {
   readonly fromStore?: StoredTarget[] | undefined;
   /** Single files that are mounted, and restored by the drill. */
   readonly restoredFiles?: readonly string[];
+  /** Set on a real machine, where the user's files are deployed as they are. Default: those of the lab. */
+  readonly deployment?: Deployment;
+  readonly composeUp?: ComposeUp | undefined;
 }
+
+/** Runs `docker compose up` for these services, and those that they depend on. Returns what it has printed if it failed, and else undefined. */
+export type ComposeUp = (
+  stack: StackFacts,
+  mode: '--detach' | '--no-start',
+  services: readonly ServiceFacts[],
+) => Promise<string | undefined>;
 
 /** How the services of a session come to run. */
 export interface Deployment {

@@ -6,6 +6,7 @@ import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { listListeners } from '../deploy/listening.ts';
 import { readLives } from '../deploy/lives.ts';
+import type { ContainerInspection } from '../../lab/engine/api.ts';
 
 /** A port of a service. */
 export interface Endpoint {
@@ -23,12 +24,12 @@ export interface Page {
 /** Reads path and headers, which may have a token, from its input. Prints the status, then the page. Accepts any certificate: it is for production's name. */
 const GET = `
 import http.client, json, ssl, sys
-scheme, port = sys.argv[1:]
+scheme, port, address = sys.argv[1:]
 path, headers = json.load(sys.stdin.buffer)
 if scheme == "https":
-    client = http.client.HTTPSConnection("127.0.0.1", int(port), timeout=10, context=ssl._create_unverified_context())
+    client = http.client.HTTPSConnection(address, int(port), timeout=10, context=ssl._create_unverified_context())
 else:
-    client = http.client.HTTPConnection("127.0.0.1", int(port), timeout=10)
+    client = http.client.HTTPConnection(address, int(port), timeout=10)
 client.request("GET", path, headers={name: value.encode() for name, value in headers})
 answer = client.getresponse()
 print(answer.status, flush=True)
@@ -36,9 +37,9 @@ sys.stdout.buffer.write(answer.read(1 << 20))`;
 
 const CONNECT = `
 import socket, sys
-socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=10).close()`;
+socket.create_connection((sys.argv[2], int(sys.argv[1])), timeout=10).close()`;
 
-/** Runs the program where 127.0.0.1 is the node of the service, or its container. @throws DrillError `no-answer` */
+/** Runs the program in the network of the service's node, or of its container, with the address as its last argument. @throws DrillError `no-answer` */
 async function runNextTo(
   swarm: Swarm,
   endpoint: Endpoint,
@@ -47,11 +48,25 @@ async function runNextTo(
 ): Promise<string> {
   const { node, id } = await swarm.taskContainer(endpoint.service.fullName);
   const network = endpoint.isPublished ? 'host' : (`container:${id}` as const);
-  const ended = await outputOf(await node.startTool({ argv: ['python3', '-c', ...argv], network, input }));
+  const address = endpoint.isPublished
+    ? addressOfPort(await node.engine.containers.inspect(id), endpoint.port)
+    : LOCAL;
+  const ended = await outputOf(
+    await node.startTool({ argv: ['python3', '-c', ...argv, address], network, input }),
+  );
   if (ended.exitCode === 0) return ended.stdout;
   const reason =
     lastLine(ended.stderr)?.replace(/^\w*(Error|Exception|timeout): (\[Errno -?\d+\] )?/, '') ?? 'no answer';
   throw new DrillError(reason, { code: 'no-answer', blame: 'finding', node: node.name });
+}
+
+const LOCAL = '127.0.0.1';
+
+/** On a real machine, a project may publish a port on one address only. */
+function addressOfPort({ NetworkSettings }: ContainerInspection, port: number): string {
+  const bindings = Object.values(NetworkSettings.Ports ?? {}).flatMap((all) => all ?? []);
+  const { HostIp = '' } = bindings.find(({ HostPort }) => Number(HostPort) === port) ?? {};
+  return ['', '0.0.0.0', '::'].includes(HostIp) ? LOCAL : HostIp;
 }
 
 interface Request {

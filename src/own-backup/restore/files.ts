@@ -1,5 +1,4 @@
 // Puts files of a backup into a volume or a directory of a node, and compares what has arrived with what the store lists.
-import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import { fileCounter } from '../../contents/count-files.ts';
@@ -44,10 +43,8 @@ export async function createDestination(
 }
 
 /** Where its files are on this machine, if the lab's disks are. */
-export function localDirectory({ swarm, node, name }: Volume): string | undefined {
-  const disk = name.startsWith('/') ? undefined : swarm.site.localDisk(node.volume);
-  return disk && join(disk, 'volumes', name, '_data');
-}
+export const localDirectory = ({ swarm, node, name }: Volume): string | undefined =>
+  swarm.localDirectory(node, name);
 
 /** A tool restores by itself where the lab's disks are on this machine: it keeps more than a tar, and says what it could not restore. */
 export async function fill(volume: Volume, item: StoredItem): Promise<void> {
@@ -87,6 +84,8 @@ export interface Arrived {
 
 /** Prints what `compareListing` reads. */
 export const LIST = ['-mindepth', '1', '-printf', '%y %s %U %G %m %P\\0'];
+/** The same for a single file. */
+export const LIST_FILE = ['-maxdepth', '0', '-printf', '%y %s %U %G %m %f\\0'];
 const TYPES: Readonly<Record<string, StoredEntry['type']>> = { f: 'file', d: 'directory', l: 'symlink' };
 
 function readEntry(line: string): StoredEntry {

@@ -83,17 +83,39 @@ async function hasFiles(
   return compared > 0 && differences.length === 0;
 }
 
+interface RestoreOptions {
+  readonly onArtifact: OnArtifact;
+  /** How long database servers may take to start. */
+  readonly limit: Seconds;
+  /** Is awaited as soon as the files of an entry have arrived. */
+  readonly onFiles?: (name: string, entry: RestoredEntry) => Promise<void>;
+  /** Is awaited when all files are there, before the first service starts. */
+  readonly beforeServers?: () => Promise<unknown>;
+}
+
+/** Restores the data, and then starts all services. */
+export async function restoreStacks(
+  session: Session,
+  found: FoundInStores,
+  options: RestoreOptions,
+): Promise<RestoredData> {
+  const data = await restoreData(session, found, options);
+  await startOthers(session, options.limit);
+  return data;
+}
+
+export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
+  step('let the other services start', () => deploymentOf(session).release(limit));
+
 /**
  * 1. Restores tonight's parts.
  * 2. Creates what the files call external, and deploys them with every service held back; meanwhile fills volumes and directories.
- * 3. Brings back the data of the servers.
- * 4. Starts everything else.
- * @param options.limit how long database servers may take to start
+ * 3. Brings back the data of the servers, which run afterwards.
  */
-export async function restoreStacks(
+export async function restoreData(
   session: Session,
   { stored, externals, swarm }: FoundInStores,
-  { onArtifact, limit }: { readonly onArtifact: OnArtifact; readonly limit: Seconds },
+  { onArtifact, limit, onFiles, beforeServers }: RestoreOptions,
 ): Promise<RestoredData> {
   const entries = new Map<string, RestoredEntry>();
   const servers: StoredTarget<DumpTarget>[] = [];
@@ -120,7 +142,9 @@ export async function restoreStacks(
       filling.set(
         target.source,
         step(`restore ${name}`, async () => {
-          entries.set(name, { ...(await putFiles(session, { ...one, target })), kind: 'files' });
+          const entry = { ...(await putFiles(session, { ...one, target })), kind: 'files' } as const;
+          entries.set(name, entry);
+          await onFiles?.(name, entry);
         }),
       );
     else if (target.kind === 'load') loads.push({ ...one, target });
@@ -142,9 +166,9 @@ export async function restoreStacks(
     deployment.deploy(externals, lacking),
   );
   const [differences] = await Promise.all([deploying, ...filling.values()]);
+  await beforeServers?.();
 
   const { entries: ofServers, started } = await fillServers(session, { dumps: servers, loads }, limit);
-  await step('let the other services start', () => deployment.release(limit));
   return {
     entries: new Map([...entries, ...ofServers]),
     differences: [...differences, ...startedEarly(started, session)],

@@ -7,7 +7,9 @@ import { countFiles } from '../../contents/count-files.ts';
 import type { StoredFile, StoredItem } from '../../store/store.ts';
 import { homeOf, type Session } from '../deploy/session.ts';
 import type { FilesTarget } from '../drill-file/targets.ts';
-import { type Arrived, compareArrived } from './files.ts';
+import { type Arrived, compareListing, LIST_FILE } from './files.ts';
+import { outputOrThrow } from '../../containers/sidecar.ts';
+import { runAsRoot } from '../../containers/volume.ts';
 
 /** Puts it on the node of its services, and compares it there. */
 export async function putMountedFile(
@@ -17,10 +19,26 @@ export async function putMountedFile(
   stored: StoredFile,
 ): Promise<Arrived> {
   const node = homeOf(session, services);
-  await node.exec(['tar', '-x', '-C', '/'], { input: tarOfFile(source, item, stored) });
   const folder = { swarm: session.swarm, node, name: posix.dirname(source) };
-  const entries = [{ ...stored, path: posix.basename(source) }];
-  return { ...(await compareArrived(folder, entries)), counted: countFiles(entries), tops: undefined };
+  const path = posix.basename(source);
+  const entries = [{ ...stored, path }];
+  const argv = [
+    'sh',
+    '-ec',
+    'tar --extract --directory=/volume; find "$@"',
+    'sh',
+    `/volume/${path}`,
+    ...LIST_FILE,
+  ];
+  const ended = await runAsRoot(folder, '/volume', argv, {
+    input: tarOfFile(path, item, stored),
+    read: (listing) => compareListing(listing, entries),
+  });
+  return {
+    ...outputOrThrow('tar', node, 'not-unpacked', ended),
+    counted: countFiles(entries),
+    tops: undefined,
+  };
 }
 
 /** Returns a tar with the file at this path. The stream fails as the store does. */

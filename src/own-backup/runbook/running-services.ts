@@ -5,7 +5,8 @@ import type { Swarm } from '../../swarm/swarm.ts';
 import type { MountFacts, PortFacts } from '../compose/facts.ts';
 import { commandOf, textsOf } from '../compose/raw.ts';
 import type { Service } from '../compose/service.ts';
-import { listOwn, serviceOf } from '../deploy/containers.ts';
+import { listOwn } from '../deploy/containers.ts';
+import { serviceOf } from '../../swarm/service/containers.ts';
 
 export interface Started {
   /** Of its stack, or of its project in `docker compose`; empty for a service or container that was started by itself. */

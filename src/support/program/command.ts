@@ -6,6 +6,7 @@ import { knowNames } from '../redaction/names.ts';
 import { adviceIn, commandName, commandReason } from './command-reason.ts';
 import { hasRefused } from './machine-failure.ts';
 import { DrillError } from '../errors.ts';
+import { noteChild } from './children.ts';
 
 export interface CommandOptions extends Pick<
   Options,
@@ -35,6 +36,7 @@ export async function runProgram(
       ...(rest.input === undefined ? {} : { stdin: 'pipe' }),
     });
     endIf(running, isHopeless);
+    if (rest.detached !== true) noteChild(running);
     const { stdout, stderr } = await running;
     if (typeof stderr === 'string') onWarnings?.(stderr);
     return typeof stdout === 'string' ? stdout : '';
@@ -71,6 +73,7 @@ export function streamProgram(
     buffer: { stdout: false },
   });
   endIf(running, isHopeless);
+  noteChild(running);
   const { stdin, stdout } = running;
   // Not a pipe through a second stream: that takes twice as long for the gigabytes of a volume.
   const output = new Readable({

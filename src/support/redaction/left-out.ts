@@ -52,7 +52,7 @@ export const listLeftOut = (drill = ''): LeftOut[] =>
   [...new Set([drill, ''])].flatMap((name) => [...(kept.get(name)?.values() ?? [])].reverse());
 
 /** Without the passwords that the drill knows, and without what a terminal would take for a command. */
-const forTerminal = (said: string): string =>
+export const forTerminal = (said: string): string =>
   redactPasswords(withoutAnySecret(stripVTControlCharacters(said))).replaceAll(/\p{Cc}/gu, ' ');
 
 /** @param shown the same line with `…` in place of some parts */

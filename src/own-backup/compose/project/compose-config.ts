@@ -45,19 +45,35 @@ export async function readConfig(files: ProjectFiles, options: ConfigOptions): P
 /** Compose gets no other variable of this process: a drill reads the same on each machine. */
 const OF_MACHINE = ['PATH', 'HOME', 'DOCKER_CONFIG'];
 
-async function runConfig({ folder, files, areNamed }: ProjectFiles, { name, env }: ConfigOptions) {
+/** @param env the values of the drill file */
+export const environmentIn = (
+  folder: string,
+  env: ConfigOptions['env'],
+): Record<string, string | undefined> => ({
+  ...Object.fromEntries(OF_MACHINE.map((one) => [one, process.env[one]])),
+  PWD: folder,
+  ...env,
+});
+
+/** Returns the options of `docker compose` that select the project in its folder. */
+export const optionsOf = ({ files, areNamed }: ProjectFiles, name: string | undefined): string[] => [
+  ...(name === undefined ? [] : ['--project-name', name]),
+  ...(areNamed ? files.flatMap((file) => ['--file', file]) : []),
+];
+
+async function runConfig(files: ProjectFiles, { name, env }: ConfigOptions) {
   const [program, ...words] = await findCompose();
-  const options = [
-    ...(name === undefined ? [] : ['--project-name', name]),
-    ...(areNamed ? files.flatMap((file) => ['--file', file]) : []),
-  ];
   let warnings = '';
-  const printed = await runProgram(program, [...words, ...options, 'config', '--format', 'json'], {
-    cwd: folder,
-    extendEnv: false,
-    env: { ...Object.fromEntries(OF_MACHINE.map((one) => [one, process.env[one]])), PWD: folder, ...env },
-    onWarnings: (text) => (warnings = text),
-  });
+  const printed = await runProgram(
+    program,
+    [...words, ...optionsOf(files, name), 'config', '--format', 'json'],
+    {
+      cwd: files.folder,
+      extendEnv: false,
+      env: environmentIn(files.folder, env),
+      onWarnings: (text) => (warnings = text),
+    },
+  );
   return {
     config: mapTexts(JSON.parse(printed), (text) => text.replaceAll('$$', '$')) as Fields,
     unset: unsetIn(warnings),

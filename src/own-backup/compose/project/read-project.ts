@@ -6,7 +6,7 @@ import { type Fields, fieldsOf, isFields, listOf, textOf, textsOf } from '../raw
 import { namesIn, readObjects, requireFiles } from '../read-stack.ts';
 import { describeServices, readService, type Service } from '../service.ts';
 import { readText } from '../../../support/read-text.ts';
-import { type ComposeConfig, readConfig } from './compose-config.ts';
+import { type ComposeConfig, optionsOf, readConfig } from './compose-config.ts';
 import { readBuild } from './dockerfile.ts';
 import {
   envFilesIn,
@@ -77,7 +77,13 @@ export async function readComposeProject(
     ...objects,
     variables,
     problems: notes.problems,
-    project: { config, values },
+    project: {
+      folder: found.folder,
+      options: optionsOf(found, name),
+      foundFiles: found.areNamed ? [] : found.files,
+      config,
+      values,
+    },
   };
 }
 

@@ -3,7 +3,7 @@ import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { type Fields, fieldsOf, listOf, textOf } from '../../compose/raw.ts';
 import type { AddedVolumes } from '../../drill-file/targets.ts';
 import { replacedVolume } from '../adapt.ts';
-import { SERVICE_LABEL } from '../containers.ts';
+import { SERVICE_LABEL } from '../../../swarm/service/containers.ts';
 import { adaptNetworks } from './adapt-networks.ts';
 import { withoutMachine } from './without-machine.ts';
 

@@ -7,7 +7,8 @@ import type { Node } from '../../../swarm/node/node.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { composeReason } from '../../compose/project/compose-config.ts';
 import { type Fields, isFields } from '../../compose/raw.ts';
-import { listOwn, serviceOf } from '../containers.ts';
+import { listOwn } from '../containers.ts';
+import { serviceOf } from '../../../swarm/service/containers.ts';
 import { externalNetworksOf, type ReadValue } from '../externals.ts';
 import { copyFiles, createBindSources } from '../host-files.ts';
 import { type Deployment, servicesOf, type Session, servicesToStart } from '../session.ts';
@@ -41,7 +42,7 @@ export const projectDeployment = (session: Session): Deployment => ({
     // In the order of the drill file: one may need a network of another.
     for (const stack of session.stacks) {
       const own = stack.services.filter((service) => released.includes(service));
-      await startServices(session.swarm, stack, own, limit);
+      await startServices(session, stack, own, limit);
     }
   },
 

@@ -10,6 +10,7 @@ import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { listOwn } from '../containers.ts';
 import { type ContainerState, readState } from './container-state.ts';
 import { nodeOfProjects, runCompose } from './run-compose.ts';
+import type { ComposeUp, Session } from '../session.ts';
 
 /** For a service that keeps crashing while others wait for it. */
 const PATIENCE = minutes(1);
@@ -22,18 +23,19 @@ const BETWEEN_LOOKS_MS = 2000;
  * @throws DrillError `compose-failed` if Compose has created no container for one of them
  */
 export async function startServices(
-  swarm: Swarm,
+  session: Session,
   stack: StackFacts,
   services: readonly ServiceFacts[],
   limit: Seconds,
 ): Promise<void> {
+  const { swarm } = session;
   const end = monotonic() + limit;
   // Compose gives up all services when one fails. The others get another turn.
   for (let left = services; left.length > 0 && monotonic() < end;) {
     const names = left.map(({ name }) => name);
     const output = await step(
       `start ${names.join(', ')}`,
-      () => composeUp(swarm, stack, left, end),
+      () => upUntil(session, stack, left, end),
       operatorCommand(nodeOfProjects(swarm), `docker compose -p ${stack.name} up -d ${names.join(' ')}`),
     );
     if (output === undefined) return;
@@ -51,23 +53,28 @@ export async function startServices(
 
 /** Returns the container of a service, which does not start. @throws DrillError `compose-failed` */
 export async function createContainer(
-  swarm: Swarm,
+  session: Session,
   stack: StackFacts,
-  { name, fullName }: ServiceFacts,
+  service: ServiceFacts,
 ): Promise<ContainerInspection> {
-  const { engine } = nodeOfProjects(swarm);
-  const output = await runCompose(swarm, stack, [
-    'up',
-    '--no-start',
-    '--no-recreate',
-    '--pull',
-    'never',
-    name,
-  ]);
-  const [container] = await listOwn(engine, fullName);
+  const { engine } = nodeOfProjects(session.swarm);
+  const output = await composeUpOf(session)(stack, '--no-start', [service]);
+  const [container] = await listOwn(engine, service.fullName);
   if (!container) throw notStarted(output ?? '');
   return engine.containers.inspect(container.Id);
 }
+
+const composeUpOf = ({ swarm, composeUp }: Session): ComposeUp =>
+  composeUp ??
+  ((stack, mode, services) =>
+    runCompose(swarm, stack, [
+      'up',
+      mode,
+      '--no-recreate',
+      '--pull',
+      'never',
+      ...services.map(({ name }) => name),
+    ]));
 
 const notStarted = (output: string): Error =>
   labFailure(`docker compose up: ${lastLine(output) ?? 'it failed'}`, { code: 'compose-failed', output });
@@ -78,18 +85,20 @@ const readStates = async (swarm: Swarm, { services }: StackFacts): Promise<Map<s
 const STOPPED = 'it was stopped';
 
 /** Returns as `runCompose`, or `STOPPED`. @param end on the monotonic clock */
-async function composeUp(
-  swarm: Swarm,
+async function upUntil(
+  session: Session,
   stack: StackFacts,
   services: readonly ServiceFacts[],
   end: number,
 ): Promise<string | undefined> {
   const over = new AbortController();
   const signal = AbortSignal.any([currentSignal(), over.signal]);
-  const words = ['up', '--detach', '--no-recreate', '--pull', 'never', ...services.map(({ name }) => name)];
-  const hopeless = untilHopeless(swarm, services, end, signal).then(() => STOPPED);
+  const hopeless = untilHopeless(session.swarm, services, end, signal).then(() => STOPPED);
   try {
-    return await Promise.race([withSignal(signal, () => runCompose(swarm, stack, words)), hopeless]);
+    return await Promise.race([
+      withSignal(signal, () => composeUpOf(session)(stack, '--detach', services)),
+      hopeless,
+    ]);
   } finally {
     over.abort();
   }

@@ -54,12 +54,13 @@ export async function runBeforeStart(
 
 /** @returns `spec`: of a service of the swarm, whose secrets and configs are no mounts */
 async function readSettings(
-  { swarm, stacks }: Session,
+  session: Session,
   service: ServiceFacts,
 ): Promise<{ readonly settings: ContainerSpec; readonly spec?: ServiceSpec }> {
+  const { swarm, stacks } = session;
   const project = stacks.find(({ name }) => name === service.inProject?.project);
   if (project) {
-    const { Id, Config, HostConfig } = await createContainer(swarm, project, service);
+    const { Id, Config, HostConfig } = await createContainer(session, project, service);
     const { Image, User, WorkingDir, Hostname, Env } = Config;
     const mounts = { VolumesFrom: [Id], CapAdd: HostConfig.CapAdd as string[] };
     return { settings: { Image, User, WorkingDir, Hostname, Env, HostConfig: mounts } };

@@ -19,8 +19,10 @@ test.for([
 ] as const)('%s', ([message, shown]) => expect(ownWordsOf([stack])(message)).toBe(shown));
 
 test('a project has a machine, and a stack has nodes', () => {
-  expect(ownWordsOf([{ ...stack, project: { config: {}, values: {} } }])('start manager-1')).toBe(
-    'start the machine',
-  );
+  expect(
+    ownWordsOf([{ ...stack, project: { folder: '', options: [], foundFiles: [], config: {}, values: {} } }])(
+      'start manager-1',
+    ),
+  ).toBe('start the machine');
   expect(ownWordsOf([stack])('start manager-1')).toBe('start manager-1');
 });
