@@ -64,6 +64,7 @@ const ROOMS = [
   'verify',
   'export',
   'vitest',
+  'realRestore',
 ];
 
 /**
@@ -127,6 +128,10 @@ const LAYERS = {
     may: ['support', 'model', 'drill', 'report', 'evidence', 'evidenceFormat', 'history', 'nights', 'verify'],
   },
   vitest: { at: 'src/vitest', may: ['support', 'model', 'drill', 'report'] },
+  realRestore: {
+    at: 'src/real-restore',
+    may: [...BELOW_OWN_BACKUP, ...OWN_BACKUP_ROOMS, 'ownBackup', 'report', 'history'],
+  },
   terminal: { at: 'src/terminal', may: ROOMS },
   runner: { at: 'src/runner', may: [...ROOMS, 'terminal', 'loader', 'build', 'entry'] },
   cli: { at: 'src/cli', may: [...ROOMS, 'terminal', 'runner', 'loader', 'build', 'entry'] },

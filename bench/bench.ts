@@ -17,6 +17,7 @@ import { restore } from './restore.ts';
 import { stored } from './stored.ts';
 import { watch } from './watch.ts';
 import { swarm } from './swarm.ts';
+import { realRestore } from './real-restore.ts';
 
 const PARTS: Readonly<Record<string, (lab: Lab) => Promise<void>>> = {
   swarm,
@@ -36,11 +37,12 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   commits,
   growth,
   parts,
+  'real-restore': realRestore,
   watch,
 };
 
 /** They measure no speed, need to be told against what, or take half an hour. */
-const ONLY_BY_NAME = ['application', 'copies', 'commits', 'growth', 'parts', 'watch'];
+const ONLY_BY_NAME = ['application', 'copies', 'commits', 'growth', 'parts', 'real-restore', 'watch'];
 
 /** Runs the parts of these names; without names all but `ONLY_BY_NAME`. @throws DrillError `usage` for a name that no part has */
 export async function bench(names: readonly string[]): Promise<void> {

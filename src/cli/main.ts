@@ -13,6 +13,7 @@ const COMMANDS: Commands = {
   open: async () => (await import('./commands/open.ts')).openSubcommand,
   init: async () => (await import('./commands/init.ts')).initSubcommand,
   validate: async () => (await import('./commands/validate.ts')).validateSubcommand,
+  restore: async () => (await import('./commands/restore.ts')).restoreSubcommand,
   accept: async () => (await import('./commands/accept.ts')).acceptSubcommand,
   report: async () => (await import('./commands/report.ts')).reportSubcommand,
   attest: async () => (await import('./commands/evidence/attest.ts')).attestSubcommand,
@@ -39,6 +40,7 @@ Examples:
   swarm-drill list                      list the drills
   swarm-drill run                       run every drill and write reports/latest/index.html
   swarm-drill run shop --keep           run the drill "shop" and keep its lab for inspection
+  swarm-drill restore shop              restore its backup for real, on this machine
   swarm-drill doctor                    check what this machine can run
   swarm-drill clean                     remove what killed runs left in the engine
 

@@ -154,6 +154,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly inParts?: readonly string[];
       /** Set if it restores a project of `docker compose`. */
       readonly isProject?: true;
+      /** The command that does the same restore on a real engine, if there is one. */
+      readonly restoreCommand?: string;
       /** Set in a run with `--shard`. */
       readonly shard?: ShardFact;
       /** UTC. */

@@ -29,6 +29,8 @@ import { DEFAULT_TAGS } from './tags.ts';
 import { collectLogs } from './teardown.ts';
 import type { Writer } from './writes/writer.ts';
 import { noteServiceLogs } from './service-logs.ts';
+import { commandLine } from '../support/program/shell.ts';
+import { programFrom } from '../support/project.ts';
 
 /** Acknowledged writes before the backup, in addition to the sentinel. */
 const EARLY_WRITES = 10;
@@ -89,6 +91,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     rerunCommand: options.rerunCommand,
     tags: plan.tags ?? DEFAULT_TAGS,
     ...('find' in plan && { stored: true as const }),
+    ...(plan.isRestorable && { restoreCommand: restoreCommandOf(drill.name, options.at) }),
     ...(plan.inParts && { inParts: plan.inParts }),
     ...(plan.isProject && { isProject: true }),
     ...(options.at !== undefined && { earlier: options.at }),
@@ -97,6 +100,9 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     pid: process.pid,
   });
 }
+
+const restoreCommandOf = (drill: string, at: string | undefined): string =>
+  `${programFrom(process.cwd())} ${commandLine(['restore', drill, ...(at === undefined ? [] : ['--at', at])])}`;
 
 /** Opens the site and the vault, and starts the swarm. */
 export async function provision(run: RunContext<Plan>) {

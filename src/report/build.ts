@@ -75,6 +75,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         ...(plan.earlier !== undefined && { earlier: plan.earlier }),
         ...(newestFiles.length > 0 && { newestFiles }),
         ...(plan.isProject && { isProject: true }),
+        ...(plan.restoreCommand !== undefined && { restoreCommand: plan.restoreCommand }),
         ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),
       },
     }),

@@ -141,6 +141,7 @@ export const Report = z.object({
         .optional()
         .describe('time of the newest file of each restored folder'),
       isProject: z.literal(true).optional().describe('set for a project of docker compose'),
+      restoreCommand: z.string().optional().describe('command that does the same restore on a real engine'),
       inParts: z.array(z.string()).optional().describe('the entries of which only a part is restored'),
       parts: z.array(PartFact).optional().describe('of those of them that the drill got to'),
     })

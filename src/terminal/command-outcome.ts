@@ -9,6 +9,8 @@ import { EXIT } from './exit-codes.ts';
 import { onInterrupt } from './interrupt.ts';
 import { LineView } from './line-view.ts';
 import { ProgressTracker } from './progress-tracker.ts';
+import type { Audience } from './audience.ts';
+import type { LastTimes } from './last-times.ts';
 
 const POLL_INTERVAL_MS = 500;
 
@@ -51,7 +53,7 @@ export async function runCommand<T>(
 }
 
 /** Turns errors of the file system and of an engine's API into DrillErrors: a stack of this program does not explain them. */
-function asDrillError(error: unknown): unknown {
+export function asDrillError(error: unknown): unknown {
   const explained = explainSystemError(error);
   if (explained !== error)
     return new DrillError(reasonOf(explained), {
@@ -71,9 +73,12 @@ function errorFacts(error: unknown): object {
 }
 
 /** Prints a line when a step ends, and when a wait gets long, as a run of drills does. */
-function followSteps(name: string): TraceSink & Disposable {
-  const view = new LineView(console.error);
-  const tracker = new ProgressTracker(name);
+export function followSteps(
+  name: string,
+  { last, audience }: { readonly last?: LastTimes | undefined; readonly audience?: Audience } = {},
+): TraceSink & Disposable {
+  const view = new LineView(console.error, undefined, audience);
+  const tracker = new ProgressTracker(name, last);
   const show = (event: JournalEvent): void => view.onEvent(tracker, event);
   const timer = setInterval(() => view.onTick([tracker]), POLL_INTERVAL_MS).unref();
   return {

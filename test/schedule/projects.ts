@@ -79,6 +79,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   stores: { when: 'change', files: ['stores/*'], workers: 1 },
   // A real DokuWiki: its good backup, and a damaged one.
   applications: { when: 'change', files: ['applications/*'], workers: 1 },
+  // `swarm-drill restore` of a small project on a new machine.
+  restore: { when: 'change', files: ['restore/*'], workers: 1 },
   // Runs that nobody watches: killed or lost; notifications.
   nights: { when: 'change', files: ['nights/**/*'], workers: 2, limit: 120 },
   'smoke-drills': {
@@ -116,6 +118,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   },
   // What docs/reference/swarm-facts.md states, on each engine version.
   facts: { when: 'thursday', files: ['facts/**/*'], workers: 2, lab: 'open-versions-lab' },
+  // Real restores: of Gitea, of a swarm, over ssh, onto data, and with kills and full disks.
+  'restore-more': { when: ['wednesday', 'thursday'], files: ['restore/more/*'], workers: 1 },
   // What else can be wrong with the shop's backup, a drill for each.
   'own-backup-more': { when: 'friday', files: ['own-backup/more/**/*'], workers: 1 },
   // Dumps and archives with options that a seed draws; each must come back as with its own tool.

@@ -1,7 +1,7 @@
 // Which ports of a kept drill are opened: those that are published, those that a proxy's label names, and those that somebody asks for.
 import type { ContainerSummary, Labels, ServiceInspection } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
-import { serviceOf } from '../../own-backup/deploy/containers.ts';
+import { serviceOf } from '../../swarm/service/containers.ts';
 import { portsOfProxy } from '../../own-backup/expect/proposal.ts';
 import { usage } from '../../support/errors.ts';
 

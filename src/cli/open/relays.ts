@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { PassThrough } from 'node:stream';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { startTool, type ToolOptions } from '../../lab/tool-container.ts';
-import { serviceOf } from '../../own-backup/deploy/containers.ts';
+import { serviceOf } from '../../swarm/service/containers.ts';
 import { orTimedOut } from '../../support/abort.ts';
 import { seconds } from '../../support/clock.ts';
 import type { KeptDrill } from './find-kept.ts';

@@ -5,7 +5,7 @@ import type { Verdict } from '../../drill/verdict/verdict.ts';
 export type Sign = ReturnType<typeof createSign>;
 
 /** @param tone CSS class, and which of the marks is drawn */
-const createSign = (tone: 'good' | 'bad' | 'open', word: string) => ({
+export const createSign = (tone: 'good' | 'bad' | 'open', word: string) => ({
   word,
   tone,
   good: tone === 'good',

@@ -15,6 +15,7 @@ import { buildRecovery } from './recovery-view.ts';
 import { buildRehearsal } from './rehearsal-view.ts';
 import { buildRunbook } from './runbook-view.ts';
 import { buildWaterfall } from './timeline-view.ts';
+import type { CheckResult } from '../../../model/check.ts';
 
 export function buildDrillView(report: Report) {
   const { environment, topologies, topology } = report;
@@ -38,7 +39,8 @@ export function buildDrillView(report: Report) {
     },
     recovery: buildRecovery(report),
     rehearsals: (report.runbooks ?? []).map((runbook, index) => buildRehearsal(runbook, index + 1)),
-    runbook: buildRunbook(report),
+    restoreCommand: report.stored?.restoreCommand,
+    runbook: report.stored?.restoreCommand === undefined ? buildRunbook(report) : null,
     runbookTitle: report.runbooks ? "The drill's commands" : 'Runbook',
     availability: buildAvailability(report),
     timeline: buildWaterfall(report),
@@ -93,7 +95,7 @@ const listOpen = ({ coverage, checks }: Report) => [
 const ORDER = { fail: 0, unproven: 1, pass: 2 };
 
 /** Sorts failures first, then unproven checks; required checks before the others. */
-const buildChecks = ({ checks }: Report) =>
+export const buildChecks = ({ checks }: { readonly checks: readonly CheckResult[] }) =>
   checks
     .toSorted((a, b) => ORDER[a.result] - ORDER[b.result] || Number(b.required) - Number(a.required))
     .map((check) => ({

@@ -1,0 +1,52 @@
+// swarm-drill restore: does on a real engine what the drill rehearses in its lab.
+import { Command, Option } from 'commander';
+import { DEFAULT_REPORTS } from '../../support/project.ts';
+import type { RestoreOptions } from '../restore/run-restore.ts';
+import { offlineOption, redactOption, repeated } from './options.ts';
+import { managerOptions } from './swarm/swarm-manager.ts';
+
+const more = `
+Examples:
+  swarm-drill restore shop --dry-run               show the plan, and change nothing
+  swarm-drill restore shop                         restore on this machine
+  swarm-drill restore shop --engine ssh://me@new   restore on another one
+
+It never removes or overwrites data, and the same command goes on after an interruption. docs/restore.md has the steps.
+
+Exit codes: 0 restored, 1 a check failed or the backup does not restore, 2 not finished or not proven, 64 refused, and nothing has changed, 75 another restore runs.`;
+
+export const restoreSubcommand = new Command('restore')
+  .description('restore the backup of a drill for real: fill volumes and databases, and start the services')
+  .argument('<drill>', 'name of a drill of your own backup, or the path of its file')
+  .option(
+    '--engine <host>',
+    'the engine to restore on: ssh://user@host, unix://…, or a docker context (default: that of the docker CLI)',
+  )
+  .option('--at <day or name>', 'restore an older backup: the last one until this day or time, or a snapshot')
+  .option('--dry-run', 'show the plan, and end')
+  .option('--yes', 'do not ask')
+  .option('--set-aside', 'stop what runs there, keep its data under other names, and print the way back')
+  .option('--print-env', "only print the variables of the drill's `env` for a shell, with their passwords")
+  .option('--reports <directory>', 'where the reports of the drills are', DEFAULT_REPORTS)
+  .addOption(offlineOption())
+  .addOption(redactOption())
+  .optionsGroup('For a swarm:')
+  .addOption(
+    new Option('--node <host>', 'the engine of another node, as for --engine (repeatable)').argParser(
+      repeated(String),
+    ),
+  )
+  .option('--address-is-free', 'as for `swarm restore`')
+  .option('--new-unlock-key-file <file>', 'as for `swarm restore`')
+  .addHelpText('after', more)
+  .action(async (name: string, options: RestoreOptions) => {
+    const { runRestore } = await import('../restore/run-restore.ts');
+    await runRestore(name, options);
+  });
+
+for (const option of managerOptions({
+  why: " for the swarm's state",
+  limit: 'how long the engine may take to stop and to start (default: 2)',
+}))
+  if (!restoreSubcommand.options.some(({ long }) => long === option.long))
+    restoreSubcommand.addOption(option);

@@ -1,0 +1,25 @@
+// The question before a real restore.
+import { createInterface } from 'node:readline/promises';
+import type { Plan } from '../../real-restore/plan/plan.ts';
+import { usage } from '../../support/errors.ts';
+import { currentSignal } from '../../support/trace.ts';
+
+/** @throws DrillError `usage` unless somebody at a terminal types yes */
+export async function requireYes({ job, placement }: Plan): Promise<void> {
+  if (!process.stdin.isTTY)
+    throw usage(
+      'there is no terminal to ask at',
+      'Read the plan, and add --yes to carry it out. Nothing was changed.',
+    );
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  // Ctrl-C and Ctrl-D close it.
+  const closed = new Promise<string>((done) => terminal.once('close', () => done('')));
+  const question = `Restore ${job.name} on ${placement.machines.map(({ name }) => name).join(', ')}? Type yes: `;
+  const answer = await Promise.race([
+    terminal.question(question, { signal: currentSignal() }).catch(() => ''),
+    closed,
+  ]);
+  terminal.close();
+  if (!/^y(?:es)?$/i.test(answer.trim()))
+    throw usage('the answer was not yes', 'Nothing of this plan was carried out.');
+}

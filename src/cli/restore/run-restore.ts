@@ -1,0 +1,125 @@
+// Connects a real restore to the person who has started it: the question, Ctrl-C, the progress, the report and the exit code.
+import { readLastResults } from '../../history/drill-history.ts';
+import { withProgress } from '../../lab/progress.mjs';
+import { readOf } from '../../own-backup/backup-drill.ts';
+import type { WithManager } from '../../real-restore/change/swarm-state.ts';
+import type { Outcome } from '../../real-restore/outcome/outcome.ts';
+import { type TimedStep, writeReport } from '../../real-restore/outcome/report.ts';
+import { restoreForReal, type RestoreRequest } from '../../real-restore/restore.ts';
+import { selectDrills } from '../../runner/select/drill-files.ts';
+import { DrillError, hintOf, labFailure, reasonOf, usage } from '../../support/errors.ts';
+import { endChildrenWithThisProcess } from '../../support/program/children.ts';
+import { withTrace } from '../../support/trace.ts';
+import { asDrillError } from '../../terminal/command-outcome.ts';
+import { EXIT, exitCodeOf } from '../../terminal/exit-codes.ts';
+import { onInterrupt } from '../../terminal/interrupt.ts';
+import { readLastTimes } from '../../terminal/last-times.ts';
+import {
+  followRestore,
+  outputInFull,
+  printOutcome,
+  printPlan,
+  showInFull,
+} from '../../terminal/restore-view.ts';
+import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
+import { type ManagerOptions, withManager } from '../commands/swarm/swarm-manager.ts';
+import { requireYes } from './ask.ts';
+import { toShellExports } from '../../method/stack/git-stack/dotenv.ts';
+
+export interface RestoreOptions extends Omit<ManagerOptions, 'node'> {
+  readonly node?: readonly string[];
+  readonly at?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+  readonly printEnv?: true;
+  readonly setAside?: true;
+  readonly reports: string;
+  readonly addressIsFree?: true;
+  readonly newUnlockKeyFile?: string;
+}
+
+export async function runRestore(written: string, options: RestoreOptions): Promise<void> {
+  const { engine, node: nodes = [], at, reports, dryRun, yes, setAside = false } = options;
+  endChildrenWithThisProcess();
+  const [drill, ...others] = await selectDrills([written]);
+  if (!drill || others.length > 0) throw usage(`${written} has several drills`, 'Name one of them.');
+  if (options.printEnv) return void process.stdout.write(toShellExports(readOf(drill)?.env ?? {}));
+  const { name } = drill;
+  const times = await readLastResults(reports)
+    .then((history) => readLastTimes(reports, [drill], history))
+    .catch(() => undefined);
+  using trace = followRestore(name, times?.get(name));
+  const stopped = new AbortController();
+  using _listening = onInterrupt({
+    stopGracefully() {
+      console.error('stopping; press Ctrl-C again to stop immediately');
+      stopped.abort(labFailure('stopped by a signal', { code: 'stopped' }));
+    },
+    stopImmediately() {
+      console.error('stopped; the same command goes on');
+      process.exit(EXIT.interrupted);
+    },
+  });
+  const request: RestoreRequest = {
+    name,
+    drill: readOf(drill),
+    engine,
+    nodes,
+    at,
+    reports,
+    setsAside: setAside,
+    withManager: managerOf(options),
+    show: printPlan,
+    async ask(plan) {
+      if (dryRun) console.log('Nothing was changed. Without --dry-run, this plan is carried out.');
+      else if (!yes) await requireYes(plan);
+      return !dryRun;
+    },
+    tell: (outcome) => tell(outcome, reports, trace.steps),
+  };
+  const progress = (doing: string): void => console.error(`${name}:   ${doing}`);
+  await withTrace(trace, stopped.signal, () => withProgress(progress, () => restoreForReal(request))).catch(
+    (error: unknown) => {
+      throw inFull(asDrillError(error));
+    },
+  );
+}
+
+const managerOf =
+  ({ node: _, ...options }: RestoreOptions): WithManager =>
+  (body) =>
+    withManager(options, async (manager) =>
+      body(manager, {
+        addressIsFree: options.addressIsFree,
+        keepUnlockKey: await unlockKeyKeeper({ ...options, json: false }, manager.root),
+      }),
+    );
+
+const EXITS = {
+  restored: 0,
+  'check-failed': EXIT.finding,
+  unproven: EXIT.inconclusive,
+  unfinished: EXIT.inconclusive,
+};
+
+async function tell(outcome: Outcome, reports: string, steps: readonly TimedStep[]): Promise<void> {
+  printOutcome(outcome);
+  process.exitCode = outcome.error ? exitCodeOf(outcome.error) : EXITS[outcome.result];
+  const report = await writeReport(reports, outcome, steps).catch(
+    (error: unknown) => `not written: ${reasonOf(error)}`,
+  );
+  console.log(`\nreport: ${report}`);
+}
+
+function inFull(error: unknown): unknown {
+  if (!(error instanceof DrillError)) return error;
+  const { code, blame, node } = error;
+  return new DrillError(showInFull(reasonOf(error)), {
+    code,
+    blame,
+    node,
+    hint: hintOf(error),
+    output: outputInFull(error),
+    isOwnOutput: true,
+  });
+}

@@ -1,0 +1,186 @@
+// The state of a swarm, restored with the code of `swarm restore`. Its services would start at once, on empty volumes: so its nodes take no
+// task from its first moment on, until each service is held back.
+import type { Member, MemberSpec, ServiceSpec } from '../../lab/engine/api.ts';
+import type { Engine } from '../../lab/engine/engine.ts';
+import { startConstraint } from '../../own-backup/deploy/adapt.ts';
+import { withHold } from '../../own-backup/deploy/deploy.ts';
+import type { SwarmFile } from '../../own-backup/restore/swarm/file.ts';
+import { minutes } from '../../support/clock.ts';
+import { count } from '../../support/count.ts';
+import { DrillError, hintOf, labFailure, reasonOf } from '../../support/errors.ts';
+import { waitUntil } from '../../support/poll.ts';
+import { step } from '../../support/trace.ts';
+import type { Manager } from '../../swarm-backup/engine/manager.ts';
+import { probeSwarm } from '../../swarm-backup/engine/probe.ts';
+import { KNOWN_MANAGERS } from '../../swarm-backup/file/node-key.ts';
+import { readIntentLog } from '../../swarm-backup/intent-log.ts';
+import {
+  chooseStrategy,
+  preflightRestore,
+  readWholeFile,
+  requireKeeper,
+} from '../../swarm-backup/preflight/restore.ts';
+import { restore } from '../../swarm-backup/restore.ts';
+import { editMember } from '../../swarm/membership.ts';
+import { editService } from '../../swarm/service/edit-service.ts';
+import { dockerOn, type Machine } from '../machine/machine.ts';
+import { allServices, type Job } from '../plan/job.ts';
+import { listRunning } from '../plan/placement.ts';
+import { note, type Row, stop } from '../plan/row.ts';
+
+interface OfOperator {
+  readonly addressIsFree: boolean | undefined;
+  readonly keepUnlockKey: ((key: string) => Promise<void>) | undefined;
+}
+
+/** Runs `body` with this host as a manager, which needs root. */
+export type WithManager = <T>(body: (manager: Manager, options: OfOperator) => Promise<T>) => Promise<T>;
+
+/** On the nodes that a restore has paused. */
+const PAUSED = 'swarm-drill.paused';
+const isPaused = ({ Spec }: Member): boolean => PAUSED in (Spec.Labels ?? {});
+
+/** Returns undefined if the machine manages the swarm of the file already. */
+export async function planState(
+  { engine, info }: Machine,
+  file: SwarmFile,
+  withManager: WithManager,
+): Promise<Row | undefined> {
+  const { manifest, unlockKey } = file;
+  const goesOn = note('state', 'an unfinished restore has begun with it, and will be finished');
+  if (info.Swarm.Cluster?.ID === manifest.cluster.id)
+    return (await engine.nodes.list()).some(isPaused) ? goesOn : undefined;
+  try {
+    return await withManager(async (manager, options) => {
+      if ((await readIntentLog(manager.root)).operation) return goesOn;
+      const { texts } = await readWholeFile(file);
+      requireKeeper(chooseStrategy(manifest, texts, unlockKey), options);
+      const request = { ...options, manifest, knownManagers: texts.get(KNOWN_MANAGERS), yes: false };
+      const { warnings } = await preflightRestore(manager, await probeSwarm(manager.engine), request);
+      const contents = (['nodes', 'services', 'secrets'] as const).map((kind) =>
+        count(manifest.objects[kind].length, kind.slice(0, -1)),
+      );
+      const what = `comes first, with ${contents.join(', ')}: Docker restarts, and all services are held back. The plan for the data follows then`;
+      return note('state', [what, ...warnings].join('; '));
+    });
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    return stop('state', reasonOf(error), hintOf(withoutYes(error)));
+  }
+}
+
+/** The `--yes` of `swarm restore` replaces a swarm, and that of `restore` only skips a question. */
+const withoutYes = (error: unknown): unknown =>
+  error instanceof DrillError && error.code === 'swarm-exists'
+    ? new DrillError(error.message, {
+        code: error.code,
+        blame: 'usage',
+        hint: 'This command never replaces a swarm. Take a machine that is in none, or see docs/real-swarm.md to repair or replace it first.',
+      })
+    : error;
+
+/** @throws DrillError as `swarm restore`; `nodes-alive` if the stacks still run on other nodes */
+export async function restoreState(
+  job: Job,
+  machine: Machine,
+  file: SwarmFile,
+  withManager: WithManager,
+): Promise<void> {
+  const { engine } = machine;
+  const self = file.manifest.node.id;
+  await step('restore the swarm', () =>
+    withManager((manager, options) =>
+      restore(manager, {
+        ...file,
+        ...options,
+        yes: false,
+        force: false,
+        onStart: () => pauseNodes(engine, self),
+      }),
+    ).catch((error: unknown) => {
+      throw withoutYes(error);
+    }),
+  );
+  await step('hold the services back', async () => {
+    const own = allServices(job).map(({ fullName }) => fullName);
+    const alive = await findSurvivors(engine, self);
+    if (!job.setsAside && alive.some((name) => own.includes(name))) throw await stillRunning(machine, alive);
+    for (const { ID, Spec } of await engine.services.list()) {
+      if (alive.includes(Spec.Name) && !own.includes(Spec.Name)) continue;
+      // The compose files define them again.
+      await (own.includes(Spec.Name) ? engine.services.remove(ID) : holdService(engine, Spec));
+    }
+    for (const { ID } of (await engine.nodes.list()).filter(isPaused))
+      await editNode(engine, ID, ({ Labels: { [PAUSED]: _, ...Labels } = {}, ...spec }) => ({
+        ...spec,
+        Labels,
+        Availability: 'active',
+      }));
+  });
+}
+
+const editNode = (engine: Engine, id: string, edit: (spec: MemberSpec) => MemberSpec): Promise<unknown> =>
+  editMember({ manager: async () => ({ engine }) }, id, edit);
+
+/** This node first: it is the only one that is ready. */
+async function pauseNodes(engine: Engine, self: string): Promise<void> {
+  const pause = (spec: MemberSpec): MemberSpec =>
+    spec.Availability === 'active'
+      ? { ...spec, Availability: 'pause', Labels: { ...spec.Labels, [PAUSED]: '' } }
+      : spec;
+  await editNode(engine, self, pause);
+  for (const { ID } of await engine.nodes.list()) if (ID !== self) await editNode(engine, ID, pause);
+}
+
+/** Returns the names of the services that still run on other nodes. Swarm takes some 30 s to call a node down. */
+async function findSurvivors(engine: Engine, self: string): Promise<string[]> {
+  await waitUntil(
+    'the other nodes',
+    async () => {
+      const unknown = (await engine.nodes.list()).filter(({ Status }) => Status.State === 'unknown');
+      const names = unknown.map(({ Description }) => Description.Hostname).sort();
+      return unknown.length === 0 ? { done: true } : { notYet: `${names.join(', ')} may still run` };
+    },
+    { limit: minutes(5) },
+  );
+  return [
+    ...new Set(
+      (await listRunning({ engine })).filter(({ node }) => node !== self).map(({ service }) => service),
+    ),
+  ];
+}
+
+async function stillRunning(machine: Machine, services: readonly string[]): Promise<Error> {
+  const resume = (await machine.engine.nodes.list())
+    .filter(isPaused)
+    .map(({ ID }) =>
+      dockerOn(machine, 'node', 'update', '--availability', 'active', '--label-rm', PAUSED, ID),
+    );
+  return labFailure(
+    `the state of the swarm is restored, and other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
+    {
+      code: 'nodes-alive',
+      hint: `To restore the backup anyway, add --set-aside: these tasks end then, and Swarm removes their volumes without a name. If no data is lost, let the nodes take tasks again: ${resume.join('; ')}`,
+    },
+  );
+}
+
+/** An update replaces one task after the other, and would wait for ever for the first: the others would start without the constraint. */
+async function holdService(engine: Engine, { Name, UpdateConfig, Mode }: ServiceSpec): Promise<void> {
+  const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
+  const atOnce = isJob ? undefined : { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' };
+  await editService(engine, Name, (spec) => ({ ...withHold(spec, true), UpdateConfig: atOnce }));
+  await waitUntil(`the tasks of ${Name}`, async () => {
+    const free = (await engine.tasks.list({ service: [Name] })).filter(
+      ({ DesiredState, Spec, Status }) =>
+        ['ready', 'running'].includes(DesiredState) &&
+        ['new', 'pending'].includes(Status.State) &&
+        !Spec.Placement?.Constraints?.includes(startConstraint(Name)),
+    );
+    // Swarm does not update the task of a global service on a paused node.
+    return free.length === 0 || Mode?.Global
+      ? { done: true }
+      : { notYet: `${free.length} are not held back yet` };
+  });
+  if (!isJob) await editService(engine, Name, (spec) => ({ ...spec, UpdateConfig }));
+}

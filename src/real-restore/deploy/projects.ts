@@ -1,0 +1,73 @@
+// Projects on a real engine: started in the order of a drill, by the user's Compose, so that `docker compose` in their folders knows them afterwards.
+import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
+import { externalNetworksOf } from '../../own-backup/deploy/externals.ts';
+import { projectDeployment } from '../../own-backup/deploy/project/project-deployment.ts';
+import type { ComposeUp, Session } from '../../own-backup/deploy/session.ts';
+import { DrillError } from '../../support/errors.ts';
+import { type Job, stackOf } from '../plan/job.ts';
+import type { Plan } from '../plan/plan.ts';
+import { startedServices } from '../plan/services.ts';
+import { overlayOf, type RealDeployment } from './real-deployment.ts';
+import { compose } from './users-docker.ts';
+
+export function realProjects(
+  {
+    job,
+    placement: {
+      machines: [machine],
+    },
+  }: Plan,
+  session: Session,
+): RealDeployment {
+  const { engine } = machine;
+  const up = async (stack: StackFacts, words: readonly string[], without?: string): Promise<void> => {
+    const there = (await engine.volumes.list()).map(({ Name }) => Name);
+    const overlay = overlayOf(
+      stack,
+      session.addedVolumes,
+      (volume) => volume !== without && there.includes(volume),
+    );
+    const isNeeded = Object.keys(overlay.volumes).length > 0;
+    // Compose would also start a backup job that a service depends on.
+    await compose(
+      { job, machine, stack },
+      ['up', '--no-deps', '--no-build', '--pull', 'never', ...words],
+      isNeeded ? overlay : undefined,
+    );
+  };
+  const composeUp: ComposeUp = (stack, mode, services) =>
+    up(stack, [mode, '--no-recreate', ...withDependencies(job, services)]).then(
+      () => undefined,
+      (error: unknown) => {
+        if (error instanceof DrillError && error.code === 'command-failed') return error.output ?? '';
+        throw error;
+      },
+    );
+  const asInDrill = projectDeployment({ ...session, composeUp });
+  return {
+    ...asInDrill,
+    composeUp,
+    async deploy() {
+      for (const Name of externalNetworksOf(job.stacks))
+        if (!(await ignoreNotFound(engine.networks.inspect(Name))))
+          await engine.networks.create({ Name, Driver: 'bridge' });
+      return [];
+    },
+    describeChanges: async () => [],
+    discard: () => asInDrill.hold(),
+    unmount: (server, volume) =>
+      up(stackOf(server, job), ['--no-start', ...withDependencies(job, [server])], volume),
+    settle: async () => {},
+  };
+}
+
+/** Returns their names, and those of the services that start before them. */
+function withDependencies(job: Job, services: readonly ServiceFacts[]): string[] {
+  const wanted = services
+    .flatMap((one) => [one, ...(one.inProject?.startsAfter ?? [])])
+    .map(({ fullName }) => fullName);
+  return startedServices(job)
+    .filter(({ fullName }) => wanted.includes(fullName))
+    .map(({ name }) => name);
+}

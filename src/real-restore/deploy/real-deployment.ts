@@ -1,0 +1,36 @@
+// How services come to run on real machines. Nothing in the user's files is adapted.
+import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
+import type { ComposeUp, Deployment } from '../../own-backup/deploy/session.ts';
+import type { AddedVolumes } from '../../own-backup/drill-file/targets.ts';
+
+export interface RealDeployment extends Deployment {
+  readonly composeUp?: ComposeUp;
+  /** Removes the services, and returns when their containers are gone. */
+  discard(): Promise<void>;
+  /** Shuts the server down in order, and lets it run without this volume from its next start on. */
+  unmount(server: ServiceFacts, volume: string): Promise<void>;
+  /** Removes what has held the services back, once they run. */
+  settle(): Promise<void>;
+}
+
+/** Returns a compose file, as data, with the volumes that the restore fills and the user's files don't name. */
+export function overlayOf(
+  { services }: StackFacts,
+  added: AddedVolumes | undefined,
+  isWanted = (_volume: string) => true,
+) {
+  const mounts = services
+    .map(({ name, fullName }) => ({
+      name,
+      own: [...(added?.get(fullName) ?? [])].filter(([volume]) => isWanted(volume)),
+    }))
+    .filter(({ own }) => own.length > 0);
+  return {
+    services: Object.fromEntries(
+      mounts.map(({ name, own }) => [name, { volumes: own.map((pair) => pair.join(':')) }]),
+    ),
+    volumes: Object.fromEntries(
+      mounts.flatMap(({ own }) => own.map(([volume]) => [volume, { external: true }])),
+    ),
+  };
+}

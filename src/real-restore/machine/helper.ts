@@ -1,0 +1,109 @@
+// The container that stands for a running restore on a machine. Its name keeps a second restore away, it writes the record, and it ends with
+// the connection to this process.
+import { randomUUID } from 'node:crypto';
+import { PassThrough } from 'node:stream';
+import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
+import { execInContainer } from '../../lab/engine/process.ts';
+import { OWNER_LABEL, ownerIsAlive, ownerOf, TOOL_LABEL } from '../../lab/labels.ts';
+import { createTool, removeTool } from '../../lab/tool-container.ts';
+import { labFailure } from '../../support/errors.ts';
+import { waitUntil } from '../../support/poll.ts';
+import { withSignal } from '../../support/trace.ts';
+import { dockerOn, type Machine, RESTORE_LABEL } from './machine.ts';
+import { NEW_RECORD, RECORD_FILE, RECORD_FOLDER, recordVolume, type RestoreRecord } from './record.ts';
+
+/** Touches the record each second, once this restore has written it: its time then tells when the restore has ended. */
+const LIVE = `while read -r -t 1; [ $? -gt 128 ]; do grep -qsF "$0" ${RECORD_FILE} && touch ${RECORD_FILE}; done`;
+
+/** The input of a killed process ends early. */
+const WRITE = `cat >"$0.new"; [ "$(stat --format=%s "$0.new")" = "$1" ]; sync "$0.new"; mv "$0.new" "$0"; sync ${RECORD_FOLDER}`;
+
+export class Helper {
+  readonly machine: Machine;
+  /** Of its container, which sees the processes of the machine, and none of its files. */
+  readonly id: string;
+  readonly #token: string;
+  #record = NEW_RECORD;
+  #written: Promise<unknown> = Promise.resolve();
+
+  private constructor(machine: Machine, id: string, token: string) {
+    this.machine = machine;
+    this.id = id;
+    this.#token = token;
+  }
+
+  /** Also removes the helpers and tools that a killed restore has left. @throws DrillError `busy` */
+  static async start(machine: Machine): Promise<Helper> {
+    const { engine, images } = machine;
+    const [name, token] = [recordVolume(machine), randomUUID()];
+    const left = await requireAlone(machine);
+    if (left !== undefined) await removeOwn(machine, (id) => id === left);
+    const id = await createTool(
+      engine,
+      { image: await images.shell(), argv: ['bash', '-c', LIVE, token], volumes: { [name]: RECORD_FOLDER } },
+      {
+        name,
+        Labels: { [TOOL_LABEL]: '', [OWNER_LABEL]: ownerOf(process.pid) },
+        HostConfig: { PidMode: 'host', AutoRemove: true },
+      },
+    ).catch((error: unknown) => {
+      throw isConflict(error) ? busy(machine) : error;
+    });
+    // It is needed for the clean-up after Ctrl-C, too.
+    const { io } = await withSignal(new AbortController().signal, () =>
+      engine.containers.startAttached(id, new PassThrough()),
+    );
+    io.on('error', () => undefined).resume();
+    await removeOwn(machine, (other) => other !== id);
+    return new Helper(machine, id, token);
+  }
+
+  get record(): RestoreRecord {
+    return this.#record;
+  }
+
+  /** Whether this restore has written a record: it changes nothing of the user's before that. */
+  get hasBegun(): boolean {
+    return this.#record !== NEW_RECORD;
+  }
+
+  /** Returns when the change is on the disk. */
+  async write(change: Partial<RestoreRecord>): Promise<void> {
+    this.#record = { ...this.#record, ...change };
+    const input = Buffer.from(JSON.stringify({ token: this.#token, ...this.#record }));
+    const argv = ['sh', '-ec', WRITE, RECORD_FILE, String(input.length)];
+    await (this.#written = this.#written.then(() =>
+      execInContainer(this.machine.engine, this.id, argv, { input }),
+    ));
+  }
+
+  /** Ends all programs of the restore on the machine. The record stays. */
+  async stop(): Promise<void> {
+    await removeOwn(this.machine, (id) => id !== this.id);
+    await removeOwn(this.machine, (id) => id === this.id);
+  }
+}
+
+/** @returns the id of the helper that a killed restore has left @throws DrillError `busy` */
+export async function requireAlone(machine: Machine): Promise<string | undefined> {
+  const other = await ignoreNotFound(machine.engine.containers.inspect(recordVolume(machine)));
+  if (other && ownerIsAlive(other.Config.Labels[OWNER_LABEL] ?? '')) throw busy(machine);
+  return other?.Id;
+}
+
+const busy = (machine: Machine): Error =>
+  labFailure(`another restore of ${machine.subject} runs on ${machine.name}`, {
+    code: 'busy',
+    hint: `Wait for it. If the computer that has started it is off, type \`${dockerOn(machine, 'rm', '--force', recordVolume(machine))}\`.`,
+  });
+
+const removeOwn = ({ engine, subject }: Machine, isMeant: (id: string) => boolean): Promise<true> =>
+  waitUntil('the tools of the restore to end', async () => {
+    const own = await engine.containers.list({
+      all: true,
+      filters: { label: [`${RESTORE_LABEL}=${subject}`] },
+    });
+    const left = own.filter(({ Id }) => isMeant(Id));
+    await Promise.all(left.map(({ Id }) => removeTool(engine, Id)));
+    return left.length === 0 ? { done: true } : { notYet: `${left.length} are left` };
+  });

@@ -1,0 +1,89 @@
+// The checks of a drill that only read, on the restored application. One that fails stops nothing.
+import { observeOwn, runCheck } from '../../drill/run-check.ts';
+import type { Check, CheckResult } from '../../model/check.ts';
+import { lookAtService } from '../../own-backup/application/services/look-at-service.ts';
+import { dataCanBeUsed } from '../../own-backup/checks/application.ts';
+import { checksOfAnswers, checksOfRestore } from '../../own-backup/checks/checks.ts';
+import { databasesHaveRows } from '../../own-backup/checks/copied-databases.ts';
+import { storesHaveData } from '../../own-backup/checks/counted-stores.ts';
+import { filesCanBeUsed } from '../../own-backup/checks/file-access.ts';
+import { tarsAreInPlace } from '../../own-backup/checks/folder-of-tar.ts';
+import type { RestoredStacks } from '../../own-backup/checks/restored.ts';
+import { servicesToStart } from '../../own-backup/deploy/session.ts';
+import { askAll, sinceStart, WITH_DATA } from '../../own-backup/expect/ask.ts';
+import { questionsOf } from '../../own-backup/expect/questions-of-drill.ts';
+import type { Seconds } from '../../support/clock.ts';
+import { count } from '../../support/count.ts';
+import { step } from '../../support/trace.ts';
+import type { Job } from '../plan/job.ts';
+
+/** @param limit how long the services may take to start */
+export async function checkRestored(
+  job: Job,
+  started: Pick<RestoredStacks, 'session' | 'data' | 'seconds' | 'startedAt'>,
+  limit: Seconds,
+): Promise<CheckResult[]> {
+  const { session, startedAt } = started;
+  const { targets, found } = job;
+  // The plan has shown the age of the backup, and somebody has agreed to it.
+  const drill = {
+    ...job.drill,
+    rpo: undefined,
+    expect: job.drill.expect.filter((one) => !('command' in one)),
+  };
+  const questions = questionsOf({ ...job, drill }, session, found.stored);
+  const answers = await step('ask the expectations', () =>
+    askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, startedAt)),
+  );
+  const restored = {
+    ...started,
+    drill,
+    targets,
+    found,
+    questions,
+    answers,
+    asked: session,
+    state: {},
+    servers: new Map(),
+  };
+  const checks = [
+    ...checksOfRestore(restored),
+    // Without the reports: a restore changes nothing of what drills remember.
+    ...dataCanBeUsed(restored, { drillFile: job.file, reports: undefined }),
+    ...(answers.length > 0 ? checksOfAnswers(restored) : []),
+    ...databasesHaveRows(restored),
+    ...tarsAreInPlace(restored),
+    ...storesHaveData(restored),
+    ...filesCanBeUsed(restored),
+    servicesRun(restored),
+  ];
+  const make = async (check: Check): Promise<CheckResult[]> =>
+    (await check.applies?.().catch(() => true)) === false ? [] : [await runCheck(check, false, observeOwn)];
+  return step('check the data and the services', async () => (await Promise.all(checks.map(make))).flat());
+}
+
+/** Unlike that of a drill, it follows no link, and has no empty volumes to compare with. */
+const servicesRun = ({ session, startedAt, answers }: RestoredStacks): Check => ({
+  name: 'services run',
+  required: true,
+  doesNotProve: 'that they do their work: `expect` asks them',
+  covers: ['services', 'tasks'],
+  async observe() {
+    const answered = new Set(
+      answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName)),
+    );
+    const looking = { session, startedAt, answered, before: () => 'unknown' as const };
+    const all = await Promise.all(servicesToStart(session).map((service) => lookAtService(service, looking)));
+    // Many files publish a port that nothing uses.
+    const differences = all
+      .flatMap(({ seen: [service, ...ports] }) =>
+        ports.every(({ trouble }) => trouble) ? [service, ...ports] : [service],
+      )
+      .flatMap(({ trouble }) => trouble?.reason ?? []);
+    return {
+      compared: all.length,
+      differences,
+      detail: differences.join('; ') || count(all.length, 'service'),
+    };
+  },
+});

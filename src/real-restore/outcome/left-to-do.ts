@@ -1,0 +1,130 @@
+// What people still have to do after a restore, with the commands for it.
+import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
+import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
+import { addedVolumes } from '../../own-backup/drill-file/targets.ts';
+import { findService } from '../../own-backup/places/lookup.ts';
+import { commandLine } from '../../support/program/shell.ts';
+import { SERVICE_LABEL } from '../../swarm/service/containers.ts';
+import { tiedServices } from '../deploy/stacks.ts';
+import { typedCompose } from '../deploy/users-docker.ts';
+import { dockerOn, type Machine } from '../machine/machine.ts';
+import { allServices, type Job, stackOf } from '../plan/job.ts';
+import { replaceLostNodes, type Task } from '../plan/missing-nodes.ts';
+import { homesOf } from '../plan/placement.ts';
+import type { Plan } from '../plan/plan.ts';
+import { waitingServices } from '../plan/services.ts';
+import { withoutAnySecret } from '../../support/redaction/names.ts';
+
+const say = (text: string): Task => ({ text, commands: [] });
+const withCommands = (text: string, commands: readonly string[]): Task[] =>
+  commands.length === 0 ? [] : [{ text, commands }];
+
+export async function listLeftToDo(plan: Plan): Promise<Task[]> {
+  const { job, placement } = plan;
+  const [machine] = placement.machines;
+  return [
+    say(
+      'Make sure that the old machine is off, and stays off: two of them would both send mail and make backups.',
+    ),
+    ...(await ofExpectations(plan)),
+    say(
+      `Look at the application. Then point its names in DNS to ${areProjects(job) ? 'the new machine' : 'the new nodes'}.`,
+    ),
+    ...withCommands(
+      'Start the services that wait, once you trust the data. A backup of a wrong restore can push good backups out of the store:',
+      await typeStarts(job, machine),
+    ),
+    say('Set up again what ran outside of the compose files, such as a backup job in cron.'),
+    ...nameAddedVolumes(plan),
+    ...(areProjects(job) ? [] : await ofSwarm(plan)),
+  ];
+}
+
+async function ofExpectations(plan: Plan): Promise<Task[]> {
+  const text = 'These expectations may write, so they were not run. Run them if they are harmless:';
+  const published = commandsOf(plan.job).map(
+    ({ in: name }) => `# the \`command\` for ${name} in the drill file`,
+  );
+  return withCommands(text, await typeExpectations(plan)).map((task) => ({ ...task, published }));
+}
+
+const commandsOf = ({ drill }: Pick<Job, 'drill'>) =>
+  drill.expect.flatMap((one) =>
+    'command' in one
+      ? { in: one.in, argv: typeof one.command === 'string' ? ['sh', '-c', one.command] : one.command }
+      : [],
+  );
+
+const typeExpectations = ({ job, placement: { machines, allowed } }: Plan): Promise<string[]> =>
+  Promise.all(
+    commandsOf(job).map(async ({ in: name, argv: written }) => {
+      const argv = written.map(withoutAnySecret);
+      const service = findService(name, job.stacks, 'expect');
+      const machine = allowed.get(service.fullName)?.[0] ?? machines[0];
+      if (service.inProject)
+        return typedCompose(
+          { job, machine, stack: stackOf(service, job) },
+          'exec',
+          '-T',
+          service.name,
+          ...argv,
+        );
+      const label = `${SERVICE_LABEL}=${service.fullName}`;
+      const running = await Promise.all(
+        machines.map(({ engine }) => engine.containers.list({ filters: { label: [label] } })),
+      );
+      const node = machines[running.findIndex((all) => all.length > 0)] ?? machine;
+      return `${dockerOn(node, 'exec')} "$(${dockerOn(node, 'ps', '-q', '-f', `label=${label}`)} | head -n 1)" ${commandLine(argv)}`;
+    }),
+  );
+
+const typeRelease = (machine: Machine, service: string): string =>
+  dockerOn(machine, 'service', 'update', '--detach', '--constraint-rm', startConstraint(service), service);
+
+const typeStarts = (job: Job, machine: Machine): Promise<string[]> =>
+  Promise.all(
+    waitingServices(job).map(async (service) =>
+      service.inProject
+        ? typedCompose(
+            { job, machine, stack: stackOf(service, job) },
+            'up',
+            '--detach',
+            '--no-recreate',
+            service.name,
+          )
+        : typeRelease(machine, service.fullName),
+    ),
+  );
+
+const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
+  servicesOf(job).flatMap(({ name, fullName }) =>
+    [...(addedVolumes(job.targets).get(fullName) ?? [])]
+      .filter(([volume]) => places.some(({ source, isCopy }) => source === volume && !isCopy))
+      .map(([volume, path]) =>
+        say(
+          `Add the external volume ${volume} to ${name} in the compose file, at ${path}. The file names no volume there, so a new container would start without this data.`,
+        ),
+      ),
+  );
+
+async function ofSwarm(plan: Plan): Promise<Task[]> {
+  const { job, placement } = plan;
+  const [manager] = placement.machines;
+  const held = (await manager.engine.services.list())
+    .filter(({ Spec }) => Spec.TaskTemplate.Placement?.Constraints?.includes(startConstraint(Spec.Name)))
+    .map(({ Spec }) => Spec.Name)
+    .filter((name) => !allServices(job).some(({ fullName }) => fullName === name))
+    .filter((name) => !placement.members.some(({ Spec }) => Spec.Labels?.[startLabel(name)] === 'yes'));
+  return [
+    ...tiedServices(plan).map(({ name, fullName }) =>
+      say(
+        `Give ${name} a constraint for ${homesOf(placement).get(fullName)}, which has its data. It is tied to that node only until your next \`docker stack deploy\`.`,
+      ),
+    ),
+    ...withCommands(
+      'Other services of the swarm are held back. Restore them with their own drills or, if they need no data, start them:',
+      held.sort().map((name) => typeRelease(manager, name)),
+    ),
+    ...replaceLostNodes(placement),
+  ];
+}

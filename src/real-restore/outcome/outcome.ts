@@ -1,0 +1,62 @@
+// How a restore has ended, once it has begun to change a machine.
+import type { CheckResult } from '../../model/check.ts';
+import { count } from '../../support/count.ts';
+import { causesOf, DrillError, hintOf, reasonOf, wordsOf } from '../../support/errors.ts';
+import { fullDiskIn } from '../../support/program/machine-failure.ts';
+import type { Task } from '../plan/missing-nodes.ts';
+import type { Plan } from '../plan/plan.ts';
+
+export interface Outcome {
+  readonly plan: Plan;
+  /** With the first three, all data is there, and the services were started. After `unfinished`, the same command goes on. */
+  readonly result: 'restored' | 'check-failed' | 'unproven' | 'unfinished';
+  readonly reason: string;
+  /** What has stopped it. */
+  readonly error?: DrillError;
+  readonly checks: readonly CheckResult[];
+  /** What the way from the store has left out, one sentence each. */
+  readonly remarks: readonly string[];
+  readonly leftToDo: readonly Task[];
+}
+
+export function judgeChecks(checks: readonly CheckResult[]): Pick<Outcome, 'result' | 'reason' | 'checks'> {
+  const failed = checks.find(({ result }) => result === 'fail');
+  if (failed) return { checks, result: 'check-failed', reason: failed.differences[0] ?? failed.detail };
+  const open = checks.find(({ result, required }) => result === 'unproven' && required);
+  if (open) return { checks, result: 'unproven', reason: `${open.name}: ${open.detail}` };
+  const passed = checks.filter(({ result }) => result === 'pass').length;
+  return {
+    checks,
+    result: 'restored',
+    reason: `the data is back, the services run, and ${count(passed, 'check')} passed`,
+  };
+}
+
+export function stoppedBy(plan: Plan, cause: unknown, aside: readonly Task[] = []): Outcome {
+  const known = causesOf(cause).filter((one) => one instanceof DrillError);
+  const output = known.find((one) => one.output)?.output;
+  const isFull = fullDiskIn(`${wordsOf(cause)}\n${output ?? ''}`) !== undefined;
+  const isOfBackup = !isFull && known.some(({ blame }) => blame === 'finding');
+  const said = reasonOf(cause);
+  const reason = isFull && !said.includes('disk is full') ? `the disk is full: ${said}` : said;
+  const hint = isFull
+    ? 'Make room on the disk. `docker system df` and `df -h` there show what takes it.'
+    : hintOf(cause);
+  const again = `Type the same command again: it goes on from here.${isOfBackup ? ' If the backup is damaged, add --at with an earlier day.' : ''}`;
+  return {
+    plan,
+    result: 'unfinished',
+    reason,
+    error: new DrillError(reason, {
+      code: known[0]?.code ?? 'unexpected',
+      blame: isOfBackup ? 'finding' : 'lab',
+      output,
+    }),
+    checks: [],
+    remarks: [],
+    leftToDo: [
+      ...[hint, again].flatMap((text) => (text === undefined ? [] : { text, commands: [] })),
+      ...aside,
+    ],
+  };
+}

@@ -1,0 +1,104 @@
+// What the plan says of the backup: which one it is, how old, and what drills have found in it.
+import { contentsFile, readContents } from '../../contents/remembered.ts';
+import { collectDrills } from '../../history/drill-history.ts';
+import { readHistory } from '../../history/history.ts';
+import { type Occurrence, readReport } from '../../history/past-run.ts';
+import { describeUnused } from '../../own-backup/locate/unused.ts';
+import { formatRoughly } from '../../own-backup/room.ts';
+import { formatDate } from '../../store/age.ts';
+import { formatAge, formatSeconds } from '../../support/clock.ts';
+import { count } from '../../support/count.ts';
+import { reasonOf } from '../../support/errors.ts';
+import type { RestoreRecord } from '../machine/record.ts';
+import { describeBackup, type Job } from './job.ts';
+import { note, ok, type Row } from './row.ts';
+
+const ageOf = (time: Date | string): number => (Date.now() - Number(new Date(time))) / 1000;
+
+/** @param restored what an earlier run has restored, if that is all: the store may have a newer backup by now */
+export function describeFound({ found, drill }: Job, restored?: RestoreRecord['entries']): Row[] {
+  if (restored) return Object.entries(restored).map(([name, { backup }]) => ok(name, backup));
+  const { stored, swarm, externals, missingEntries, unused = [] } = found;
+  return [
+    ...[...new Set(stored.map(({ store }) => store.name))].map((name) => ok('store', `${name} can be read`)),
+    ...stored.map((one) => {
+      const { changedAt, bytes, doubts } = one.item;
+      const isOld = found.at === undefined && ageOf(changedAt) > (drill.rpo ?? Infinity);
+      const said = [
+        `${describeBackup(one)}, ${formatAge(ageOf(changedAt))} old, ${formatRoughly(bytes)}`,
+        ...doubts,
+        ...(isOld ? ['that is older than `rpo` allows'] : []),
+      ];
+      return (said.length > 1 ? note : ok)(one.target.name, said.join('; '));
+    }),
+    ...(swarm
+      ? [
+          ok(
+            'swarm',
+            `${swarm.item.path}, ${formatAge(ageOf(swarm.manifest.createdAt))} old; its key opens it`,
+          ),
+        ]
+      : []),
+    ...(externals.length > 0
+      ? [ok('external secrets and configs', `${count(externals.length, 'value')} can be read`)]
+      : []),
+    ...missingEntries.map(({ text }) => note('not restored', `the drill has no entry for ${text}`)),
+    ...unused.filter(({ isNeeded }) => isNeeded).map((one) => note('not restored', describeUnused(one))),
+  ];
+}
+
+/** Never fails: a restore must not depend on the reports. @param reports the directory of all runs */
+export const describeDrills = (job: Job, reports: string): Promise<Row[]> =>
+  readDrills(job, reports).catch((error: unknown) => [
+    note('last drill', `${reports} can't be read: ${reasonOf(error)}`),
+  ]);
+
+async function readDrills({ name, found }: Job, reports: string): Promise<Row[]> {
+  const { last, recoveries = [] } =
+    collectDrills(await readHistory(reports), 1).find(({ drill }) => drill === name) ?? {};
+  const counted = await readContents(contentsFile(reports, name));
+  const timesOf = async (run: Occurrence | undefined): Promise<string[]> =>
+    ((run && (await readReport(reports, run)))?.artifacts ?? []).map(({ createdAt }) => createdAt).sort();
+  const takeGood = (time: string | undefined): string =>
+    time === undefined
+      ? `\`swarm-drill run ${name} --last-good\` finds the last good backup.`
+      : `The last good backup is that of ${formatDate(new Date(time))}: add --at ${time}`;
+  const good = (await timesOf(recoveries[0])).at(-1);
+
+  const losses = found.stored.flatMap(({ target, item }) => {
+    // A loss that the last drill has found is most likely in a newer backup, too.
+    const nights = (counted[target.name] ?? []).filter(
+      ({ takenAt }) => takenAt <= item.changedAt.toISOString(),
+    );
+    const { losses: lost = [], takenAt = '' } = nights.at(-1) ?? {};
+    if (lost.length === 0 || (good !== undefined && good >= takenAt)) return [];
+    const what = lost.map((one) => one.name).join(', ');
+    const whole = good ?? nights.findLast((night) => !night.losses?.length)?.takenAt;
+    return note(
+      target.name,
+      `a drill has found a loss in the backup of ${formatDate(new Date(takenAt))}: ${what}`,
+      takeGood(whole),
+    );
+  });
+  if (!last)
+    return [
+      note(
+        'last drill',
+        `the folder ${reports} has no run of this drill`,
+        'If the reports of your drills are elsewhere, name their folder with --reports.',
+      ),
+      ...losses,
+    ];
+
+  const { verdict, reason, rta } = last.result;
+  const read = await timesOf(last);
+  const isSame = found.stored.every(({ item }) => read.includes(item.changedAt.toISOString()));
+  const which = isSame ? ', of this backup' : read.length >= found.stored.length ? ', of another backup' : '';
+  const when = `${formatAge(ageOf(last.run.startedAt))} ago${which}`;
+  return [
+    verdict === 'recovered'
+      ? ok('last drill', `${when}: recovered in ${formatSeconds(rta ?? 0)}`)
+      : note('last drill', `${when}: ${verdict}: ${reason}`, losses.length > 0 ? undefined : takeGood(good)),
+    ...losses,
+  ];
+}

@@ -1,0 +1,186 @@
+// Every volume and path that the services need, and what a restore does with it. It writes nowhere else.
+import { posix } from 'node:path';
+import { isDataDirectory } from '../../databases/recognise.ts';
+import type { VolumeSpec } from '../../lab/engine/api.ts';
+import type { MountFacts, ObjectFacts, ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
+import { textsOf } from '../../own-backup/compose/raw.ts';
+import { servicesOf } from '../../own-backup/deploy/session.ts';
+import { isAbout } from '../../own-backup/drill-file/is-about.ts';
+import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
+import { isOfHost } from '../../own-backup/places/data.ts';
+import { findKept } from '../../own-backup/places/kept.ts';
+import { isWithin } from '../../own-backup/places/project.ts';
+import { groupBy } from '../../support/backports/backports.ts';
+import { PROJECT_LABEL } from '../../swarm/service/containers.ts';
+import { STACK_LABEL } from '../../swarm/service/service-spec.ts';
+import { type Job, stackOf } from './job.ts';
+
+export interface Place {
+  /** Full name of a volume, or a path of the machine. */
+  readonly source: string;
+  /**
+   * - `data`: has to be empty. The backup fills it, or it is a volume of the project that starts empty.
+   * - `project`: comes with the compose file, and is copied to a machine that lacks it.
+   * - `other`: stays as it is, and is created if it is missing.
+   * - `host`: a part of the machine, such as its clock.
+   */
+  readonly role: 'data' | 'project' | 'other' | 'host';
+  /** Names of the entries of `restore` that write there. */
+  readonly entries: readonly string[];
+  /** Full names of the services that use it. */
+  readonly services: readonly string[];
+  readonly isFile: boolean;
+  /** Whether it only holds a backup while a tool reads that. */
+  readonly isCopy: boolean;
+  /** How the engine has to know it. A volume that only stands for a folder has that folder as its source. */
+  readonly volume: VolumeSpec | undefined;
+  /** Whether the compose file puts it on another machine, on a device, or into a plugin. */
+  readonly isShare: boolean;
+}
+
+type Use = Pick<Place, 'source' | 'services'> &
+  Partial<Pick<Place, 'entries' | 'isFile' | 'isCopy' | 'role'>>;
+
+export function listPlaces(job: Job): Place[] {
+  const uses = [
+    ...job.found.stored.flatMap((one) => filledBy(one, job)),
+    ...servicesOf(job).flatMap((one) => usedBy(one, job)),
+  ];
+  const places = [...groupBy(uses, ({ source }) => source)].flatMap(
+    ([source, same]) => placeOf(source, same, job) ?? [],
+  );
+  // A folder stands for all that is in it.
+  const outerOf = (place: Place): Place =>
+    places
+      .filter(
+        (one) => one.role === 'data' && one.source.startsWith('/') && isWithin(place.source, one.source),
+      )
+      .sort((a, b) => a.source.length - b.source.length)[0] ?? place;
+  return places.map((place) => {
+    if (outerOf(place) !== place) return { ...place, role: 'other', entries: [] };
+    const inner = places.filter((one) => outerOf(one) === place);
+    return {
+      ...place,
+      entries: unique(inner.flatMap((one) => one.entries)),
+      services: unique(inner.flatMap((one) => one.services)),
+    };
+  });
+}
+
+const unique = (names: readonly string[]): string[] => [...new Set(names)];
+
+/** What a database keeps beside its file. A restore of the file replaces them, too. */
+const BESIDE = ['-wal', '-shm', '-journal'];
+
+function filledBy({ target, mounted }: StoredTarget, job: Job): Use[] {
+  const { services } = target;
+  const filled = (source: string, isFile = false): Use => ({
+    source,
+    services,
+    isFile,
+    role: 'data',
+    entries: [target.name],
+  });
+  if (target.kind === 'files') return [filled(target.source, mounted !== undefined)];
+  if (target.kind === 'dump' && target.file) {
+    const { volume, path } = target.file;
+    const isOwnFolder =
+      target.service.mounts.some(({ source }) => source === volume) &&
+      !job.needed.some((one) => isWithin(one, volume));
+    if (isOwnFolder || !volume.startsWith('/')) return [filled(volume)];
+    const file = posix.join(volume, path);
+    return [filled(file, true), ...BESIDE.map((ending) => ({ ...filled(file + ending, true), entries: [] }))];
+  }
+  const { service } = target;
+  const copy =
+    target.kind === 'load' && target.copy
+      ? [{ ...filled(target.copy.volume), entries: [], isCopy: true }]
+      : [];
+  const own = service.mounts.filter((mount) => mayGetData(service, mount, job));
+  return [
+    ...own.flatMap((mount) => sourceOf(service, mount, job) ?? []).map((source) => filled(source)),
+    ...copy,
+  ];
+}
+
+/** A server may keep its data in any place that it can write to, unless the drill says what else that place is. */
+function mayGetData(service: ServiceFacts, { source, target, readOnly }: MountFacts, job: Job): boolean {
+  if (readOnly || isOfHost(source)) return false;
+  if (isDataDirectory(service, target)) return true;
+  const stack = stackOf(service, job);
+  const place = findKept(stack).find(({ name }) => name === source);
+  const hasOwnEntry = job.targets.some((one) => !('service' in one) && place && isAbout(one, place, stack));
+  return !hasOwnEntry && !job.found.ofProject.some(({ path }) => path === source);
+}
+
+function usedBy(service: ServiceFacts, job: Job): Use[] {
+  const stack = stackOf(service, job);
+  const services = [service.fullName];
+  // Compose mounts these files. Swarm has their contents itself.
+  const files = (stack.project ? (['secrets', 'configs'] as const) : []).flatMap((kind) =>
+    stack[kind].filter(({ name }) => service[kind].includes(name)).flatMap(({ file }) => file ?? []),
+  );
+  return [
+    ...service.mounts
+      .flatMap((mount) => sourceOf(service, mount, job) ?? [])
+      .map((source) => ({ source, services })),
+    ...files.map((source): Use => ({ source, services, role: 'project', isFile: true })),
+  ];
+}
+
+function sourceOf(service: ServiceFacts, { kind, source }: MountFacts, job: Job): string | undefined {
+  if (kind === 'bind') return source;
+  return kind === 'volume'
+    ? stackOf(service, job).volumes.find(({ name }) => name === source)?.fullName
+    : undefined;
+}
+
+/** Returns undefined for a volume in memory. */
+function placeOf(source: string, uses: readonly Use[], { stacks, found }: Job): Place | undefined {
+  const { role } = uses.find((use) => use.role !== undefined) ?? {};
+  const common = {
+    entries: uses.flatMap(({ entries = [] }) => entries),
+    services: uses.flatMap(({ services }) => services),
+    isFile: uses.some(({ isFile }) => isFile),
+    isCopy: uses.some(({ isCopy }) => isCopy),
+  };
+  if (source.startsWith('/')) {
+    const usual = found.ofProject.some(({ path }) => path === source)
+      ? 'project'
+      : isOfHost(source)
+        ? 'host'
+        : 'other';
+    return { ...common, source, role: role ?? usual, volume: undefined, isShare: false };
+  }
+  const [defined] = stacks.flatMap((stack) =>
+    stack.volumes
+      .filter((one) => one.fullName === source && !one.isExternal)
+      .map((one) => specOf(one, stack)),
+  );
+  const volume = defined ?? { Name: source, Driver: 'local' };
+  const { type, device, o = '' } = volume.DriverOpts ?? {};
+  if (type === 'tmpfs') return undefined;
+  const folder = volume.Driver === 'local' && /\br?bind\b/.test(o) ? device : undefined;
+  const isShare = folder === undefined && (volume.Driver !== 'local' || device !== undefined);
+  const isOwn = defined !== undefined && !isShare && folder === undefined;
+  return { ...common, source: folder ?? source, role: role ?? (isOwn ? 'data' : 'other'), volume, isShare };
+}
+
+/** With the labels by which Compose and `docker stack` know their own volumes. */
+const specOf = (
+  { name, fullName, driver = 'local', driverOptions, fields }: ObjectFacts,
+  stack: StackFacts,
+): VolumeSpec => ({
+  Name: fullName,
+  Driver: driver,
+  DriverOpts: driverOptions,
+  Labels: {
+    ...textsOf(fields.labels),
+    ...(stack.project
+      ? { [PROJECT_LABEL]: stack.name, 'com.docker.compose.volume': name }
+      : { [STACK_LABEL]: stack.name }),
+  },
+});
+
+export const describePlace = ({ source }: Pick<Place, 'source'>): string =>
+  source.startsWith('/') ? source : `volume ${source}`;

@@ -1,0 +1,203 @@
+// Makes the plan of a restore. It only reads.
+import { areProjects } from '../../own-backup/deploy/session.ts';
+import { isWithin } from '../../own-backup/places/project.ts';
+import { requireAlone } from '../machine/helper.ts';
+import { type Disk, findDisks } from '../machine/look.ts';
+import { dockerOn, type Machine } from '../machine/machine.ts';
+import { readRecord } from '../machine/record.ts';
+import { hasPath } from '../machine/run-script.ts';
+import { describeDrills, describeFound } from './backup.ts';
+import { type PlannedImage, planImages } from './images.ts';
+import type { Job } from './job.ts';
+import { judgePlaces, judgeUse } from './obstacles.ts';
+import { isReady, machinesOf, placeAllOn, placeInSwarm, type Placement } from './placement.ts';
+import { describePlace, listPlaces, type Place } from './places.ts';
+import { judgeDisks, judgePorts } from './room.ts';
+import { note, ok, type Row, type Section, stop } from './row.ts';
+import { describeServices, startedServices } from './services.ts';
+import { type SeenMachine, type Survey, takeSurvey } from './survey.ts';
+
+export interface MachinePlan {
+  readonly machine: Machine;
+  readonly images: readonly PlannedImage[];
+  /** By the sources of its places with data. */
+  readonly disks: ReadonlyMap<string, Disk>;
+  readonly section: Section;
+}
+
+export interface Plan {
+  readonly job: Job;
+  readonly places: readonly Place[];
+  readonly placement: Placement;
+  readonly survey: Survey;
+  readonly machines: readonly MachinePlan[];
+  /** For people. */
+  readonly sections: readonly Section[];
+}
+
+interface PlanOptions {
+  /** The directory of all runs. */
+  readonly reports: string;
+  /** Set if the state of the swarm comes first: what the plan says of it. Until then, nobody knows the other nodes. */
+  readonly state: Row | undefined;
+  /** Of nodes that were named, and don't answer. */
+  readonly silent: readonly Row[];
+}
+
+export async function makePlan(
+  job: Job,
+  named: Placement['machines'],
+  { reports, state, silent }: PlanOptions,
+): Promise<Plan> {
+  const [first] = named;
+  await requireAlone(first);
+  const places = listPlaces(job);
+  const isSwarm = !areProjects(job) && !state;
+  const isManager = isSwarm && (await first.engine.info()).Swarm.ControlAvailable;
+  const placement = isManager
+    ? await placeInSwarm(named, { job, places, before: (await readRecord(first))?.homes ?? {} })
+    : placeAllOn(first, job);
+  const survey = await takeSurvey(job, places, placement);
+  const machines = await Promise.all(
+    survey.machines.map((seen) =>
+      planMachine({ job, places, placement }, seen, { isGuess: state !== undefined }),
+    ),
+  );
+  const restored = survey.isFilled ? survey.machines[0]?.record?.entries : undefined;
+  const sections = [
+    { title: 'Backup', rows: [...describeFound(job, restored), ...(await describeDrills(job, reports))] },
+    {
+      title: 'Services',
+      rows: [...describeServices(job, places), ...(await judgeUse(job, survey, placement))],
+    },
+    {
+      title: 'Swarm',
+      rows: [
+        ...(state ? [state] : []),
+        ...(isSwarm && !isManager ? [noManager(first)] : []),
+        ...silent,
+        ...(isManager ? judgeNodes(named, places, placement) : []),
+      ],
+    },
+    ...machines.map(({ section }) => section),
+  ];
+  return {
+    job,
+    places,
+    placement,
+    survey,
+    machines,
+    sections: sections.filter(({ rows }) => rows.length > 0),
+  };
+}
+
+const noManager = (machine: Machine): Row =>
+  stop(
+    machine.name,
+    'is no manager of a swarm, and the drill names no swarm file',
+    `Restore on a manager. For a new swarm: ${dockerOn(machine, 'swarm', 'init')}`,
+  );
+
+function judgeNodes(named: readonly Machine[], places: readonly Place[], placement: Placement): Row[] {
+  const names = placement.members.filter(isReady).map(({ Description }) => Description.Hostname);
+  return [
+    ...placement.machines
+      .filter(({ name }) => names.indexOf(name) !== names.lastIndexOf(name))
+      .map(({ name }) =>
+        stop(
+          `node ${name}`,
+          'another node has the same host name',
+          'Give each machine its own, and restart Docker there.',
+        ),
+      ),
+    ...named
+      .filter(({ name }) => !placement.machines.some((one) => one.name === name))
+      .map(({ name }) => note(`node ${name}`, 'is no ready node of this swarm yet')),
+    ...placement.homeless.map(({ name }) =>
+      note(name, 'may run on no node that the restore can reach: the data is left for a second run'),
+    ),
+    ...places
+      .filter(
+        (place) => place.entries.length > 0 && !place.isShare && machinesOf(place, placement).length > 1,
+      )
+      .map((place) =>
+        note(
+          describePlace(place),
+          'its services have to run on different nodes: only that of the first gets the backup',
+        ),
+      ),
+  ];
+}
+
+/** @param options.isGuess whether the data may go to other nodes in the end */
+async function planMachine(
+  { job, places, placement }: Pick<Plan, 'job' | 'places' | 'placement'>,
+  seen: SeenMachine,
+  { isGuess }: { readonly isGuess: boolean },
+): Promise<MachinePlan> {
+  const { machine } = seen;
+  const services = startedServices(job).filter(
+    ({ fullName }) => placement.allowed.get(fullName)?.includes(machine) ?? true,
+  );
+  const others = places.filter(
+    (place) =>
+      place.role !== 'data' &&
+      machinesOf(place, placement).includes(machine) &&
+      !seen.places.some(({ source }) => isWithin(place.source, source)),
+  );
+  const [images, disks, ports, ofOthers] = await Promise.all([
+    planImages(job, machine, services),
+    findDisks(
+      machine,
+      seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),
+    ),
+    judgePorts(seen, services),
+    Promise.all(others.map((place) => describeOther(machine, place))),
+  ]);
+  const ofData = isGuess
+    ? judgePlaces(job, seen).filter(({ state }) => state !== 'ok')
+    : [...judgePlaces(job, seen), ...ofOthers.flat(), ...judgeDisks(job, seen, disks), ...ports];
+  const rows = [describeEngine(machine), ...ofData, ...images.map(({ row }) => row)];
+  return { machine, images, disks, section: { title: `On ${machine.name}`, rows } };
+}
+
+function describeEngine({
+  address,
+  info: { ServerVersion, OperatingSystem, SecurityOptions },
+}: Machine): Row {
+  const detail = `${address}, Docker ${ServerVersion} on ${OperatingSystem}`;
+  const has = (option: string): boolean => SecurityOptions?.includes(`name=${option}`) === true;
+  if (has('userns'))
+    return stop(
+      'engine',
+      `${detail}, with userns-remap: it would change the owners of the files`,
+      'Restore on an engine without it.',
+    );
+  return has('rootless')
+    ? note('engine', `${detail}, rootless: the owners in the backup count as those inside of containers`)
+    : ok('engine', detail);
+}
+
+async function describeOther(machine: Machine, place: Place): Promise<Row[]> {
+  const { source, role } = place;
+  const subject = describePlace(place);
+  if (!source.startsWith('/'))
+    return [ok(subject, 'gets nothing from the backup, and is created if it is missing')];
+  if (await hasPath(machine, source)) return role === 'other' ? [ok(subject, 'stays as it is')] : [];
+  if (role === 'project') return [ok(subject, 'will be copied from this computer')];
+  return role === 'host'
+    ? [
+        note(
+          subject,
+          'a service mounts it, and this machine lacks it',
+          'Put it there, or the service may not start.',
+        ),
+      ]
+    : [
+        note(
+          subject,
+          'will be created as an empty folder',
+          'If a disk or a file belongs there, put it there first.',
+        ),
+      ];
+}

@@ -1,0 +1,104 @@
+// What the plan says of the compose files: what starts, what it may do to the machine, and what only a lab can run.
+import { dirname } from 'node:path';
+import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
+import { nameOf } from '../../own-backup/compose/names.ts';
+import { fieldsOf, listOf, textOf } from '../../own-backup/compose/raw.ts';
+import { externalNetworksOf } from '../../own-backup/deploy/externals.ts';
+import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
+import { isPerTask } from '../../own-backup/places/data.ts';
+import { isWithin } from '../../own-backup/places/project.ts';
+import { allServices, type Job } from './job.ts';
+import type { Place } from './places.ts';
+import { note, ok, type Row, stop } from './row.ts';
+
+/** Returns the services that the restore starts. One of `leave-out` is among them if another can't run without its network. */
+export const startedServices = (job: Job): ServiceFacts[] =>
+  allServices(job).filter(
+    (service) =>
+      !job.leftOut.has(service.fullName) || servicesOf(job).some((other) => isInNetworkOf(other, service)),
+  );
+
+const isInNetworkOf = ({ inProject }: ServiceFacts, owner: ServiceFacts): boolean =>
+  inProject?.networkMode === `service:${owner.name}` && inProject.project === owner.inProject?.project;
+
+export const waitingServices = (job: Job): ServiceFacts[] =>
+  allServices(job).filter((one) => !startedServices(job).includes(one));
+
+export function describeServices(job: Job, places: readonly Place[]): Row[] {
+  const { stacks } = job;
+  const list = (services: readonly ServiceFacts[]): string =>
+    services.map((one) => nameOf(one, stacks)).join(', ');
+  const outside = places.filter(
+    ({ source, entries }) =>
+      entries.length > 0 &&
+      source.startsWith('/') &&
+      !stacks.some(({ files: [file = ''] }) => isWithin(source, dirname(file))),
+  );
+  const unset = stacks.flatMap(({ variables }) =>
+    variables.filter(({ isSet }) => !isSet).map(({ name }) => name),
+  );
+  return [
+    ...stacks.map(({ name, project, files }) =>
+      ok(`${project ? 'project' : 'stack'} ${name}`, files.join(', ')),
+    ),
+    ok('will start', list(startedServices(job))),
+    note('will wait for you', list(waitingServices(job))),
+    ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
+    ...stacks.flatMap((stack) =>
+      stack.services.map((one) => note(nameOf(one, stacks), powersOf(one, stack).join('; '))),
+    ),
+    note('filled outside of the project', outside.map(({ source }) => source).join(', ')),
+    note(
+      'variables without a value',
+      [...new Set(unset)].join(', '),
+      'Add them to `env:` in the drill, or the services get empty ones.',
+    ),
+    ...findImpossible(job, places),
+  ].filter(({ detail }) => detail !== '');
+}
+
+function powersOf({ name, mounts, inProject }: ServiceFacts, { project }: StackFacts): string[] {
+  const fields = fieldsOf(fieldsOf(project?.config.services)[name]);
+  const capabilities = listOf(fields.cap_add).map(textOf);
+  return [
+    fields.privileged === true && 'is privileged',
+    mounts.some(({ source }) => /docker\.sock$|^(?:\/var)?\/run\/?$/.test(source)) &&
+      "has the engine's socket, and so all rights on the machine",
+    mounts.some(({ source }) => source === '/') && 'sees all files of the machine',
+    listOf(fields.devices).length > 0 && 'uses devices',
+    capabilities.length > 0 && `has ${capabilities.join(', ')}`,
+    fields.pid === 'host' && 'sees the processes of the machine',
+    inProject?.networkMode === 'host' && 'is in the network of the machine',
+  ].filter((power) => power !== false);
+}
+
+function findImpossible(job: Job, places: readonly Place[]): Row[] {
+  const isFilled = (volume: string): boolean =>
+    places.some(({ source, entries }) => source === volume && entries.length > 0);
+  const volumes = job.stacks.flatMap(({ volumes, services }) =>
+    volumes
+      .filter(({ fullName }) => isFilled(fullName))
+      .flatMap(({ name, fields }) => {
+        const isOfCluster = services.some(({ mounts }) =>
+          mounts.some((one) => one.source === name && one.isOfCluster),
+        );
+        if (isOfCluster || isPerTask(textOf(fields.name).replaceAll(/\{\{\s*\.Task\.Slot\s*\}\}/g, '')))
+          return stop(
+            `volume ${name}`,
+            'exists only when its task starts, so it can’t be filled before',
+            'Make it a volume with a fixed name, or write { empty: <why> } as its entry and fill it yourself.',
+          );
+        return isPerTask(textOf(fields.name))
+          ? note(`volume ${name}`, 'only that of the first task gets the backup')
+          : [];
+      }),
+  );
+  const values = (areProjects(job) ? job.found.externals : []).map(({ kind, name }) =>
+    stop(
+      `${kind} ${name}`,
+      'is external, which `docker compose` refuses',
+      'Give it a `file:` in the compose file.',
+    ),
+  );
+  return [...volumes, ...values];
+}

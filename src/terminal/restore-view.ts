@@ -1,0 +1,105 @@
+// What a real restore prints: its plan, each step with the time that it took in the last drill, and how it has ended.
+import type { Outcome } from '../real-restore/outcome/outcome.ts';
+import { publishedTasks, SIGNS, type TimedStep } from '../real-restore/outcome/report.ts';
+import type { Plan } from '../real-restore/plan/plan.ts';
+import type { Row } from '../real-restore/plan/row.ts';
+import { formatSeconds, monotonic, roundToThousandths, utcNow } from '../support/clock.ts';
+import { type DrillError, shownOutput } from '../support/errors.ts';
+import { asReachedHere } from '../support/project.ts';
+import { forTerminal } from '../support/redaction/left-out.ts';
+import type { TraceSink } from '../support/trace.ts';
+import { audienceOf, PERSON } from './audience.ts';
+import { followSteps } from './command-outcome.ts';
+import type { LastTimes } from './last-times.ts';
+import { createPalette } from './palette.ts';
+import { wrapWords } from './wrap-words.ts';
+
+/** Somebody reads a restore also through `tee` or `ssh`: only CI and `--redact` hide what programs say. */
+const audience = () => audienceOf({ isTTY: true });
+
+/** Commands are never wrapped. */
+const print = (text: string): void =>
+  console.log(wrapWords(audience().show(asReachedHere(text)), process.stdout.columns));
+
+export function printPlan({ job, sections }: Plan): void {
+  const { bold, green, yellow, red } = createPalette(process.stdout);
+  const paint = { ok: green, note: yellow, stop: red };
+  const printRow = ({ state, subject, detail, fix }: Row): void => {
+    print(`  ${paint[state](state.padEnd(4))}  ${subject}: ${detail}`);
+    if (fix !== undefined) console.log(`        ${asReachedHere(fix)}`);
+  };
+  print(bold(`\nThe plan for ${job.name}`));
+  for (const { title, rows } of sections) {
+    print(bold(`\n${title}`));
+    rows.forEach(printRow);
+  }
+  print('');
+}
+
+/** Returns all that the program of the error has printed, without the passwords that are known. */
+export const outputInFull = (error: DrillError): string =>
+  audience() === PERSON ? (error.output ?? '').split('\n').map(forTerminal).join('\n') : shownOutput(error);
+
+export const showInFull = (text: string): string => audience().show(text);
+
+export function printOutcome(outcome: Outcome): void {
+  const { result, reason, error, checks, remarks } = outcome;
+  const { bold, green, yellow, red } = createPalette(process.stdout);
+  print('');
+  for (const check of checks) {
+    const paint = { pass: green, unproven: yellow, fail: red }[check.result];
+    print(`  ${paint(check.result.padEnd(8))}  ${check.name}: ${check.detail}`);
+  }
+  for (const remark of remarks) print(`  ${yellow('note    ')}  ${remark}`);
+  const { word, tone } = SIGNS[result];
+  print(
+    `${checks.length > 0 ? '\n' : ''}${bold({ good: green, open: yellow, bad: red }[tone](word))}: ${reason}`,
+  );
+  const said = error?.output
+    ? [outputInFull(error)]
+    : audience()
+        .lastLines(reason)
+        .map(({ of, lines }) => [`last lines of ${of}:`, ...lines].join('\n'));
+  for (const text of said) console.log(text.replaceAll(/^/gm, '  | '));
+  print(bold('\nLeft to do'));
+  for (const [index, { text, commands }] of (audience() === PERSON
+    ? outcome.leftToDo
+    : publishedTasks(outcome)
+  ).entries()) {
+    print(`  ${index + 1}. ${text}`);
+    for (const command of commands) console.log(`       ${command}`);
+  }
+}
+
+/** Prints the outermost steps as they begin and end, and keeps their times. */
+export function followRestore(
+  name: string,
+  last: LastTimes | undefined,
+): TraceSink & Disposable & { readonly steps: TimedStep[] } {
+  const lines = followSteps(name, { last, audience: audience() });
+  const running = new Map<number, Omit<TimedStep, 'seconds'> & { readonly began: number }>();
+  const steps: TimedStep[] = [];
+  return {
+    ...lines,
+    steps,
+    stepStarted(id, parent, step, options) {
+      lines.stepStarted(id, parent, step, options);
+      if (parent !== undefined || options.harness) return;
+      const inDrill = last?.steps.get(step) ?? null;
+      running.set(id, { name: step, startedAt: utcNow(), inDrill, began: monotonic() });
+      if (inDrill !== null)
+        console.error(`${name}:   ${step}: begun, ${formatSeconds(inDrill)} in the last drill`);
+    },
+    waiting(step, because) {
+      // Outside of the steps there is only the restore's own housekeeping.
+      if (step !== undefined) lines.waiting(step, because);
+    },
+    stepEnded(id, error) {
+      lines.stepEnded(id, error);
+      const ended = running.get(id);
+      if (!ended) return;
+      const { began, ...step } = ended;
+      steps.push({ ...step, seconds: roundToThousandths(monotonic() - began) });
+    },
+  };
+}

@@ -1,0 +1,140 @@
+// What a real restore does with data that is there already, with a question, and with a check that fails.
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { needs } from '../../support/needs.ts';
+import { commandsAfter, Hoster, INVENTORY, type NewMachine } from '../support/machines.ts';
+import {
+  COMPOSE,
+  requireShop,
+  RESTORE,
+  startOver,
+  stateOfShop,
+  UPLOADS,
+  useShop,
+  writeShop,
+} from '../support/shop.ts';
+
+describe('a machine that is not empty', needs('root', 'restic'), () => {
+  let hoster: Hoster;
+  let machine: NewMachine;
+  const everything = () =>
+    machine.root.ok(
+      `${INVENTORY}; find /srv /var/lib/docker/volumes/*/ -type f -exec md5sum {} + | sort | md5sum`,
+    );
+
+  async function expectRefusal(options: string, reason: RegExp): Promise<void> {
+    const before = await everything();
+    expect(await machine.ann.sh(`${RESTORE} --yes ${options}`)).toMatchObject({
+      exitCode: 64,
+      said: expect.stringMatching(reason),
+    });
+    expect(await everything()).toBe(before);
+  }
+
+  beforeAll(async () => {
+    hoster = await Hoster.open();
+    [machine] = await Promise.all([hoster.rent('new', 10), writeShop(hoster)]);
+    await machine.ann.ok('docker load --input /mnt/tools.tar');
+  });
+  beforeEach(async () => void (await startOver(machine)));
+  afterAll(() => hoster[Symbol.asyncDispose]());
+
+  test('takes no stand-in for an image that can’t be had', async () => {
+    await machine.ann.ok('sed -i /^images:/d /srv/shop/drills/shop.drill.yml');
+    await expectRefusal('', /refused: image postgres:17: .*no registry is asked/);
+  });
+
+  test('asks at a terminal, and takes only yes', async () => {
+    const answering = (keys: string) =>
+      machine.ann.sh(
+        `: >~/typed; { until grep -q 'Type yes' ~/typed; do sleep 0.2; done; printf '${keys}'; sleep 1; } | script -qefc '${RESTORE}' ~/typed`,
+      );
+    const before = await everything();
+    for (const keys of ['\\r', '\\003']) expect((await answering(keys)).exitCode).toBe(64);
+    expect(await everything()).toBe(before);
+    expect((await answering('yes\\r')).exitCode).toBe(0);
+    await requireShop(machine);
+  });
+
+  test('refuses a stopped project, and the way back leaves it stopped', async () => {
+    await machine.ann.ok(`${RESTORE} --yes`);
+    await useShop(machine);
+    const state = await stateOfShop(machine);
+    await machine.ann.ok(`${COMPOSE} stop`);
+    await expectRefusal('', /refused: containers/);
+    const said = await machine.ann.ok(`${RESTORE} --yes --set-aside`);
+    await requireShop(machine);
+    await machine.ann.ok(commandsAfter(said, 'old state back'));
+    expect(await machine.ann.ok('docker ps -q')).toBe('');
+    await machine.ann.ok('docker start shop-db-1 shop-web-1');
+    expect(await stateOfShop(machine)).toBe(state);
+  });
+
+  test('refuses one file in one volume, and the way back leaves only that file', async () => {
+    await machine.root.ok(`docker volume create shop_uploads; touch ${UPLOADS}/.only`);
+    await expectRefusal('', /refused: volume shop_uploads: has data/);
+    const said = await machine.ann.ok(`${RESTORE} --yes --set-aside`);
+    await requireShop(machine);
+    await machine.ann.ok(commandsAfter(said, 'old state back'));
+    const left = `docker ps -aq; find ${UPLOADS} /var/lib/docker/volumes/shop_db /srv/shop/paid* -type f; [ ! -e /srv/shop/key.txt ]`;
+    expect(await machine.root.ok(left)).toBe(`${UPLOADS}/.only`);
+  });
+
+  test('keeps the link to another disk, as root, and sets its data aside as a copy', async () => {
+    await machine.root.ok(
+      `mkdir /srv/disk; echo old >/srv/disk/old; ln -s /srv/disk "/srv/shop/paid bill's"`,
+    );
+    const said = await machine.root.ok(`${RESTORE} --yes --set-aside`);
+    expect(await machine.root.ok('ls -A /srv/disk')).toBe('2026');
+    await machine.root.ok(commandsAfter(said, 'old state back'));
+    expect(await machine.root.ok('ls -A /srv/disk')).toBe('old');
+  });
+
+  test('never sets a share aside, also one that the engine does not know yet; fills it when it is empty', async () => {
+    // The engine mounts it as it would mount NFS.
+    const share =
+      '{ driver_opts: { type: overlay, device: overlay, o: "lowerdir=/srv/nas/l,upperdir=/srv/nas/u,workdir=/srv/nas/w" } }';
+    await machine.root.ok(
+      `mkdir -p /srv/nas/{l,u,w}; echo live >/srv/nas/u/1.bin; sed -i 's#uploads: {}#uploads: ${share}#' /srv/shop/compose.yml`,
+    );
+    await expectRefusal('--set-aside', /refused: volume shop_uploads: has data .*on a share/);
+    await machine.root.ok(
+      `rm /srv/nas/u/1.bin; ${RESTORE} --yes; diff -r /mnt/production/uploads /srv/nas/u`,
+    );
+  });
+
+  test('refuses a volume that another container uses, and a folder that has the key of the store', async () => {
+    await machine.ann.ok('docker run -d --name other -v shop_uploads:/u python:3.13-slim sleep 600');
+    await expectRefusal('--set-aside', /refused: volume shop_uploads: is in use .*other/);
+    await machine.ann.ok(
+      `docker rm -f other; cd /srv/shop; mkdir "paid bill's"; mv backup.env paid*/; sed -i "s#\\.\\./backup.env#../paid bill's/backup.env#" drills/*.yml`,
+    );
+    await expectRefusal('--set-aside', /can't be set aside: the restore needs .*backup\.env/);
+  });
+
+  test('says that checks have failed, with exit code 1, and the data stays', async () => {
+    const crashing =
+      '{ image: python:3.13-slim, privileged: true, command: [sh, -c, "echo Error: no Zyxlicence; exit 3"] }';
+    await machine.ann.ok(
+      `cd /srv/shop; sed -i 's/equals: 500/equals: 501/' drills/*.yml; echo 'services: { mailer: ${crashing} }' >compose.override.yml`,
+    );
+    const { exitCode, said } = await machine.ann.sh(`${RESTORE} --yes`);
+    expect(said).toContain('mailer: is privileged');
+    expect(said).toMatch(/fail +select count/);
+    expect(said).toMatch(/fail +services run: .*no Zyxlicence/);
+    expect(exitCode).toBe(1);
+    expect(await machine.ann.ok('cat /srv/shop/reports/restores/*/*')).not.toContain('Zyxlicence');
+    await requireShop(machine);
+  });
+
+  test('restores over ssh, with the files of the project, and takes its tools away again', async () => {
+    const far = await hoster.rent('far', 11);
+    const before = await machine.root.ok(INVENTORY);
+    const said = await machine.root.ok(`${RESTORE} --yes --engine ssh://ann@far`);
+    await requireShop(far);
+    expect(await far.ann.ok('docker exec shop-web-1 cat /web.conf')).toBe('of the project');
+    expect(await far.ann.ok(INVENTORY)).not.toContain('swarm-drill');
+    await machine.root.ok(commandsAfter(said, 'Start the services that wait'));
+    expect(await far.ann.ok('docker ps')).toContain('shop-backup-1');
+    expect(await machine.root.ok(`${INVENTORY}; [ ! -e /srv/shop/key.txt ]`)).toBe(before);
+  });
+});

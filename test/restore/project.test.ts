@@ -1,0 +1,93 @@
+// `swarm-drill restore` of a small project on a new machine, by a user without root. One machine for all tests, in the order of a bad day.
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { needs } from '../support/needs.ts';
+import { commandsAfter, Hoster, INVENTORY, type NewMachine } from './support/machines.ts';
+import {
+  COMPOSE,
+  DB_PASSWORD,
+  PICTURES,
+  requireShop,
+  RESTORE,
+  startOver,
+  stateOfShop,
+  STORE_PASSWORD,
+  useShop,
+  writeShop,
+} from './support/shop.ts';
+
+describe('a project on a new machine', needs('root', 'restic'), () => {
+  let hoster: Hoster;
+  let machine: NewMachine;
+  let said: string;
+  const everything = () => machine.root.ok(`${INVENTORY}; find /srv -printf '%p %s %T@\\n' | sort`);
+
+  beforeAll(async () => {
+    hoster = await Hoster.open();
+    [machine] = await Promise.all([hoster.rent('new', 10), writeShop(hoster)]);
+    await machine.ann.ok('docker load --input /mnt/tools.tar');
+    await startOver(machine);
+  });
+  afterAll(() => hoster[Symbol.asyncDispose]());
+
+  test('shows its plan, and changes nothing with --dry-run or without a terminal', async () => {
+    const before = await everything();
+    const plan = await machine.ann.ok(`${RESTORE} --dry-run`);
+    expect(plan).toMatch(/db: \/srv\/shop\.sql of .* old/);
+    expect(plan).toContain('volume shop_uploads: will be created, and filled from the backup');
+    expect(plan).toContain('/mnt/seen: stays as it is');
+    expect(plan).toContain('will wait for you: backup');
+    expect(await machine.ann.sh(RESTORE)).toMatchObject({
+      exitCode: 64,
+      said: expect.stringContaining('add --yes'),
+    });
+    expect(await everything()).toBe(before);
+  });
+
+  test('restores every row and file, also of an entry that drills restore in parts', async () => {
+    said = await machine.ann.ok(`${RESTORE} --yes`);
+    expect(said).toContain('Restored: the data is back');
+    await requireShop(machine);
+  });
+
+  test('starts no service before its data, and the backup job and a command only by the printed lines', async () => {
+    const seen = () => machine.root.ok('cd /mnt/seen; ls; cat *');
+    expect(await seen()).toBe(`web\n${PICTURES}`);
+    await machine.ann.ok(
+      commandsAfter(said, 'Start the services that wait') +
+        commandsAfter(said, 'These expectations may write'),
+    );
+    await expect.poll(seen, { timeout: 20_000 }).toBe(`backup\ncommand\nweb\n${PICTURES}\n${PICTURES}`);
+  });
+
+  test('leaves a report without a password, and nothing else of its own', async () => {
+    const report = await machine.ann.ok('cat /srv/shop/reports/restores/*-shop/report.{json,html}');
+    expect(report).toContain('"result": "restored"');
+    for (const secret of [DB_PASSWORD, STORE_PASSWORD, 'seen/command']) expect(report).not.toContain(secret);
+    expect(said).not.toContain(DB_PASSWORD);
+    expect(await machine.ann.ok('ls /srv/shop/reports')).toBe('restores');
+    expect(await machine.ann.ok('docker ps -a; docker volume ls')).not.toContain('swarm-drill');
+  });
+
+  test('leaves a project that Compose takes for its own, through `down` and `up`', async () => {
+    // Older versions make a new container for web, which has started without a service that it depends on.
+    expect(await machine.ann.ok(`${COMPOSE} up --detach`)).not.toMatch(/warn|(?:db|backup)-1 +recreat/i);
+    await machine.ann.ok(`${COMPOSE} down; ${COMPOSE} up --detach`);
+    await requireShop(machine);
+  });
+
+  test('refuses while the project runs; sets it aside if asked, and the way back brings it back', async () => {
+    await useShop(machine);
+    const [state, before] = [await stateOfShop(machine), await everything()];
+    expect(await machine.ann.sh(`${RESTORE} --yes`)).toMatchObject({
+      exitCode: 64,
+      said: expect.stringMatching(/refused: containers: .*shop-web-1/),
+    });
+    expect(await everything()).toBe(before);
+
+    const aside = await machine.ann.ok(`${RESTORE} --yes --set-aside`);
+    await requireShop(machine);
+    await machine.ann.ok(commandsAfter(aside, 'old state back'));
+    expect(await stateOfShop(machine)).toBe(state);
+    expect(await machine.ann.ok('docker ps -q | wc -l')).toBe('3');
+  });
+});
