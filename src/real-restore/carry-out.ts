@@ -12,7 +12,7 @@ import { currentSignal, step, withSignal } from '../support/trace.ts';
 import { createVolume } from './change/create-places.ts';
 import { dropCopies, fill } from './change/fill.ts';
 import { makeWay } from './change/make-way.ts';
-import { bringImage } from './deploy/images.ts';
+import { bringImages } from './deploy/images.ts';
 import { realProjects } from './deploy/projects.ts';
 import type { RealDeployment } from './deploy/real-deployment.ts';
 import { realStacks } from './deploy/stacks.ts';
@@ -61,9 +61,7 @@ async function runSteps(agreed: Plan, begun: Begun): Promise<Outcome> {
   const limit = seconds(Math.max(job.drill.rto ?? 0, DEFAULT_LIMIT));
   const [images] = await Promise.all([
     step('get the tools', () => bringTools(agreed)),
-    ...agreed.machines.flatMap(({ machine, images: own }) =>
-      own.map((image) => bringImage(job, machine, image)),
-    ),
+    ...agreed.machines.map((one) => bringImages(job, one)),
   ]);
   for (const machine of agreed.placement.machines) helpers.push(await Helper.start(machine));
   const plan = await lookAgain(agreed);

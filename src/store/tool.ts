@@ -101,6 +101,8 @@ const DAMAGED =
 /** What they say of a part that is gone or cut off, once the store is open. */
 const LOST =
   /\bEOF\b|short read|too short|shrank|unknown blob|no such (?:file|key)|(?:does not|doesn't) exist|not found|input\/output error/i;
+/** All of a store that could be opened a moment ago: its disk or share has gone, not a part of the backup. */
+const GONE = /unable to open config file|^Repository .* does not exist/m;
 /** A finding: when production is gone, this password is all that whoever recovers has. */
 const LOCKED = /wrong password|no key found|passphrase .*incorrect/i;
 const NO_PASSWORD = /empty password is not|can not acquire a passphrase/i;
@@ -137,6 +139,11 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   const wasKilled = (error.cause as { readonly signal?: string } | undefined)?.signal !== undefined;
   if (wasKilled) return new DrillError(`${error.message} (${store})`, detail);
   if (OF_THIS_MACHINE.test(reason) && doing === 'reading') return new DrillError(text, detail);
+  if (GONE.test(output) && doing === 'reading')
+    return new DrillError(`the store has gone away: ${text}`, {
+      ...detail,
+      hint: 'Look at its disk, mount or network. This says nothing about the backup.',
+    });
   if (LOCKED.test(reason))
     return finding(text, {
       ...detail,

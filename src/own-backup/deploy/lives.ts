@@ -1,6 +1,6 @@
 // How often a service has ended and started again, whether Swarm replaces its container or the engine restarts it, and what it said last.
 import { stripVTControlCharacters } from 'node:util';
-import type { ContainerInspection } from '../../lab/engine/api.ts';
+import type { ContainerInspection, LogLines } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { errorLine, reasonOfEnd } from '../../support/program/command-reason.ts';
 import type { Node } from '../../swarm/node/node.ts';
@@ -76,10 +76,14 @@ const READ_LINES = 200;
 /** Returns why a container has ended, in its own words, and the end of its log. @param name of its service, for people */
 export async function readLastWords({ node, inspection }: Container, name: string, otherwise: string) {
   const hasRestarted = inspection.State.Status === 'running';
-  const log = await node.engine.containers.logs(inspection.Id, {
-    tail: READ_LINES,
-    [hasRestarted ? 'until' : 'since']: startOf(inspection) / 1000,
-  });
+  const read = (time: LogLines = {}): Promise<string> =>
+    node.engine.containers.logs(inspection.Id, { tail: READ_LINES, ...time });
+  // The engine notes the start a moment late: a program that fails at once has said everything by then.
+  const ofLastLife =
+    inspection.RestartCount > 0 || hasRestarted
+      ? await read({ [hasRestarted ? 'until' : 'since']: startOf(inspection) / 1000 })
+      : '';
+  const log = ofLastLife || (await read());
   const reason = reasonOfEnd(stripVTControlCharacters(log).replaceAll(LOGGED_AT, '')) ?? otherwise;
   noteLastLines(name, reason, log);
   return { reason, output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n') };

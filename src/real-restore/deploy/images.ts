@@ -8,8 +8,16 @@ import type { Machine } from '../machine/machine.ts';
 import type { PlannedImage } from '../plan/images.ts';
 import { type Job, stackOf } from '../plan/job.ts';
 import { compose } from './users-docker.ts';
+import type { MachinePlan } from '../plan/plan.ts';
 
-export async function bringImage(job: Job, machine: Machine, planned: PlannedImage): Promise<void> {
+export async function bringImages(job: Job, { machine, images }: MachinePlan): Promise<void> {
+  const built = images.filter(({ from }) => from === 'build');
+  await Promise.all(images.filter((one) => !built.includes(one)).map((one) => bringImage(job, machine, one)));
+  // Each may be built on one of the others.
+  for (const one of built) await bringImage(job, machine, one);
+}
+
+async function bringImage(job: Job, machine: Machine, planned: PlannedImage): Promise<void> {
   const { images } = machine.engine;
   const { name } = planned;
   if (planned.from !== 'engine')

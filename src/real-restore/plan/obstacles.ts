@@ -9,6 +9,7 @@ import { listRunning, type Placement } from './placement.ts';
 import { describePlace } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
 import { isAlive, mounts, type SeenMachine, type SeenPlace, type Survey } from './survey.ts';
+import { serviceOf } from '../../swarm/service/containers.ts';
 
 const SET_ASIDE =
   'Is this the right machine? Then add --set-aside: it keeps what is there under another name, and prints the way back.';
@@ -48,6 +49,16 @@ async function findUnreached(job: Job, { machines, members }: Placement): Promis
 
 export const judgePlaces = (job: Job, seen: SeenMachine): Row[] => [
   ...seen.places.flatMap((place) => judgePlace(job, seen, place) ?? []),
+  // A dump must never be loaded into the database of a stack that is called like the project, or the other way round.
+  ...seen.strangers
+    .filter((one) => allServices(job).some(({ fullName }) => fullName === serviceOf(one)))
+    .map((one) =>
+      stop(
+        `container ${containerName(one)}`,
+        `belongs to a ${areProjects(job) ? 'stack' : 'project'} with the same name`,
+        'Remove that first, or restore on another machine.',
+      ),
+    ),
   ...seen.strangers
     .map(containerName)
     .filter((name) => servicesOf(job).some(({ inProject }) => inProject?.hosts[0] === name))

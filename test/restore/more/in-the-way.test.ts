@@ -1,8 +1,10 @@
 // What a real restore does with data that is there already, with a question, and with a check that fails.
+import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
 import { commandsAfter, Hoster, INVENTORY, type NewMachine } from '../support/machines.ts';
 import {
+  backUp,
   COMPOSE,
   requireShop,
   RESTORE,
@@ -12,6 +14,7 @@ import {
   useShop,
   writeShop,
 } from '../support/shop.ts';
+import { contentsFile, rememberContents } from '../../../src/contents/remembered.ts';
 
 describe('a machine that is not empty', needs('root', 'restic'), () => {
   let hoster: Hoster;
@@ -109,6 +112,31 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
       `docker rm -f other; cd /srv/shop; mkdir "paid bill's"; mv backup.env paid*/; sed -i "s#\\.\\./backup.env#../paid bill's/backup.env#" drills/*.yml`,
     );
     await expectRefusal('--set-aside', /can't be set aside: the restore needs .*backup\.env/);
+  });
+
+  test('refuses beside a stack that is called like the project', async () => {
+    await machine.ann.ok(`docker load --input /mnt/shop.tar; docker swarm init
+docker service create --quiet --no-resolve-image --init --name shop_db python:3.13-slim sleep 600`);
+    await expectRefusal('--set-aside', /refused: container shop_db.*: belongs to a stack with the same name/);
+    await machine.ann.ok('docker swarm leave --force');
+  });
+
+  test('names the last good backup after a drill has found a loss, and restores it with the printed --at', async () => {
+    const good = new Date().toISOString();
+    await hoster.write({ 'production/uploads/later.bin': 'x' });
+    const counted = { backup: '', release: '', amounts: {}, flaws: {} };
+    const losses = [{ kind: 'tables', name: 'invoices', before: 900, now: 0 }] as const;
+    const uploads = [
+      { ...counted, takenAt: good },
+      { ...counted, takenAt: new Date(Date.parse(good) + 1).toISOString(), losses },
+    ];
+    await rememberContents(contentsFile(join(hoster.shared, 'reports'), 'shop'), { uploads });
+    await backUp(hoster);
+    const plan = await machine.root.ok(`${RESTORE} --dry-run --reports /mnt/reports`);
+    expect(plan).toMatch(/a drill has found a loss in the backup of .*: invoices/);
+    await machine.root.ok(
+      `${RESTORE} --yes ${/--at \S+/.exec(plan)?.[0]}; [ -e ${UPLOADS}/1.bin ]; [ ! -e ${UPLOADS}/later.bin ]`,
+    );
   });
 
   test('says that checks have failed, with exit code 1, and the data stays', async () => {

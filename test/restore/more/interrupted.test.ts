@@ -57,14 +57,14 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
       `echo RESTIC_PASSWORD=another-one >/srv/shop/backup.env; ${RESTORE} --yes`,
     );
     expect(said).toContain('wrong password');
-    expect(exitCode).toBe(64);
+    expect(exitCode).toBe(1);
     expect(await machine.root.ok(INVENTORY)).toBe(before);
   });
 
   test('names a store that goes away, and does not fetch the complete files again', async () => {
     const { exitCode, said } = await meanwhile(SERVER_RUNS, 'mv /mnt/restic /mnt/gone');
     await machine.root.ok('mv /mnt/gone /mnt/restic');
-    expect(said).toMatch(/Not finished: .*restic repository \/mnt\/restic/);
+    expect(said).toMatch(/Not finished: the store has gone away: .*restic repository \/mnt\/restic/);
     expect(exitCode).toBe(2);
     expect(await machine.root.ok('docker ps -aq')).toBe('');
     expect(await expectGoodEnd()).not.toContain('restore uploads');

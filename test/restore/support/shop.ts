@@ -106,7 +106,7 @@ export const UPLOADS = '/var/lib/docker/volumes/shop_uploads/_data';
 /** Leaves only the images, and a fresh copy of the project. */
 export const startOver = ({ root }: NewMachine): Promise<string> =>
   root.ok(`docker ps -aq | xargs -r docker rm --force --volumes >/dev/null
-docker volume prune --all --force >/dev/null; docker network prune --force >/dev/null
+docker volume ls -q | xargs -r docker volume rm >/dev/null; docker network prune --force >/dev/null
 rm -rf /srv/shop /mnt/seen/*; cp -r /mnt/shop /srv/shop; chown -R ann: /srv/shop`);
 
 export const sql = (shell: Shell, query: string): Promise<string> =>
