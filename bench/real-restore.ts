@@ -1,6 +1,6 @@
 // `swarm-drill restore` on a new machine, in turns with a script of `restic restore` and `psql`. `GIB=n` is the size: three quarters are files,
 // and one is a dump.
-import { execa } from 'execa';
+import { runProgram } from '../src/support/program/command.ts';
 import { monotonic } from '../src/support/clock.ts';
 import { dumpEnd, dumpHead } from '../test/own-backup/support/dump.ts';
 import { Hoster, type NewMachine, type Shell } from '../test/restore/support/machines.ts';
@@ -75,7 +75,7 @@ async function writeLargeShop(hoster: Hoster): Promise<void> {
       expect: [{ sql: 'select max(id) from orders', equals: ROWS }, { http: ':8080/1.bin' }],
     },
   });
-  await execa('bash', ['-ec', WRITE], {
+  await runProgram('bash', ['-ec', WRITE], {
     cwd: hoster.shared,
     env: { HEAD: dumpHead, END: dumpEnd, RESTIC_PASSWORD: STORE_PASSWORD },
   });

@@ -75,8 +75,6 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
 
   // A restore of the shop, next to a companion that tries to change production.
   'own-backup-lab': { when: 'change', files: ['own-backup/in-lab/**/*'], workers: 1 },
-  // One drill with the real server of each data store, from `init` on.
-  stores: { when: 'change', files: ['stores/*'], workers: 1 },
   // A real DokuWiki: its good backup, and a damaged one.
   applications: { when: 'change', files: ['applications/*'], workers: 1 },
   // `swarm-drill restore` of a small project on a new machine.
@@ -94,6 +92,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   lab: { when: 'night', files: ['lab/**/*'], workers: 2, lab: 'open-lab' },
   // Each check, on a swarm with things broken on purpose; that no secret is shown.
   controls: { when: 'night', files: ['controls/**/*'], workers: 2, lab: 'open-lab' },
+  // One drill with the real server of each data store, from `init` on. Building their images takes too long for each change.
+  stores: { when: 'night', files: ['stores/*'], workers: 1 },
   // The commands and files of the manual, as they are printed.
   manual: { when: 'night', files: ['manual/**/*'], workers: 1 },
   // Every report page in a browser: accessibility, narrow screens.

@@ -26,7 +26,7 @@ test(
     );
     const { root, ann } = await hoster.rent('new', 10);
     await root.ok(
-      `cp -a /mnt/kept/* /srv; sed -i 's#^images:.*#images: /mnt/gitea.tar#' /srv/gitea/drills/*.yml; chown -R ann: /srv`,
+      `cp -a /mnt/kept/* /srv; sed -i 's#^images:.*#images: /mnt/gitea.tar#; s#${dirname(project.path)}#/srv#g' /srv/gitea/drills/*.yml; chown -R ann: /srv`,
     );
     const records =
       'cd /srv/gitea; find reports -type f ! -path "*/restores/*" -exec md5sum {} + | sort; swarm-drill history --json; swarm-drill verify || true';

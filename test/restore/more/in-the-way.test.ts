@@ -38,7 +38,7 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
     [machine] = await Promise.all([hoster.rent('new', 10), writeShop(hoster)]);
     await machine.ann.ok('docker load --input /mnt/tools.tar');
   });
-  beforeEach(async () => void (await startOver(machine)));
+  beforeEach(() => startOver(machine));
   afterAll(() => hoster[Symbol.asyncDispose]());
 
   test('takes no stand-in for an image that can’t be had', async () => {

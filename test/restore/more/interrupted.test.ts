@@ -48,7 +48,7 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     [machine] = await Promise.all([hoster.rent('new', 10), writeShop(hoster, 1_000_000)]);
     await machine.ann.ok('docker load --input /mnt/tools.tar; docker load --input /mnt/shop.tar');
   });
-  beforeEach(async () => void (await startOver(machine)));
+  beforeEach(() => startOver(machine));
   afterAll(() => hoster[Symbol.asyncDispose]());
 
   test('names a wrong password, and has changed nothing', async () => {
@@ -102,7 +102,9 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
     await meanwhile('[ -s /mnt/seen/web ]', 'kill -KILL $!');
     await useShop(machine);
     const state = await stateOfShop(machine);
-    expect(await machine.root.ok(`${RESTORE} --yes`)).toContain('it has restored all data, which stays');
+    expect((await machine.root.sh(`${RESTORE} --yes`)).said).toContain(
+      'it has restored all data, which stays',
+    );
     expect(await stateOfShop(machine)).toBe(state);
     expect(await sql(machine.root, 'select count(*) from orders')).toBe('501');
   });
