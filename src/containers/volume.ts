@@ -87,6 +87,8 @@ export interface ServiceVolume extends Volume {
 
 /** Has the engine fill an empty volume with the files, the owner and the mode that the image has, as for the first container of the service. */
 export async function prepareVolume({ node, name, image, mountedAt }: ServiceVolume): Promise<void> {
+  // The engine copies nothing into a folder of the machine.
+  if (name.startsWith('/')) return;
   const id = await createTool(node.engine, { image, argv: ['true'], volumes: { [name]: mountedAt } });
   await node.engine.containers.remove(id);
 }

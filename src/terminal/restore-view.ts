@@ -13,6 +13,7 @@ import { followSteps } from './command-outcome.ts';
 import type { LastTimes } from './last-times.ts';
 import { createPalette } from './palette.ts';
 import { wrapWords } from './wrap-words.ts';
+import type { Drill } from '../drill/plan.ts';
 
 /** Somebody reads a restore also through `tee` or `ssh`: only CI and `--redact` hide what programs say. */
 const audience = () => audienceOf({ isTTY: true });
@@ -73,7 +74,7 @@ export function printOutcome(outcome: Outcome): void {
 
 /** Prints the outermost steps as they begin and end, and keeps their times. */
 export function followRestore(
-  name: string,
+  { name, plan: { inOwnWords = (text) => text } }: Pick<Drill, 'name' | 'plan'>,
   last: LastTimes | undefined,
 ): TraceSink & Disposable & { readonly steps: TimedStep[] } {
   const lines = followSteps(name, { last, audience: audience() });
@@ -82,7 +83,9 @@ export function followRestore(
   return {
     ...lines,
     steps,
-    stepStarted(id, parent, step, options) {
+    stepStarted(id, parent, inFull, options) {
+      // As the drill has called it, which ran in another folder.
+      const step = inOwnWords(inFull);
       lines.stepStarted(id, parent, step, options);
       if (parent !== undefined || options.harness) return;
       const inDrill = last?.steps.get(step) ?? null;

@@ -14,7 +14,7 @@ const node = {
   exec: async ([program = '', ...args]: readonly string[]) => (await execa(program, args)).stdout,
   engine: {
     containers: {
-      list: async () => [{ Id: 'web' }],
+      list: async () => [{ Id: 'web', Labels: { 'com.docker.swarm.service.name': 'shop_web' } }],
       inspect: async () => ({ RestartCount: 0, State: { Status: 'running', Pid: process.pid } }),
     },
   },

@@ -48,7 +48,7 @@ export async function runRestore(written: string, options: RestoreOptions): Prom
   const times = await readLastResults(reports)
     .then((history) => readLastTimes(reports, [drill], history))
     .catch(() => undefined);
-  using trace = followRestore(name, times?.get(name));
+  using trace = followRestore(drill, times?.get(name));
   const stopped = new AbortController();
   using _listening = onInterrupt({
     stopGracefully() {

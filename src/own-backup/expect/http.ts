@@ -48,9 +48,10 @@ async function runNextTo(
 ): Promise<string> {
   const { node, id } = await swarm.taskContainer(endpoint.service.fullName);
   const network = endpoint.isPublished ? 'host' : (`container:${id}` as const);
-  const address = endpoint.isPublished
-    ? addressOfPort(await node.engine.containers.inspect(id), endpoint.port)
-    : LOCAL;
+  const address =
+    endpoint.isPublished && endpoint.service.inProject
+      ? addressOfPort(await node.engine.containers.inspect(id), endpoint.port)
+      : LOCAL;
   const ended = await outputOf(
     await node.startTool({ argv: ['python3', '-c', ...argv, address], network, input }),
   );

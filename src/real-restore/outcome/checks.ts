@@ -66,7 +66,7 @@ export async function checkRestored(
 const servicesRun = ({ session, startedAt, answers }: RestoredStacks): Check => ({
   name: 'services run',
   required: true,
-  doesNotProve: 'that they do their work: `expect` asks them',
+  doesNotProve: 'that they do their work: the expectations ask them',
   covers: ['services', 'tasks'],
   async observe() {
     const answered = new Set(

@@ -1,5 +1,5 @@
 // What the plan says of the backup: which one it is, how old, and what drills have found in it.
-import { contentsFile, readContents } from '../../contents/remembered.ts';
+import { contentsFile, readContents, type Remembered } from '../../contents/remembered.ts';
 import { collectDrills } from '../../history/drill-history.ts';
 import { readHistory } from '../../history/history.ts';
 import { type Occurrence, readReport } from '../../history/past-run.ts';
@@ -12,6 +12,8 @@ import { reasonOf } from '../../support/errors.ts';
 import type { RestoreRecord } from '../machine/record.ts';
 import { describeBackup, type Job } from './job.ts';
 import { note, ok, type Row } from './row.ts';
+import type { Contents } from '../../model/contents.ts';
+import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
 
 const ageOf = (time: Date | string): number => (Date.now() - Number(new Date(time))) / 1000;
 
@@ -53,7 +55,7 @@ export const describeDrills = (job: Job, reports: string): Promise<Row[]> =>
     note('last drill', `${reports} can't be read: ${reasonOf(error)}`),
   ]);
 
-async function readDrills({ name, found }: Job, reports: string): Promise<Row[]> {
+async function readDrills({ name, found, stacks }: Job, reports: string): Promise<Row[]> {
   const { last, recoveries = [] } =
     collectDrills(await readHistory(reports), 1).find(({ drill }) => drill === name) ?? {};
   const counted = await readContents(contentsFile(reports, name));
@@ -67,7 +69,7 @@ async function readDrills({ name, found }: Job, reports: string): Promise<Row[]>
 
   const losses = found.stored.flatMap(({ target, item }) => {
     // A loss that the last drill has found is most likely in a newer backup, too.
-    const nights = (counted[target.name] ?? []).filter(
+    const nights = nightsOf(target.name, counted, stacks).filter(
       ({ takenAt }) => takenAt <= item.changedAt.toISOString(),
     );
     const { losses: lost = [], takenAt = '' } = nights.at(-1) ?? {};
@@ -101,4 +103,15 @@ async function readDrills({ name, found }: Job, reports: string): Promise<Row[]>
       : note('last drill', `${when}: ${verdict}: ${reason}`, losses.length > 0 ? undefined : takeGood(good)),
     ...losses,
   ];
+}
+
+/** Drills remember a folder of the project by the path that it had where they ran. */
+function nightsOf(entry: string, counted: Remembered, stacks: Job['stacks']): readonly Contents[] {
+  const written = ownWordsOf(stacks)(entry);
+  const isSame = (path: string): boolean =>
+    written.startsWith('./') && path.slice(1).endsWith(written.slice(1));
+  const [shortest = ''] = Object.keys(counted)
+    .filter(isSame)
+    .sort((a, b) => a.length - b.length);
+  return counted[entry] ?? counted[shortest] ?? [];
 }

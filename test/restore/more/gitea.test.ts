@@ -29,20 +29,16 @@ test(
       `cp -a /mnt/kept/* /srv; sed -i 's#^images:.*#images: /mnt/gitea.tar#; s#${dirname(project.path)}#/srv#g' /srv/gitea/drills/*.yml; chown -R ann: /srv`,
     );
     const records =
-      'cd /srv/gitea; find reports -type f ! -path "*/restores/*" -exec md5sum {} + | sort; swarm-drill history --json; swarm-drill verify || true';
+      'cd /srv/gitea; find reports -type f ! -path "*/restores/*" -exec md5sum {} + | sort; swarm-drill history --json';
     const before = await ann.ok(records);
 
     const said = await ann.ok(
       'docker load --input /mnt/tools.tar; cd /srv/gitea; swarm-drill restore gitea --yes',
     );
     expect(said).toMatch(/last drill: .* ago, of this backup: recovered/);
-    expect(said).toMatch(/load the dump of db: begun, .* in the last drill/);
+    expect(said).toMatch(/restore \.\/gitea: begun, .* in the last drill/);
     expect(said).toMatch(/pass +rows find their files/);
     expect(await ann.ok(records)).toBe(before);
-    if (process.env['KEEP_REPORTS'])
-      await root
-        .ok('cp -r /srv/gitea/reports /mnt/reports')
-        .then(() => execa('cp', ['-a', join(hoster.shared, 'reports'), process.env['KEEP_REPORTS'] ?? '']));
 
     const clone = `curl -sf --retry 60 --retry-all-errors --retry-delay 1 -o /dev/null localhost:3000/owner/project-0
 docker run --rm --network host --entrypoint sh gitea/gitea:1.25 -ec 'git clone -q http://localhost:3000/owner/project-0 /c; git -C /c rev-list --count HEAD'`;

@@ -126,11 +126,13 @@ docker service create --quiet --no-resolve-image --init --name shop_db python:3.
     await hoster.write({ 'production/uploads/later.bin': 'x' });
     const counted = { backup: '', release: '', amounts: {}, flaws: {} };
     const losses = [{ kind: 'tables', name: 'invoices', before: 900, now: 0 }] as const;
-    const uploads = [
+    const nights = [
       { ...counted, takenAt: good },
       { ...counted, takenAt: new Date(Date.parse(good) + 1).toISOString(), losses },
     ];
-    await rememberContents(contentsFile(join(hoster.shared, 'reports'), 'shop'), { uploads });
+    await rememberContents(contentsFile(join(hoster.shared, 'reports'), 'shop'), {
+      "/of/the/drill/paid bill's": nights,
+    });
     await backUp(hoster);
     const plan = await machine.root.ok(`${RESTORE} --dry-run --reports /mnt/reports`);
     expect(plan).toMatch(/a drill has found a loss in the backup of .*: invoices/);
