@@ -9,3 +9,6 @@ export const ENDED = {
     FinishedAt: '2026-12-20T14:39:01Z',
   },
 };
+
+/** The labels of a task of the service `shop_web`. */
+export const OF_WEB = { 'com.docker.swarm.service.name': 'shop_web', 'com.docker.swarm.task.id': 'task' };

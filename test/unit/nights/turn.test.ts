@@ -28,7 +28,8 @@ test('waits for the other run, and says so once', async () => {
   const printed: string[] = [];
   const first = await takeTurn(undefined, silent);
   const waiting = takeTurn(seconds(20), (text) => printed.push(text));
-  setTimeout(() => void first[Symbol.asyncDispose](), 300);
+  await expect.poll(() => printed, { timeout: 10_000 }).not.toEqual([]);
+  setTimeout(() => void first[Symbol.asyncDispose](), 100);
   await using _second = await waiting;
   expect(printed).toEqual(['another run is active on this machine: waiting for up to 20.0 s']);
 });

@@ -4,7 +4,7 @@ import { awaitRunning } from '../../../../src/own-backup/deploy/running.ts';
 import { seconds } from '../../../../src/support/clock.ts';
 import { DrillError } from '../../../../src/support/errors.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
-import { ENDED } from '../../../support/ended-container.ts';
+import { ENDED, OF_WEB } from '../../../support/ended-container.ts';
 
 const web = { name: 'web', fullName: 'shop_web' };
 
@@ -13,7 +13,13 @@ function swarmWith(why: string, logs: readonly string[], code = 'wait-timeout') 
   let looks = 0;
   const engine = {
     containers: {
-      list: async () => (why.includes('pending') ? [] : [{ Id: 'newest' }, { Id: 'older' }]),
+      list: async () =>
+        why.includes('pending')
+          ? []
+          : [
+              { Id: 'newest', Labels: OF_WEB },
+              { Id: 'older', Labels: OF_WEB },
+            ],
       inspect: async (Id: string) => ({ Id, ...ENDED }),
       logs: async () => logs[Math.min(looks++, logs.length - 1)] ?? '',
     },

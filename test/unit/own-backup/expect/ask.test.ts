@@ -6,7 +6,7 @@ import { seconds } from '../../../../src/support/clock.ts';
 import { DrillError, usage } from '../../../../src/support/errors.ts';
 import { withTrace } from '../../../../src/support/trace.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
-import { ENDED } from '../../../support/ended-container.ts';
+import { ENDED, OF_WEB } from '../../../support/ended-container.ts';
 
 const PATIENCE = { patience: seconds(0.1), silence: seconds(0.3), crashes: seconds(0.2) };
 
@@ -14,7 +14,7 @@ const PATIENCE = { patience: seconds(0.1), silence: seconds(0.3), crashes: secon
 function ask(answer: (time: number) => Promise<never>, log?: string, patience: Patience = PATIENCE) {
   let time = 0;
   const containers = {
-    list: async () => [{ Id: 'newest', Labels: { 'com.docker.swarm.task.id': 'task' } }],
+    list: async () => [{ Id: 'newest', Labels: OF_WEB, Labels: { 'com.docker.swarm.task.id': 'task' } }],
     inspect: async (Id: string) => ({ Id, ...ENDED }),
     logs: async () => log,
   };

@@ -52,19 +52,14 @@ const engine = {
   services: { list: async () => [{ Spec: database }] },
   images: { inspect: async () => ({ Config: { Cmd: ['serve'] } }) },
   containers: {
-    list: async ({ filters }: { filters: { label: string[] } }) =>
-      Object.entries(containers)
-        .map(([Id, { Config, State }]) => ({
-          Id,
-          ImageID: 'web',
-          Labels: Config.Labels,
-          Status: '',
-          State: State.ExitCode === 0 ? 'running' : 'exited',
-        }))
-        .filter(
-          ({ Labels }) =>
-            filters.label[0] === SERVICE || filters.label[0] === `${SERVICE}=${Labels[SERVICE]}`,
-        ),
+    list: async () =>
+      Object.entries(containers).map(([Id, { Config, State }]) => ({
+        Id,
+        ImageID: 'web',
+        Labels: Config.Labels,
+        Status: '',
+        State: State.ExitCode === 0 ? 'running' : 'exited',
+      })),
     inspect: async (id: keyof typeof containers) => containers[id],
     logs: async () => 'KeyError: queue\n',
   },
