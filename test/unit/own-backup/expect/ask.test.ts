@@ -14,7 +14,7 @@ const PATIENCE = { patience: seconds(0.1), silence: seconds(0.3), crashes: secon
 function ask(answer: (time: number) => Promise<never>, log?: string, patience: Patience = PATIENCE) {
   let time = 0;
   const containers = {
-    list: async () => [{ Id: 'newest', Labels: OF_WEB, Labels: { 'com.docker.swarm.task.id': 'task' } }],
+    list: async () => [{ Id: 'newest', Labels: OF_WEB }],
     inspect: async (Id: string) => ({ Id, ...ENDED }),
     logs: async () => log,
   };
