@@ -41,7 +41,7 @@ describe('a service that does not run', () => {
   test('gives its last line, when it has ended with the same one for long enough', async () => {
     const { swarm, looks } = swarmWith(CRASH, ['starting\nKeyError: SHOP_KEY\n']);
     await expect(
-      awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(0.2) }),
+      awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(1) }),
     ).rejects.toMatchObject({ blame: 'finding', message: 'KeyError: SHOP_KEY (web)' });
     expect(looks()).toBeGreaterThan(1);
   });
