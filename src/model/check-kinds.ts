@@ -9,7 +9,7 @@ export const CHECK_RULES = {
   'files-arrived': ['own-backup/checks/checks.ts', 'own-backup/restore/files.ts'],
   'dump-loaded': ['own-backup/checks/checks.ts'],
   'dump-without-warning': ['own-backup/checks/checks.ts'],
-  'tool-restored': ['own-backup/checks/checks.ts'],
+  'tool-restored': ['own-backup/checks/checks.ts', 'own-backup/restore/load/'],
   expectation: [
     'own-backup/checks/checks.ts',
     'own-backup/expect/ask.ts',

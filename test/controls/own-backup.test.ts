@@ -1,5 +1,6 @@
 // The checks that swarm-drill adds to a drill of a user's own backup: each kind meets a backup that was broken for it.
 import { randomBytes } from 'node:crypto';
+import { appendFileSync } from 'node:fs';
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -14,6 +15,7 @@ import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../own-backup/support/shop.ts';
 import { needs } from '../support/needs.ts';
 import { recordFault } from '../support/record-fault.ts';
+import { released } from '../support/released.ts';
 
 const IMAGE = 'registry.example.com/shop/web:1';
 const db = { ...COMPOSE.services.db, volumes: ['db:/var/lib/postgresql/data'] };
@@ -121,6 +123,49 @@ async function idleTool(): Promise<string> {
     'tool',
     { db },
     { restore: { db: { load: '/shop.sql', with: 'cat >/dev/null' } }, expect: [] },
+  );
+}
+
+const failingTool = (): Promise<string> =>
+  drillOf(
+    'failing',
+    { db },
+    {
+      from: { directory: '../srv/tool' },
+      restore: { db: { load: '/shop.sql', with: 'cat >/dev/null; exit 3' } },
+      expect: [],
+    },
+  );
+
+/** The job of this backup has not ended: see `grow`. */
+async function growing(): Promise<string> {
+  for (const name of ['a', 'b', 'c', 'log'])
+    await shop.write(`srv/growing/uploads/${name}`, randomBytes(1000));
+  return drillOf(
+    'growing',
+    { web: { ...idle, volumes: ['uploads:/uploads'] } },
+    {
+      restore: { uploads: { files: '/uploads', part: '50%', always: ['log'] } },
+      expect: [{ files: 'uploads/*' }],
+    },
+  );
+}
+
+const grow = (): void => appendFileSync(join(shop.data, 'growing/uploads/log'), '.');
+
+/** Its service removes a secret of production's swarm, as a job does that prunes what nobody uses. */
+async function pruned(): Promise<string> {
+  const request = 'DELETE /secrets/shop-password HTTP/1.0\\r\\n\\r\\n';
+  const prune = `{ printf '${request}'; sleep 2; } | socat - UNIX:/var/run/docker.sock >/tmp/said; exec sleep 1d`;
+  const volumes = ['/var/run/docker.sock:/var/run/docker.sock'];
+  return drillOf(
+    'pruned',
+    { prune: { ...idle, command: ['sh', '-c', prune], volumes } },
+    {
+      from: { 'swarm-state': released('1b8b5ce4/swarm.age'), identity: released('identity.txt') },
+      restore: {},
+      expect: [{ command: 'cat /tmp/said', in: 'prune', contains: '204' }],
+    },
   );
 }
 
@@ -288,6 +333,20 @@ const CONTROLS: readonly Control[] = [
   ],
   ['database-has-rows', 'runbook', 'the runbook loads nothing into the database', 'fail', /no row/],
   ['whole-in-time', 'slow', 'the RTO is shorter than any restore', 'fail', /would take/],
+  [
+    'part-arrived',
+    'growing',
+    'a file of the backup is still written while it is restored',
+    'fail',
+    /log: expected \d+ bytes/,
+  ],
+  [
+    'swarm-of-file',
+    'pruned',
+    'a service removes a secret of the restored swarm',
+    'fail',
+    /shop-password is missing/,
+  ],
   ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers: is missing/],
   ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],
   ['grants-match', 'typescript', 'the dump lacks a grant', 'fail', /orders/],
@@ -300,7 +359,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
   beforeAll(async () => {
     shop = await Shop.open();
     await shop.writeImages({ names: [IMAGE], base: toolsRecipe });
-    reports = await runDrills({
+    const drills = {
       damaged: await damaged(),
       hollow: await hollow(),
       lacking: await lacking(),
@@ -308,7 +367,12 @@ describe("the checks of a user's own backup", needs('root'), () => {
       runbook: await byRunbook(),
       typescript: await inTypeScript(),
       slow: await inParts(),
-    });
+      failing: await failingTool(),
+      growing: await growing(),
+      pruned: await pruned(),
+    };
+    const job = setInterval(grow, 1000);
+    reports = await runDrills(drills).finally(() => clearInterval(job));
   });
   afterAll(() => shop[Symbol.asyncDispose]());
 
@@ -322,5 +386,16 @@ describe("the checks of a user's own backup", needs('root'), () => {
     expect(check.result, said).toBe(result);
     expect(said).toMatch(sees);
     expect(report.verdict).not.toBe('recovered');
+  });
+
+  // Its rule judges during the restore, so only a drill that gets past it lists the check.
+  test('tool-restored: the same drill is red if its command ends with an error', async () => {
+    const [passed, { verdict, reason }] = [reports['tool'] as Report, reports['failing'] as Report];
+    const check = passed.checks.find(({ kind }) => kind === 'tool-restored');
+    const isCaught = verdict === 'not-recovered' && reason.includes('exit code 3');
+    const fault = 'the command ends with an error, which ends the drill as not recovered before any check';
+    await recordFault(passed, check?.name ?? '', fault, isCaught);
+    expect(check?.result).toBe('pass');
+    expect(isCaught, `${verdict}: ${reason}`).toBe(true);
   });
 });

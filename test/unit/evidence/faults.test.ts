@@ -113,10 +113,7 @@ test('every fault of the record is one of a control', async () => {
     expect(controls, `remove it from faults.json: no control has it`).toContain(`'${text}'`);
 });
 
-/** No backup is known that makes these fail: a tool that fails, a lost part and a damaged swarm file end the restore before them. */
-const WITHOUT_CONTROL = ['tool-restored', 'part-arrived', 'swarm-of-file'];
-
 test('each kind of check has found a fault', async () => {
   const tried = new Set((await readFaults()).map(({ kind }) => kind));
-  expect(Object.keys(CHECK_RULES).filter((kind) => !tried.has(kind))).toEqual(WITHOUT_CONTROL);
+  expect(Object.keys(CHECK_RULES).filter((kind) => !tried.has(kind))).toEqual([]);
 });
