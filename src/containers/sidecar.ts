@@ -17,6 +17,8 @@ interface SidecarSpec extends Pick<ToolOptions, 'argv' | 'volumes' | 'files' | '
   readonly image: string;
   /** User and group, as numbers: `999:999`. */
   readonly user: string;
+  /** Folder of the node to path in the container. Unlike with `volumes`, the engine does not create a missing one. */
+  readonly reads?: Readonly<Record<string, string>>;
 }
 
 export interface SidecarResult<T> {
@@ -45,7 +47,13 @@ export async function runSidecar<T = string>(
   spec: SidecarSpec,
   read?: (stdout: Readable) => Promise<T>,
 ): Promise<SidecarResult<T>> {
-  const container = await create(node, spec);
+  const Mounts = Object.entries(spec.reads ?? {}).map(([Source, Target]) => ({
+    Type: 'bind',
+    Source,
+    Target,
+    ReadOnly: true,
+  }));
+  const container = await create(node, spec, spec.reads && { Mounts });
   let running: ContainerProcess | undefined;
   try {
     running = await node.engine.containers.startAttached(container, spec.input);

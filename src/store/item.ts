@@ -79,6 +79,7 @@ export async function itemOf(
     isSlow: point.isSlow,
     tarLacks: isDirectory ? (point.tarLacks ?? (hasOthers ? point.tarLacksOthers : undefined)) : undefined,
     restoreTo: isSafe ? point.restoreTo?.bind(point, file) : undefined,
+    restoreBy: isSafe ? point.restoreBy?.bind(point, file) : undefined,
     inParts: isSafe
       ? {
           files: iterate(below).map((one) => ({ ...one, path: pathIn(file, one) })),

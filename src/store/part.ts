@@ -41,6 +41,7 @@ export function partOf(whole: StoredItem, point: RecoveryPoint, selection: Selec
   return {
     ...whole,
     restoreTo,
+    restoreBy: undefined,
     packed,
     inParts: undefined,
     tarLacks: STAGED_LACKS,

@@ -72,9 +72,23 @@ export interface RecoveryPoint {
   packed?(directory: StoredFile): Promise<Packed>;
   /** Has the tool restore a directory, with its whole path, into an empty folder of this machine. Faster than the tar, and keeps hard links. */
   restoreTo?(file: StoredFile, folder: string): Promise<void>;
-  /** The same for some of its files, to where `packed` says. It reads no others, unless it is a tar. */
+  /** The same in a container of this machine, which `run` starts. @returns whether that has worked */
+  restoreBy?(file: StoredFile, run: RunRestore): Promise<boolean>;
+  /** As `restoreTo`, for some of its files, to where `packed` says. It reads no others, unless it is a tar. */
   restorePart(part: Selection, folder: string): Promise<void>;
 }
+
+/** Restores into the working directory, in the image of the tools. */
+export interface RestoreCommand {
+  readonly argv: readonly string[];
+  /** The folder of this machine that it reads as `/store`. */
+  readonly store: string;
+  /** `NAME=value`, for its environment. It must be in no argument, file or setting of a container. */
+  readonly secret: string;
+}
+
+/** Returns whether the command has succeeded. */
+export type RunRestore = (command: RestoreCommand) => Promise<boolean>;
 
 /** Some of the files in a directory. */
 export interface Selection {
@@ -135,6 +149,7 @@ export interface StoredItem {
   packed(): Promise<Packed>;
   readonly tarLacks?: string | undefined;
   readonly restoreTo?: ((folder: string) => Promise<void>) | undefined;
+  readonly restoreBy?: ((run: RunRestore) => Promise<boolean>) | undefined;
   /** Whether all of an archive was read to list it. */
   readonly isSlow?: boolean | undefined;
   /** Of a directory from which single files can be restored. */

@@ -172,6 +172,11 @@ export class Swarm {
     return disk && join(disk, 'volumes', source, '_data');
   }
 
+  /** @internal Whether containers of the node can mount the folders of this process. Those of a lab never can. */
+  isThisMachine(_node: Node): boolean {
+    return false;
+  }
+
   /** Adds labels to the ready node of that name. */
   async label(name: string, labels: Readonly<Record<string, string>>): Promise<void> {
     if (Object.keys(labels).length === 0) return;

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { usage } from '../../support/errors.ts';
 import { sha256 } from '../../support/sha256.ts';
 
+export const DEFAULT_ENGINE = 'unix:///var/run/docker.sock';
+
 interface ContextMeta {
   readonly Name: string;
   readonly Endpoints?: { readonly docker?: { readonly Host?: string; readonly SkipTLSVerify?: boolean } };

@@ -40,7 +40,8 @@ export async function listStarted(
   const services = (await engine.services.list()).map(({ Spec }) => [Spec.Name, true] as const);
   const containers = (await Promise.all(swarm.nodes.map((node) => listOwn(node.engine)))).flat();
   const byService = groupBy(containers, serviceOf);
-  const isAlive = ({ State }: { readonly State: string }): boolean =>
-    ['running', 'restarting', 'paused'].includes(State);
   return new Map([...services, ...[...byService].map(([name, all]) => [name, all.some(isAlive)] as const)]);
 }
+
+export const isAlive = ({ State }: { readonly State: string }): boolean =>
+  ['running', 'restarting', 'paused'].includes(State);

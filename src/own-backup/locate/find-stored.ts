@@ -170,6 +170,11 @@ export function withRecord<T extends StoredKind>(
       ...item,
       open,
       restoreTo: restoreTo && ((directory) => restoreTo(directory).then(() => record())),
+      async restoreBy(run) {
+        const isRestored = (await item.restoreBy?.(run)) ?? false;
+        if (isRestored) record();
+        return isRestored;
+      },
     },
   };
 }

@@ -7,7 +7,7 @@ import { outputOrThrow } from '../../containers/sidecar.ts';
 import { runAsRoot, type Volume } from '../../containers/volume.ts';
 import type { Counted } from '../../model/contents.ts';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
-import type { Packed, StoredEntry, StoredItem } from '../../store/store.ts';
+import type { Packed, RunRestore, StoredEntry, StoredItem } from '../../store/store.ts';
 import { linesOf } from '../../store/tool.ts';
 import { finding } from '../../support/errors.ts';
 import { streamProgram } from '../../support/program/command.ts';
@@ -18,6 +18,7 @@ import { type Tops, topsCollector } from '../locate/top-folders.ts';
 import { iterate } from '../../support/backports/backports.ts';
 import { fillDirectory, unpackCommand } from './unpack.ts';
 import { askOwn } from '../../support/own-question.ts';
+import { fillInContainer } from './tool-in-container.ts';
 
 /**
  * Creates a volume, or a directory of the node, for the data of these services. The volume is always a local one: the lab can't reach
@@ -46,11 +47,14 @@ export async function createDestination(
 export const localDirectory = ({ swarm, node, name }: Volume): string | undefined =>
   swarm.localDirectory(node, name);
 
-/** A tool restores by itself where the lab's disks are on this machine: it keeps more than a tar, and says what it could not restore. */
+/** A tool restores by itself where the volume is on this machine: it keeps more than a tar, and says what it could not restore. */
 export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   const directory = localDirectory(volume);
   if (item.restoreTo && directory !== undefined)
     return fillDirectory(directory, await item.packed(), item.restoreTo);
+  const inContainer: RunRestore = async (command) => fillInContainer(volume, await item.packed(), command);
+  // After a failure, the tar shows whether the container was at fault, or else gives the reason.
+  if (volume.swarm.isThisMachine(volume.node) && (await item.restoreBy?.(inContainer))) return;
   if (item.kind === 'directory') return unpack(volume, await item.open(), await item.packed());
   const { kind, stream } = await openDump(await openDecrypted(item), item.path);
   if (kind === 'tar') return unpack(volume, stream);

@@ -18,7 +18,7 @@ import { countWhenReady } from './load/count-service.ts';
 import { awaitSetUp, type LoadedByTool, loadWithTool, toolOf } from './load/load-with-tool.ts';
 import type { RestoredEntry } from './restored-data.ts';
 import { describeUnasked, isUnasked } from '../../support/own-question.ts';
-import { isWithin } from '../places/project.ts';
+import { mountedBy, overlap } from './early-services.ts';
 
 /** For the crashes of a database server: no other service runs that it could be waiting for. */
 const PATIENCE = minutes(1);
@@ -125,11 +125,6 @@ export async function startServers(
 
 /** Whether the server starts on anything of the backup. */
 function hasRestoredFiles({ copied, stacks, addedVolumes }: Session, server: ServiceFacts): boolean {
-  const volumes = stacks.flatMap((stack) => stack.volumes);
-  const sources = server.mounts.flatMap(({ kind, source }) =>
-    kind === 'bind' ? source : volumes.filter(({ name }) => name === source).map(({ fullName }) => fullName),
-  );
-  const isShared = (path: string): boolean =>
-    sources.some((source) => source === path || isWithin(source, path) || isWithin(path, source));
+  const isShared = (path: string): boolean => mountedBy(server, stacks).some((one) => overlap(one, path));
   return copied === undefined || addedVolumes?.has(server.fullName) === true || copied.some(isShared);
 }

@@ -2,7 +2,7 @@
 // database, and the dump would then fail on it.
 import type { ProofRow } from '../../model/disaster.ts';
 import { seconds, type Seconds } from '../../support/clock.ts';
-import { step } from '../../support/trace.ts';
+import { currentSignal, step, withSignal } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { type ReadValue } from '../deploy/externals.ts';
 import { homeOf, type Session, areProjects } from '../deploy/session.ts';
@@ -22,6 +22,8 @@ import { putFiles } from './bring-files.ts';
 import type { RestoredData, RestoredEntry } from './restored-data.ts';
 import { withoutKnown } from './swarm/swarm-contents.ts';
 import type { SwarmFile } from './swarm/file.ts';
+import { isNeededEarly } from './early-services.ts';
+import { orAborted } from '../../support/abort.ts';
 
 /** How long a recovery may take if the drill has no RTO. */
 export const DEFAULT_LIMIT = seconds(600);
@@ -89,8 +91,8 @@ interface RestoreOptions {
   readonly limit: Seconds;
   /** Is awaited as soon as the files of an entry have arrived. */
   readonly onFiles?: (name: string, entry: RestoredEntry) => Promise<void>;
-  /** Is awaited when all files are there, before the first service starts. */
-  readonly beforeServers?: () => Promise<unknown>;
+  /** Is awaited before the first service starts. @param unfilled volumes and folders that no server needs, and that may not be filled yet */
+  readonly beforeServers?: (unfilled: readonly string[]) => Promise<unknown>;
 }
 
 /** Restores the data, and then starts all services. */
@@ -110,7 +112,7 @@ export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
 /**
  * 1. Restores tonight's parts.
  * 2. Creates what the files call external, and deploys them with every service held back; meanwhile fills volumes and directories.
- * 3. Brings back the data of the servers, which run afterwards.
+ * 3. Brings back the data of the servers, which run afterwards. They wait only for the files that they can see.
  */
 export async function restoreData(
   session: Session,
@@ -165,10 +167,23 @@ export async function restoreData(
   const deploying = step(areProjects(session) ? 'prepare the projects' : 'deploy the stacks', () =>
     deployment.deploy(externals, lacking),
   );
-  const [differences] = await Promise.all([deploying, ...filling.values()]);
-  await beforeServers?.();
-
-  const { entries: ofServers, started } = await fillServers(session, { dumps: servers, loads }, limit);
+  const targets = stored.map(({ target }) => target);
+  const unfilled = [...filling.keys()].filter((source) => !isNeededEarly(source, session.stacks, targets));
+  const awaited = [...filling].flatMap(([source, filled]) => (unfilled.includes(source) ? [] : filled));
+  const failed = new AbortController();
+  const loading = withSignal(AbortSignal.any([currentSignal(), failed.signal]), async () => {
+    await orAborted(currentSignal(), () => Promise.all([deploying, ...awaited]));
+    await beforeServers?.(unfilled);
+    return fillServers(session, { dumps: servers, loads }, limit);
+  });
+  // If both fail, the reason is that of the files each night, whichever is faster.
+  const ended = Promise.allSettled([loading]);
+  const [differences] = await Promise.all([deploying, ...filling.values()]).catch(async (error: unknown) => {
+    failed.abort(error);
+    await ended;
+    throw error;
+  });
+  const { entries: ofServers, started } = await loading;
   return {
     entries: new Map([...entries, ...ofServers]),
     differences: [...differences, ...startedEarly(started, session)],

@@ -44,6 +44,34 @@ export const unpackCommand = (volume: string, { root, members, self }: Packed): 
   ...members,
 ];
 
+/** The tool ends when the input does, and with its first errors: restic would go on when the disk is full. */
+const RUN_TOOL = `
+volume=$1 root=$2
+shift 2
+mkdir "$volume/${FOLDER}"
+cd "$volume/${FOLDER}"
+IFS= read -r -d '' secret
+{ cat; exit 1; } <&0 &
+(export "$secret"; "$@" 2>&1 | head -n 3) &
+wait -n
+set -- "$volume" "$root"`;
+
+/** Returns the command of a container that fills a volume with a tool. Its input is `NAME=value\0` for that tool, and has to stay open. */
+export const toolCommand = (volume: string, { root }: Packed, tool: readonly string[]): string[] => [
+  'bash',
+  '-eo',
+  'pipefail',
+  '-c',
+  RUN_TOOL + NOTE_TOP + MOVE_UP + TAKE_TOP,
+  'bash',
+  volume,
+  root,
+  ...tool,
+];
+
+/** Returns the command that removes what a tool has unpacked before it failed. */
+export const discardCommand = (volume: string): string[] => ['rm', '-rf', `${volume}/${FOLDER}`];
+
 /** Fills a directory of this machine. @param unpack has a tool unpack into an empty folder; if it fails, nothing stays */
 export async function fillDirectory(
   directory: string,

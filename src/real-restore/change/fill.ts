@@ -59,9 +59,11 @@ export async function fill(
       limit,
       onArtifact: ({ name, warnings = [] }) => remarks.push(...warnings.map((text) => `${name}: ${text}`)),
       onFiles: (name, entry) => note([[name, entry]]),
-      beforeServers: () => create(inner),
+      beforeServers: (unfilled) =>
+        create(inner.filter(({ source }) => !unfilled.some((outer) => isWithin(source, outer)))),
     },
   );
+  await create(inner);
   await note(entries);
   return [...remarks, ...differences];
 }

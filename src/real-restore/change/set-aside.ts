@@ -15,9 +15,11 @@ import { lookInto } from '../machine/look.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Aside, Kept, Stopped } from '../machine/record.ts';
 import { createFor, hasPath, runScript } from '../machine/run-script.ts';
-import { earlyServices, type Job } from '../plan/job.ts';
+import { type Job } from '../plan/job.ts';
 import { describePlace, type Place } from '../plan/places.ts';
-import { isAlive, isDefined, type SeenMachine } from '../plan/survey.ts';
+import { isDefined, type SeenMachine } from '../plan/survey.ts';
+import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { isAlive } from '../../own-backup/deploy/containers.ts';
 
 const NOTHING: Aside = { kept: [], stopped: [], image: '', isDone: false };
 

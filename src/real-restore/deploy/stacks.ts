@@ -15,9 +15,10 @@ import { editService } from '../../swarm/service/edit-service.ts';
 import { allServices } from '../plan/job.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
-import { isAlive, isDefined } from '../plan/survey.ts';
+import { isDefined } from '../plan/survey.ts';
 import { overlayOf, type RealDeployment } from './real-deployment.ts';
 import { deployStack } from './users-docker.ts';
+import { isAlive } from '../../own-backup/deploy/containers.ts';
 
 /** A database may have a long `stop_grace_period`. */
 const TO_STOP = { limit: minutes(15) };

@@ -1,7 +1,7 @@
 // A real Docker engine that a restore works on. All that it does there goes through the engine, so it needs neither root nor a shell there.
 import type { EngineInfo } from '../../lab/engine/api.ts';
 import { connect } from '../../lab/engine/connect.ts';
-import { currentContext, isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
+import { currentContext, DEFAULT_ENGINE, isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
 import { openEndpoint } from '../../lab/engine/endpoint.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { howToReach } from '../../lab/engine/reach.ts';
@@ -16,7 +16,6 @@ import { HelperImages } from './helper-images.ts';
 /** On each container that a restore creates for itself, with the names of the projects or stacks. */
 export const RESTORE_LABEL = 'swarm-drill.restore';
 
-const DEFAULT_ENGINE = 'unix:///var/run/docker.sock';
 const ANSWER_LIMIT = seconds(30);
 
 export interface Machine extends AsyncDisposable {

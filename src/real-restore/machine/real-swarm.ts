@@ -7,6 +7,7 @@ import type { Helper } from './helper.ts';
 
 export class RealSwarm extends Swarm {
   readonly #here = new Map<string, string>();
+  readonly #helpers: readonly Helper[];
 
   /** @param helpers the first is on a manager, or on the only machine @param images those of the restore's own tools */
   constructor(helpers: readonly Helper[], images: readonly ImageFact[]) {
@@ -16,11 +17,18 @@ export class RealSwarm extends Swarm {
       { lab } as Site,
       helpers.map((helper, index) => nodeOf(helper, lab, index === 0 ? 'manager' : 'worker')),
     );
+    this.#helpers = helpers;
   }
 
   /** Lets backup tools write straight into a volume or folder that this process finds at `directory`. */
   reachDirectly(node: string, source: string, directory: string): void {
     this.#here.set(`${node} ${source}`, directory);
+  }
+
+  override isThisMachine({ name }: Node): boolean {
+    return this.#helpers.some(
+      ({ machine }) => machine.name === name && machine.address.startsWith('unix://'),
+    );
   }
 
   override localDirectory({ name }: Node, source: string): string | undefined {

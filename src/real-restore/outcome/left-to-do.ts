@@ -8,7 +8,7 @@ import { SERVICE_LABEL } from '../../swarm/service/containers.ts';
 import { tiedServices } from '../deploy/stacks.ts';
 import { typedCompose } from '../deploy/users-docker.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
-import { allServices, type Job, stackOf } from '../plan/job.ts';
+import { hasService, type Job, stackOf } from '../plan/job.ts';
 import { replaceLostNodes, type Task } from '../plan/missing-nodes.ts';
 import { homesOf } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -113,7 +113,7 @@ async function ofSwarm(plan: Plan): Promise<Task[]> {
   const held = (await manager.engine.services.list())
     .filter(({ Spec }) => Spec.TaskTemplate.Placement?.Constraints?.includes(startConstraint(Spec.Name)))
     .map(({ Spec }) => Spec.Name)
-    .filter((name) => !allServices(job).some(({ fullName }) => fullName === name))
+    .filter((name) => !hasService(job, name))
     .filter((name) => !placement.members.some(({ Spec }) => Spec.Labels?.[startLabel(name)] === 'yes'));
   return [
     ...tiedServices(plan).map(({ name, fullName }) =>

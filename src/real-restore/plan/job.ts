@@ -85,14 +85,9 @@ export const describeBackup = ({ item }: StoredTarget): string =>
 export const allServices = ({ stacks }: Pick<Job, 'stacks'>): ServiceFacts[] =>
   stacks.flatMap(({ services }) => services);
 
-/** Returns the full names of the services that start before all data is there: servers that load a backup, and what they depend on. */
-export const earlyServices = ({ targets }: Pick<Job, 'targets'>): ReadonlySet<string> =>
-  new Set(
-    targets
-      .flatMap((one) => (one.kind === 'load' || (one.kind === 'dump' && !one.file) ? one.service : []))
-      .flatMap((server) => [server, ...(server.inProject?.startsAfter ?? [])])
-      .map(({ fullName }) => fullName),
-  );
+/** @param name a full name */
+export const hasService = (job: Pick<Job, 'stacks'>, name: string): boolean =>
+  allServices(job).some(({ fullName }) => fullName === name);
 
 export const stackOf = (service: ServiceFacts, { stacks }: Job): StackFacts =>
   stacks.find(({ services }) => services.includes(service)) as StackFacts;

@@ -4,12 +4,13 @@ import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { formatRoughly } from '../../own-backup/room.ts';
 import { dockerOn } from '../machine/machine.ts';
-import { allServices, type Job } from './job.ts';
+import { hasService, type Job } from './job.ts';
 import { listRunning, type Placement } from './placement.ts';
 import { describePlace } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
-import { isAlive, mounts, type SeenMachine, type SeenPlace, type Survey } from './survey.ts';
+import { mounts, type SeenMachine, type SeenPlace, type Survey } from './survey.ts';
 import { serviceOf } from '../../swarm/service/containers.ts';
+import { isAlive } from '../../own-backup/deploy/containers.ts';
 
 const SET_ASIDE =
   'Is this the right machine? Then add --set-aside: it keeps what is there under another name, and prints the way back.';
@@ -35,9 +36,7 @@ export async function judgeUse(job: Job, { inUse, isFilled }: Survey, placement:
 }
 
 async function findUnreached(job: Job, { machines, members }: Placement): Promise<Row[]> {
-  const running = (await listRunning(machines[0])).filter(({ service }) =>
-    allServices(job).some(({ fullName }) => fullName === service),
-  );
+  const running = (await listRunning(machines[0])).filter(({ service }) => hasService(job, service));
   return members
     .filter(({ ID }) => running.some(({ node }) => node === ID))
     .map(({ Description }) => Description.Hostname)
@@ -51,7 +50,7 @@ export const judgePlaces = (job: Job, seen: SeenMachine): Row[] => [
   ...seen.places.flatMap((place) => judgePlace(job, seen, place) ?? []),
   // A dump must never be loaded into the database of a stack that is called like the project, or the other way round.
   ...seen.strangers
-    .filter((one) => allServices(job).some(({ fullName }) => fullName === serviceOf(one)))
+    .filter((one) => hasService(job, serviceOf(one)))
     .map((one) =>
       stop(
         `container ${containerName(one)}`,

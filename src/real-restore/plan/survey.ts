@@ -2,7 +2,7 @@
 // there, and nobody has touched it since.
 import { containerName } from '../../containers/volume.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
-import { isOfSwarm } from '../../own-backup/deploy/containers.ts';
+import { isAlive, isOfSwarm } from '../../own-backup/deploy/containers.ts';
 import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
 import { areProjects } from '../../own-backup/deploy/session.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
@@ -10,9 +10,10 @@ import { PROJECT_LABEL, serviceOf } from '../../swarm/service/containers.ts';
 import { type Contents, lookInto } from '../machine/look.ts';
 import { type Machine, RESTORE_LABEL } from '../machine/machine.ts';
 import { type FoundRecord, readRecord } from '../machine/record.ts';
-import { allServices, describeBackup, earlyServices, type Job } from './job.ts';
+import { hasService, describeBackup, type Job } from './job.ts';
 import { machinesOf, type Placement } from './placement.ts';
 import type { Place } from './places.ts';
+import { earlyServices } from '../../own-backup/restore/early-services.ts';
 
 export interface SeenPlace extends Place {
   /** Undefined if it does not exist. */
@@ -97,11 +98,7 @@ async function lookAt(machine: Machine, job: Job, places: readonly Place[]): Pro
 
 /** Whether the container is one of a service in the compose files. A stack and a project may have the same name. */
 export const isDefined = (container: ContainerSummary, job: Job): boolean =>
-  isOfSwarm(container) !== areProjects(job) &&
-  allServices(job).some(({ fullName }) => fullName === serviceOf(container));
-
-export const isAlive = ({ State }: ContainerSummary): boolean =>
-  ['running', 'restarting', 'paused'].includes(State);
+  isOfSwarm(container) !== areProjects(job) && hasService(job, serviceOf(container));
 
 export const mounts = ({ Mounts }: ContainerSummary, { source, volume }: Place): boolean =>
   Mounts.some(
@@ -140,7 +137,7 @@ async function servicesInUse(
   if (members.length === 0) return [];
   const early = earlyServices(job);
   return (await machine.engine.services.list()).flatMap(({ Spec: { Name, TaskTemplate } }) => {
-    if (!allServices(job).some(({ fullName }) => fullName === Name)) return [];
+    if (!hasService(job, Name)) return [];
     if (!TaskTemplate.Placement?.Constraints?.includes(startConstraint(Name))) return Name;
     const isReleased = members.some(({ Spec }) => Spec.Labels?.[startLabel(Name)] === 'yes');
     return isReleased && !(record?.stage === 'filling' && early.has(Name)) ? Name : [];

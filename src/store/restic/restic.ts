@@ -11,8 +11,9 @@ import { cacheOf } from '../cache.ts';
 import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
 import { withList } from '../part.ts';
 import { Listings } from './listings.ts';
-import type { RecoveryPoint, Sought, Store } from '../store.ts';
+import type { RecoveryPoint, RestoreCommand, Sought, Store } from '../store.ts';
 import { askTool, readFromTool, readToolEnvironment, resolvePath, type Tool, variablesOf } from '../tool.ts';
+import { restoreCommand } from './in-container.ts';
 
 const ResticSource = z.strictObject({
   restic: sourceText.describe('repository'),
@@ -66,6 +67,8 @@ export async function openRestic({ restic, env: file, tags }: ResticSource, base
   const list = async () => (JSON.parse(await (listed ??= ask('snapshots', '--json'))) ?? []) as Snapshot[];
   const listings = new Listings(read);
   const inTurn = takeTurns();
+  const commandFor: Access['commandFor'] = async (...args) =>
+    isRemote ? undefined : restoreCommand(tool, repository, args);
   const filtersOf = ({ host }: Sought): string[] => [
     ...(host === undefined ? [] : ['--host', host]),
     ...(tags ?? []).map((tag) => `--tag=${tag}`),
@@ -80,7 +83,9 @@ export async function openRestic({ restic, env: file, tags }: ResticSource, base
         await early;
         return listings.list(...args);
       };
-      return (await list()).filter(isWanted).map((one) => pointOf(one, { read, list: listIn, inTurn }));
+      return (await list())
+        .filter(isWanted)
+        .map((one) => pointOf(one, { read, list: listIn, inTurn, commandFor }));
     },
     async requireReadable() {
       // It warns of a snapshot that it can't read, leaves it out, and succeeds.
@@ -123,7 +128,8 @@ interface Access {
   readonly read: Read;
   readonly list: Listings['list'];
   /** Runs the restore when few others do: each takes its own memory, and they share the disk. */
-  readonly inTurn: (restore: () => Promise<void>) => Promise<void>;
+  readonly inTurn: <T>(restore: () => Promise<T>) => Promise<T>;
+  readonly commandFor: (...args: string[]) => Promise<RestoreCommand | undefined>;
 }
 
 const RESTORES_AT_ONCE = 4;
@@ -134,7 +140,7 @@ function takeTurns(): Access['inTurn'] {
   return async (restore) => {
     if (--free < 0) await new Promise<void>((resolve) => waiting.push(resolve));
     try {
-      await restore();
+      return await restore();
     } finally {
       free++;
       waiting.shift()?.();
@@ -144,7 +150,7 @@ function takeTurns(): Access['inTurn'] {
 
 function pointOf(
   { id, short_id, time, hostname, paths = [], tags = [] }: Snapshot,
-  { read, list, inTurn }: Access,
+  { read, list, inTurn, commandFor }: Access,
 ): RecoveryPoint {
   const restore = (folder: string, ...only: string[]): Promise<void> =>
     inTurn(() => finished(read('restore', id, '--target', folder, ...only).resume()));
@@ -169,6 +175,10 @@ function pointOf(
     tarLacksOthers: 'its named pipes and devices were left out: the tar of restic has none',
     packed: async (self) => ({ root: self.path.slice(1), members: [], self }),
     restoreTo: ({ path }, folder) => restore(folder, '--include', patternOf(path)),
+    async restoreBy({ path }, run) {
+      const command = await commandFor(id, '--include', patternOf(path));
+      return command !== undefined && inTurn(() => run(command));
+    },
     async restorePart({ roots }, folder) {
       const patterns = roots.map(patternOf);
       if ((await text(read('restore', '--help'))).includes('--include-file'))

@@ -62,6 +62,10 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
   });
 
   test('names a store that goes away, and does not fetch the complete files again', async () => {
+    // The server waits for the files that it mounts.
+    await machine.root.ok(
+      String.raw`sed -i -E 's#^( *)- db:/var.*#&\n\1- uploads:/uploads#' /srv/shop/compose.yml`,
+    );
     const { exitCode, said } = await meanwhile(SERVER_RUNS, 'mv /mnt/restic /mnt/gone');
     await machine.root.ok('mv /mnt/gone /mnt/restic');
     expect(said).toMatch(/Not finished: the store has gone away: .*restic repository \/mnt\/restic/);

@@ -94,6 +94,7 @@ export async function writeShop(hoster: Hoster, bytesOfPicture = 10_000): Promis
     'shop/backup.env': `RESTIC_PASSWORD=${STORE_PASSWORD}\n`,
     'shop/drills/shop.drill.yml': DRILL,
   });
+  await execa('ln', ['first.txt', 'linked.txt'], { cwd: join(hoster.shared, 'production/bills/2026') });
   await execa('chown', ['-R', '33:33', join(hoster.shared, 'production/uploads')]);
   await initRestic(join(hoster.shared, 'restic'), STORE_PASSWORD);
   await backUp(hoster);

@@ -45,8 +45,6 @@ export const managerOptions = ({
   ),
 ];
 
-const DEFAULT_ENGINE = 'unix:///var/run/docker.sock';
-
 /** @throws DrillError of usage when the options contradict each other */
 export async function withManager<T>(
   options: ManagerOptions & { readonly stops?: boolean },
@@ -62,7 +60,8 @@ export async function withManager<T>(
   const { findEngine } = await import('../../../lab/engine/endpoint.ts');
   const { openContainerManager: containerNode } = await import('../../../swarm-backup/engine/container.ts');
   const { openHostManager: thisHost } = await import('../../../swarm-backup/engine/host.ts');
-  const { addressOfContext, currentContext, namedEngine } = await import('../../../lab/engine/contexts.ts');
+  const { addressOfContext, currentContext, DEFAULT_ENGINE, namedEngine } =
+    await import('../../../lab/engine/contexts.ts');
   // As the docker CLI chooses, also while that engine is stopped: another one that answers may have a swarm that must not be replaced.
   const chosen = namedEngine(options.engine) ?? currentContext();
   const found = chosen === undefined && node !== undefined ? (await findEngine()).host : undefined;
