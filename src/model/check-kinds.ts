@@ -29,6 +29,7 @@ export const CHECK_RULES = {
   'backup-all-used': ['own-backup/checks/lacks-nothing.ts', 'own-backup/locate/unused.ts'],
   'replicas-have-data': ['own-backup/checks/lacks-nothing.ts'],
   'places-have-entries': ['own-backup/checks/every-place.ts', 'own-backup/origins/find-origins.ts'],
+  'files-survive': ['own-backup/checks/files-survive.ts', 'own-backup/copies/'],
   'needs-data': ['own-backup/checks/without-data.ts'],
   'services-asked': ['own-backup/checks/without-data.ts'],
   'has-all': ['own-backup/checks/changes.ts', 'contents/compare.ts', 'contents/judge.ts', 'contents/gone.ts'],

@@ -36,6 +36,7 @@ import { lacksNothing } from './checks/lacks-nothing.ts';
 import { areProjects } from './deploy/session.ts';
 import { helpersOf, isInParts } from './drill-file/targets.ts';
 import { ownWordsOf } from './compose/own-words.ts';
+import { filesSurvive } from './checks/files-survive.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -115,6 +116,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       ...storesHaveData(restored),
       ...filesCanBeUsed(restored),
       ...lacksNothing(restored),
+      ...(restored.found.findCopies ? [filesSurvive(restored.found.findCopies)] : []),
     ],
     // Does the application work, does that prove anything, and is it all that there was?
     controls: ({ restored, reports, spare }) => [

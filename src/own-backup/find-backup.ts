@@ -12,6 +12,8 @@ import type { FoundBackup, Restorer } from './restorer.ts';
 import { intoFolder } from './runbook/runbook-targets.ts';
 import { type FindOptions, findStored, storesOf } from './locate/find-stored.ts';
 import { findUnused } from './locate/unused.ts';
+import { findCopies } from './copies/find-copies.ts';
+import { listNeededFiles } from './copies/needed-files.ts';
 
 /** Returns how to look into the stores of the drill, which are opened anew. */
 export const findOptionsOf = ({ base, drill }: ReadDrill): FindOptions => ({
@@ -52,7 +54,18 @@ export async function findBackup(
     requireEntries(origins.missingEntries);
   const broughtAlong = await restorer.readBroughtAlong();
   const unused = await findUnused(stored, read);
-  return { stored: stored.map(intoFolder), swarm, externals, at, broughtAlong, unused, ...origins };
+  return {
+    stored: stored.map(intoFolder),
+    swarm,
+    externals,
+    at,
+    broughtAlong,
+    unused,
+    findCopies: drill.runbook
+      ? undefined
+      : async () => findCopies(await listNeededFiles(read), { ...read, stored, options }),
+    ...origins,
+  };
 }
 
 /** Where the newest backup lacks a part, the last one that has it is listed. */

@@ -22,6 +22,7 @@ export async function findMachineNeeds(
   const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
   const values = [
     ...[drill.secrets, drill.configs, drill.runbook?.place].flatMap((one) => Object.values(one ?? {})),
+    ...Object.values(drill.copies ?? {}),
     ...headersOf(drill.expect),
   ].filter((one) => typeof one === 'object');
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
@@ -57,10 +58,13 @@ const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false
 const unique = (values: readonly string[]): string[] => [...new Set(values)];
 
 /** Returns the store of the drill, and those that an entry has for itself. */
-export const sourcesOf = ({ from, swarm, restore }: BackupDrill): Source[] =>
-  [from, swarm?.from, ...Object.values(restore).map((one) => ('from' in one ? one.from : undefined))].filter(
-    (one) => one !== undefined,
+export function sourcesOf({ from, swarm, restore, copies = {} }: BackupDrill): Source[] {
+  const entries = [...Object.values(restore), ...Object.values(copies)].filter(
+    (one) => typeof one === 'object',
   );
+  const own = entries.map((one) => ('from' in one ? one.from : undefined));
+  return [from, swarm?.from, ...own].filter((one) => one !== undefined);
+}
 
 /** Returns the paths of which a fresh clone of the project has nothing: undefined where git can't be asked. */
 async function notCloned(paths: readonly string[], base: string): Promise<string[] | undefined> {

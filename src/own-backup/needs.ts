@@ -29,6 +29,10 @@ import { type Tops, topsOf } from './locate/top-folders.ts';
 import { adviseOnUnused, describeUnused, findUnused } from './locate/unused.ts';
 import { findEmptyParts } from './origins/came-back-empty.ts';
 import { USE_COMPOSE } from './compose/swarm-changes.ts';
+import { adviseOnLost, describeCopy, isLost } from './copies/describe.ts';
+import { findCopies } from './copies/find-copies.ts';
+import { listNeededFiles } from './copies/needed-files.ts';
+import { sourcesOf } from './machine-needs.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly drill: BackupDrill;
@@ -88,6 +92,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     })),
     ...needs.flat(),
     ...counts,
+    ...(await checkCopies(found, request)),
     ...checkRoom(found, request, await findRoom()),
   ];
 }
@@ -115,6 +120,20 @@ async function checkGaps(found: readonly StoredTarget[], request: Needs): Promis
         : { subject: 'not used', state: 'ok', detail: `${detail}: ${advice}` };
     }),
   ];
+}
+
+/** Names the files with secrets that have no copy, or another one. */
+async function checkCopies(stored: readonly StoredTarget[], request: Needs): Promise<CheckedNeed[]> {
+  const { drill, targets, options } = request;
+  // The copy may be in a part of the backup that was not fetched or found.
+  const isFetchedLater = sourcesOf(drill).some((one) => 'fetch' in one);
+  if (drill.runbook || isFetchedLater || stored.length < targets.filter(isFromBackup).length) return [];
+  const search = { ...request, base: options.base, stored };
+  const needed = (await listNeededFiles(search)).filter(({ hasSecrets }) => hasSecrets);
+  return (await findCopies(needed, search)).flatMap((file): CheckedNeed[] => {
+    if (isLost(file)) return [unproven('copies', describeCopy(file), `${adviseOnLost([file])}.`)];
+    return file.copy.is === 'other' ? [{ subject: 'copies', state: 'ok', detail: describeCopy(file) }] : [];
+  });
 }
 
 /** Reads the beginning of a dump: a file that has a size may have nothing in it. @throws as `openPackedDump` */

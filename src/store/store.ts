@@ -64,7 +64,9 @@ export interface RecoveryPoint {
   listAll(directory: string): Promise<Iterable<StoredFile>>;
   /** Streams the bytes of a file, or a tar that has the directory. Fails with the tool's own reason. Nothing is staged in memory or on disk. */
   open(file: StoredFile): Promise<Readable>;
-  /** What that tar never has, if `restoreTo` brings more. */
+  /** Returns where this machine has the file as it is. */
+  localPath?(file: StoredFile): string;
+  /** What the tar of `open` never has, if `restoreTo` brings more. */
   readonly tarLacks?: string;
   /** Says so if that tar has no pipes and devices. */
   readonly tarLacksOthers?: string;

@@ -85,6 +85,7 @@ async function hollow(): Promise<string> {
         uploads: { files: '/uploads.tar' },
         themes: { empty: 'the backup has nothing in it' },
       },
+      copies: {},
     },
   );
 }
@@ -305,6 +306,13 @@ const CONTROLS: readonly Control[] = [
   ['expectation', 'hollow', 'the table that it asks for has no row', 'fail', /got 0/],
   ['places-have-data', 'hollow', 'the backup has nothing of a volume', 'unproven', /themes/],
   ['places-have-entries', 'hollow', 'the drill says nothing about a volume', 'unproven', /cache/],
+  [
+    'files-survive',
+    'hollow',
+    'the file of a secret is neither in git nor in the backup',
+    'unproven',
+    /db_password has secrets/,
+  ],
   ['has-all', 'lacking', 'a table of the backup before is missing', 'fail', /customers/],
   [
     'needs-data',

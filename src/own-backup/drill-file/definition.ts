@@ -59,6 +59,19 @@ const Value = z
   ])
   .describe('where the value is: it is never written into the drill file');
 
+const NamedCopy = z.union([
+  text
+    .refine((said) => !/^<.*>$/.test(said), 'expected the place of a copy, such as "in the password manager"')
+    .describe('where people find it; nothing is compared'),
+  z.strictObject({
+    backup: text.describe('pattern of its path in the backup'),
+    from: StoreSource.optional(),
+  }),
+  z.strictObject({ command: text.describe('prints the copy; runs on this machine, as typed') }),
+  z.strictObject({ env: text.describe('name of a variable that has the copy') }),
+]);
+export type NamedCopy = z.infer<typeof NamedCopy>;
+
 /** What opens a swarm file. */
 const swarmKeys = {
   identity: text.optional().describe('file with an age identity that opens the swarm file'),
@@ -238,6 +251,12 @@ const Fields = z.strictObject({
     .describe('values for the variables of the compose files: a file with NAME=value, or the values'),
   secrets: z.record(text, Value).optional().describe('values of external secrets, by their names'),
   configs: z.record(text, Value).optional().describe('values of external configs, by their names'),
+  copies: z
+    .record(text, NamedCopy)
+    .optional()
+    .describe(
+      'for files such as .env that are not found in git or the backup: where a copy survives this machine',
+    ),
   images: texts.optional().describe('archives of images that no registry has, as `docker save` writes them'),
   from: Source.optional().describe('where the backups are'),
   swarm: z

@@ -24,6 +24,7 @@ import { withoutKnown } from './swarm/swarm-contents.ts';
 import type { SwarmFile } from './swarm/file.ts';
 import { isNeededEarly } from './early-services.ts';
 import { orAborted } from '../../support/abort.ts';
+import type { FileWithCopy } from '../copies/find-copies.ts';
 
 /** How long a recovery may take if the drill has no RTO. */
 export const DEFAULT_LIMIT = seconds(600);
@@ -41,6 +42,8 @@ export interface FoundInStores {
   readonly missingEntries: readonly MissingEntry[];
   /** What the backup has beside what is restored. */
   readonly unused?: readonly Unused[];
+  /** Looks for copies of the compose files and their secrets. Undefined with a runbook, which names what people bring. */
+  readonly findCopies?: (() => Promise<readonly FileWithCopy[]>) | undefined;
   /** What comes with the project and may be another in a clone, one sentence each. */
   readonly remarks: readonly string[];
 }

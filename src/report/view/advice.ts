@@ -98,9 +98,13 @@ function adviseOnGreen({ checks, stored }: Report): string {
     open.length === 0
       ? ''
       : ` The report says why ${open.length === 1 ? 'one check is' : `${open.length} checks are`} unproven.`;
-  const hasRemarks = checks.some(({ findings }) => findings);
-  const first = hasRemarks
-    ? 'No check has failed. Look whether production has what else was seen, too.'
-    : 'Nothing has to be repaired.';
+  const first = adviseOnRemarks(checks.filter(({ findings }) => findings));
   return `${first}${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
+}
+
+function adviseOnRemarks(remarked: Report['checks']): string {
+  if (remarked.length === 0) return 'Nothing has to be repaired.';
+  return remarked.every((check) => isOfKind(check, 'files-survive'))
+    ? 'No check has failed. Keep a current copy of the named files in git or the backup.'
+    : 'No check has failed. Look whether production has what else was seen, too.';
 }

@@ -83,6 +83,7 @@ export async function openDirectory(
       if (type !== 'directory') return createReadStream(inside(path));
       return packFrom(path, '.');
     },
+    localPath: ({ path }) => inside(path),
     restorePart({ directory, files }, folder) {
       const start = Buffer.byteLength(join(inside(directory.path), '/'));
       const names = files.map(

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { stringify } from 'yaml';
 import type { Report } from '../../../src/report/schema.ts';
 import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
-import type { Shop } from '../../own-backup/support/shop.ts';
+import { IN_THE_SAFE, type Shop } from '../../own-backup/support/shop.ts';
 
 export const PYTHON = 'python:3.13-slim';
 
@@ -79,7 +79,7 @@ export async function writeProject(
   await writeFiles(shop, `srv/${name}`, backup);
   const named = drill.stack ? {} : { compose: `../${name}/compose.yml` };
   await writeFiles(shop, 'drills', {
-    [`${name}.drill.yml`]: { ...named, from: { directory: `../srv/${name}` }, ...drill },
+    [`${name}.drill.yml`]: { ...named, from: { directory: `../srv/${name}` }, copies: IN_THE_SAFE, ...drill },
   });
   return join(shop.path, `drills/${name}.drill.yml`);
 }

@@ -14,6 +14,9 @@ const PASSWORD = 'backup-secret';
 export const DAY = 24 * 60 * 60_000;
 export const daysAgo = (days: number): Date => new Date(Date.now() - days * DAY);
 
+/** For `copies` of a drill that is not about them. */
+export const IN_THE_SAFE = { '..': 'in the safe of the shop' };
+
 export const COMPOSE = {
   services: {
     db: {
@@ -100,6 +103,7 @@ export class Shop implements AsyncDisposable {
     const drill: BackupDrillInput = {
       stack: { shop: '../deploy/shop.yml' },
       images: '../images.tar',
+      copies: IN_THE_SAFE,
       from: { restic: '../backup', env: '../ops/backup.env' },
       restore: this.restoreAll,
       expect: [{ sql: 'select count(*) from orders', 'at-least': 100 }],

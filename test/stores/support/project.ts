@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { parse, stringify } from 'yaml';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import type { Report } from '../../../src/report/schema.ts';
-import { daysAgo, Shop } from '../../own-backup/support/shop.ts';
+import { IN_THE_SAFE, daysAgo, Shop } from '../../own-backup/support/shop.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
 import { MAIN } from '../../support/program.ts';
 import { makeBackups } from './production.ts';
@@ -112,7 +112,10 @@ export async function initDrill(shop: Shop, name: string, backup: string, change
   const file = join(shop.path, `drills/${name}.drill.yml`);
   const text = await readFile(file, 'utf8');
   const fields = parse(text) as Record<string, unknown>;
-  await shop.write(`drills/${name}.drill.yml`, stringify({ ...fields, images: '../images.tar', ...changes }));
+  await shop.write(
+    `drills/${name}.drill.yml`,
+    stringify({ ...fields, images: '../images.tar', copies: IN_THE_SAFE, ...changes }),
+  );
   return { file, text, fields };
 }
 

@@ -1,0 +1,25 @@
+// The check that the files from which the services have started would still be there without this machine.
+import type { Check } from '../../model/check.ts';
+import { adviseOnLost, describeCopy, isLost } from '../copies/describe.ts';
+import type { FileWithCopy } from '../copies/find-copies.ts';
+
+export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>): Check => ({
+  kind: 'files-survive',
+  name: 'no file with secrets is only on this machine',
+  required: true,
+  doesNotProve: 'that git is pushed, or that the backup and its password are on another machine',
+  covers: [],
+  async observe() {
+    const files = await findCopies();
+    const lost = files.filter(isLost);
+    if (lost.length > 0) return { unproven: `${lost.map(describeCopy).join('; ')}. ${adviseOnLost(lost)}` };
+    return {
+      compared: files.length,
+      differences: [],
+      detail: files.map(describeCopy).join('; '),
+      findings: files
+        .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
+        .map((file) => ({ is: 'remark', text: describeCopy(file) })),
+    };
+  },
+});

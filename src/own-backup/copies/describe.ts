@@ -1,0 +1,25 @@
+// What `validate` and the report say about the copies of files.
+import { yamlLine } from '../../support/yaml.ts';
+import type { FileWithCopy } from './find-copies.ts';
+
+/** Whether the data could be of no use without this machine. */
+export const isLost = ({ hasSecrets, copy }: FileWithCopy): boolean => hasSecrets && copy.is === 'missing';
+
+const SHOWN_VARIABLES = 10;
+
+export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
+  if (copy.is === 'missing') {
+    const reason = copy.reason ?? 'no copy was found in git or the backup';
+    return `${name} ${hasSecrets ? 'has secrets, and ' : ''}would be lost with this machine: ${reason}`;
+  }
+  if (copy.is !== 'other') return `${name} is ${copy.where}${copy.is === 'stated' ? ' (not compared)' : ''}`;
+  const { variables, where } = copy;
+  const more = variables.length > SHOWN_VARIABLES ? ` and ${variables.length - SHOWN_VARIABLES} more` : '';
+  const names = variables.length === 0 ? '' : `: ${variables.slice(0, SHOWN_VARIABLES).join(', ')}${more}`;
+  return `${name} differs from its copy ${where}${names}`;
+}
+
+export function adviseOnLost(files: readonly FileWithCopy[]): string {
+  const copies = Object.fromEntries(files.map(({ name }) => [name, '<where a copy is>']));
+  return `Add ${files.length === 1 ? 'it' : 'them'} to the backup, or add \`${yamlLine({ copies })}\` to the drill`;
+}

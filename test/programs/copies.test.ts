@@ -1,0 +1,200 @@
+// Which files of a project would be lost with its machine, with real git, restic and tar.
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import type { BackupPlan } from '../../src/drill/plan.ts';
+import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
+import { filesSurvive } from '../../src/own-backup/checks/files-survive.ts';
+import type { FoundBackup } from '../../src/own-backup/restorer.ts';
+import { needs } from '../support/needs.ts';
+import { MAIN } from '../support/program.ts';
+import { initRestic } from '../support/restic.ts';
+
+const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
+const LOST = '../.env has secrets, and would be lost with this machine';
+const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
+
+let home: string;
+const sh = (script: string) => execa('sh', ['-ec', script], { cwd: home });
+const commit = (files: string) =>
+  sh(`cd notes; git init -q; git add ${files}; git -c user.name=a -c user.email=a@example.org commit -qm a`);
+
+async function write(path: string, content: string | Buffer): Promise<void> {
+  await mkdir(dirname(join(home, path)), { recursive: true });
+  await writeFile(join(home, path), content);
+}
+
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), 'swarm-drill-copies-'));
+  await write('notes/stack.yml', stringify({ services: { web }, volumes: { pages: {} } }));
+  await write('notes/.env', ENV);
+  await write('bk/2026-01-02/pages/a', 'a page');
+});
+afterEach(() => rm(home, { recursive: true }));
+
+async function planOf(fields: object = {}): Promise<BackupPlan<FoundBackup>> {
+  const usual = {
+    stack: { notes: '../stack.yml' },
+    from: { directory: '../../bk' },
+    restore: { pages: { files: '/2*/pages' } },
+  };
+  await write('notes/drills/notes.drill.yml', stringify({ ...usual, ...fields }));
+  return (await loadDrillFile(join(home, 'notes/drills/notes.drill.yml'))).plan as never;
+}
+
+/** Returns what the check of a drill says. */
+async function check(fields: object = {}): Promise<string> {
+  const { findCopies = async () => [] } = await (await planOf(fields)).find({ at: undefined } as never);
+  const seen = await filesSurvive(findCopies).observe();
+  expect(JSON.stringify(seen)).not.toContain('tulip');
+  const remarks = (seen.findings ?? []).map(({ text }) => `\nseen: ${text}`).join('');
+  return 'unproven' in seen ? `unproven: ${seen.unproven}` : `pass: ${seen.detail}${remarks}`;
+}
+
+test('a file with secrets and no copy leaves the drill unproven, and the printed line has to be filled in', async () => {
+  const line = 'copies: { ../.env: <where a copy is> }';
+  expect(await check()).toMatch(`unproven: ${LOST}`);
+  expect(await check()).toContain(line);
+  expect(await (await planOf()).check?.()).toContainEqual(
+    expect.objectContaining({ subject: 'copies', state: 'unproven', fix: expect.stringContaining(line) }),
+  );
+  await expect(check({ copies: { '../.env': '<where a copy is>' } })).rejects.toThrow(/the place of a copy/);
+  expect(await check({ copies: { '../.env': 'in the safe' } })).toMatch(
+    /^pass: .*\.env is where `copies` says \(not compared\)/,
+  );
+});
+
+test.for([
+  ['DATABASE_URL=postgres://app:tulip@db/app', 'unproven'],
+  ['HASH_SALT=tulip', 'unproven'],
+  ['MASTER=8f14e45fceea167a5a36dedd4bea2543', 'unproven'],
+  ['TZ=UTC\nDB_PASSWORD_FILE=/run/secrets/db\nUSE_TOKEN=true\nSMTP_PASSWORD=\n# OLD_KEY=tulip', 'pass'],
+  ['RESTIC_PASSWORD=tulip', 'pass'],
+] as const)('without a copy, %j is named, and the result is: %s', async ([text, result]) => {
+  await write('notes/.env', text);
+  expect(await check()).toMatch(new RegExp(`^${result}: .*\\.env .*would be lost`));
+});
+
+test('secrets and configs count, but not those of a service that is left out, nor what opens the store', async () => {
+  const services = {
+    web: { ...web, secrets: ['seal'], configs: ['plain', 'app'] },
+    job: { image: 'job:1', secrets: ['job'] },
+  };
+  const secrets = { seal: { file: './seal' }, job: { file: './job' } };
+  const configs = { plain: { file: './plain' }, app: { file: './app' } };
+  await write('notes/stack.yml', stringify({ services, secrets, configs, volumes: { pages: {} } }));
+  await sh(
+    'cd notes; echo tulip | tee seal job; echo "ssl_key = /etc/ssl/key.pem" >plain; echo "SECRET_KEY = tulip-tulip" >app',
+  );
+  const said = await check({
+    'leave-out': { job: 'makes backups' },
+    from: { directory: '../../bk', env: '../.env' },
+  });
+  expect(said.match(/\S+(?= has secrets)/g)).toEqual(['../seal', '../app']);
+});
+
+describe('the backup', () => {
+  test.for(['2026-01-02/notes/.env', '2026-01-02/.env', '2026-01-02/config/.env', '.env'])(
+    'has it as %s',
+    async (path) => {
+      await write(`bk/${path}`, ENV);
+      const said = await check();
+      expect(said).toContain(`../.env is in the backup as /${path}`);
+      expect(said).toContain('seen: ../stack.yml would be lost with this machine');
+    },
+  );
+
+  test('has it with other line ends, quotes and encoding', async () => {
+    await write(
+      'bk/.env',
+      Buffer.from('\ufeffexport APP_KEY="tulip-of-the-rows"\r\nTZ=UTC # here\r\n', 'utf16le'),
+    );
+    expect(await check()).toContain('../.env is in the backup');
+  });
+
+  test('has other values tonight, which are named by their variables', async () => {
+    await write('bk/2026-01-01/notes/.env', ENV);
+    await write('bk/2026-01-02/notes/.env', 'TZ=UTC\nAPP_KEY=old-tulip\nGONE=1');
+    expect(await check()).toContain(
+      'seen: ../.env differs from its copy in the backup as /2026-01-02/notes/.env: APP_KEY, GONE',
+    );
+  });
+
+  test('has only that of another project, an empty file, or a link to this machine', async () => {
+    await write('bk/2026-01-02/wiki/.env', 'APP_KEY=other');
+    await write('bk/2026-01-02/notes/.env', '');
+    await symlink(join(home, 'notes/.env'), join(home, 'bk/.env'));
+    await symlink(join(home, 'notes'), join(home, 'bk/notes'));
+    expect(await check()).toContain(LOST);
+  });
+
+  test('is a folder that has the project itself', async () => {
+    expect(
+      await check({ from: { directory: '../..' }, restore: { pages: { files: '/bk/2*/pages' } } }),
+    ).toContain(LOST);
+  });
+
+  test('has it in the tar that is restored', async () => {
+    await sh('tar czf bk/all.tgz notes -C bk/2026-01-02 pages');
+    expect(await check({ restore: { pages: { files: '/all.tgz/pages' } } })).toContain(
+      '.env is in the backup as /all.tgz/notes/.env',
+    );
+  });
+
+  test('has it in the snapshot of another job, until that job leaves it out', needs('restic'), async () => {
+    await initRestic(join(home, 'repo'), 'lily');
+    await write('backup.env', 'RESTIC_PASSWORD=lily');
+    const backUp = (what: string) =>
+      sh(`RESTIC_PASSWORD=lily restic --no-cache --repo repo backup ${home}/${what}`);
+    const fields = {
+      from: { restic: '../../repo', env: '../../backup.env' },
+      restore: { pages: { files: `${home}/bk/2026-01-02/pages` } },
+    };
+    await backUp('bk');
+    await backUp('notes');
+    expect(await check(fields)).toContain(`.env is in the backup as ${home}/notes/.env`);
+    await backUp('notes --exclude .env');
+    expect(await check(fields)).toContain(LOST);
+  });
+});
+
+test('a copy that the drill names is read and compared', async () => {
+  await write('bk/keys/notes-2026-01-02.txt', ENV);
+  const named = (copy: object) => check({ copies: { '../.env': copy } });
+  expect(await named({ backup: '/keys/notes-*.txt' })).toContain(
+    '.env is in the backup as /keys/notes-2026-01-02.txt',
+  );
+  expect(await named({ backup: '/keys/gone' })).toContain(`${LOST}: no /keys/gone in`);
+  expect(await named({ command: 'echo TZ=UTC' })).toMatch(/seen: \S+ differs from its copy .*: APP_KEY/);
+  expect(await named({ command: 'echo tulip; false' })).toContain(LOST);
+});
+
+describe('git', needs('git'), () => {
+  test('has it, but not the password that was filled in since', async () => {
+    await commit('.');
+    expect(await check()).toBe('pass: ../stack.yml is in git; ../.env is in git');
+    await write('notes/.env', ENV.replace('UTC', 'CET'));
+    expect(await check()).toContain('seen: ../.env differs from its copy in git: TZ');
+    await write('notes/.env', ENV.replace('rows', 'server'));
+    expect(await check()).toContain(`${LOST}: git lacks its value of APP_KEY`);
+  });
+
+  test('has only a link to it', async () => {
+    await sh('mv notes/.env live.env; ln -s ../live.env notes/.env');
+    await commit('.');
+    expect(await check()).toContain(LOST);
+  });
+
+  test.for(['github', 'gitlab', 'jenkins'])(
+    'lacks it, and the job for %s writes it from a secret',
+    async (kind) => {
+      await commit('stack.yml');
+      expect(await check()).toContain(LOST);
+      await execa(process.execPath, [MAIN, 'ci', 'init', kind], { cwd: join(home, 'notes') });
+      expect(await check()).toContain('../.env is in the CI secret SWARM_DRILL_FILE_ENV');
+    },
+  );
+});
