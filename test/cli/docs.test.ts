@@ -16,8 +16,9 @@ const { config } = ts.readConfigFile(join(ROOT, 'tsconfig.json'), (path) => ts.s
 };
 const { options } = ts.parseJsonConfigFileContent(config, ts.sys, ROOT);
 
-/** Files of the repository are parsed once for all snippets. */
+/** Files of the repository are parsed and resolved once for all snippets. */
 const parsed = new Map<string, ts.SourceFile | undefined>();
+const resolved = ts.createModuleResolutionCache(ROOT, (name) => name, options);
 
 /** Returns a program of `paths`, with the snippets in place of the files on disk. */
 function createProgram(paths: string[], snippets: ReadonlyMap<string, string> = new Map()): ts.Program {
@@ -26,6 +27,13 @@ function createProgram(paths: string[], snippets: ReadonlyMap<string, string> = 
     ...disk,
     fileExists: (name) => snippets.has(name) || disk.fileExists(name),
     readFile: (name) => snippets.get(name) ?? disk.readFile(name),
+    getModuleResolutionCache: () => resolved,
+    resolveModuleNameLiterals: (names, from, _, __, file) =>
+      names.map((name) => {
+        const mode = ts.getModeForUsageLocation(file, name, options);
+        const cache = snippets.has(from) ? undefined : resolved;
+        return ts.resolveModuleName(name.text, from, options, host, cache, undefined, mode);
+      }),
     getSourceFile(name, ...rest) {
       const code = snippets.get(name);
       if (code !== undefined) return ts.createSourceFile(name, code, ts.ScriptTarget.ESNext, true);
