@@ -3,7 +3,10 @@ import { posix } from 'node:path';
 import type { StoredFile } from '../store/store.ts';
 import type { Described } from './described.ts';
 
-export type ListedFile = Pick<StoredFile, 'path' | 'type' | 'bytes'>;
+export interface ListedFile extends Pick<StoredFile, 'path' | 'type' | 'bytes'> {
+  /** Its first bytes without compression, one character each; only of files that may be a backup. */
+  readonly start?: string | undefined;
+}
 
 export interface BackupInStore {
   readonly path: string;

@@ -10,6 +10,8 @@ import { headersOf } from './expect/header-values.ts';
 import { findRepository, readClone } from './places/clone.ts';
 import { isWithin } from './places/project.ts';
 import type { BackupDrill, Source } from './drill-file/definition.ts';
+import { isCalledZip } from '../store/archives/zip.ts';
+import { pathsIn } from './drill-file/known-paths.ts';
 
 /** @param base directory of the drill file */
 export async function findMachineNeeds(
@@ -44,7 +46,7 @@ export async function findMachineNeeds(
   // Mostly committed, so they count only where git can be asked.
   const others = [...configs, ...placed.map((name) => resolvePath(base, name))].filter(isFile);
   return {
-    packages: unique(needs.flatMap(({ packages }) => packages)),
+    packages: unique([...needs.flatMap(({ packages }) => packages), ...(namesZip(drill) ? ['7zip'] : [])]),
     files: unique([...((await notCloned(files, base)) ?? files), ...((await notCloned(others, base)) ?? [])]),
     variables: unique(values.flatMap((one) => ('env' in one ? one.env : []))),
     usesSsh: needs.some(({ usesSsh }) => usesSsh),
@@ -52,6 +54,9 @@ export async function findMachineNeeds(
     hasFetch: stores.some(({ fetch }) => fetch !== undefined),
   };
 }
+
+const namesZip = ({ from, restore, runbook }: BackupDrill): boolean =>
+  !runbook && pathsIn({ from, restore }).some((path) => path.split('/').some(isCalledZip));
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 

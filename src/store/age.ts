@@ -1,11 +1,12 @@
 // Decides how old a backup is, for every store, from the best evidence that there is. Reports say which one it was.
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
-import { dateOfDump } from '../support/date-of-dump.ts';
+import { dateOfDump, type DumpHeader } from '../support/date-of-dump.ts';
 import { HOUR, type WrittenDate } from '../support/dates-in-names.ts';
 import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
+import { isCalledZip } from './archives/zip.ts';
 
 export type Age = NonNullable<ReturnType<typeof decideAge>>;
 
@@ -51,7 +52,14 @@ export const says = (by: string, date: WrittenDate | Date | undefined): Evidence
 /** The last evidence: copying a file may change it. */
 export const FILE_TIME = 'the time of its file';
 
-const datesOfDumps = new WeakMap<StoredFile, Promise<WrittenDate | undefined>>();
+const headers = new WeakMap<StoredFile, Promise<DumpHeader | undefined>>();
+
+/** Returns what a dump says of itself. All of a zip may have to be fetched for its first byte, so it says nothing. */
+export async function readHeader(point: RecoveryPoint, file: StoredFile): Promise<DumpHeader | undefined> {
+  if (file.type === 'file' && !isCalledZip(file.path) && !headers.has(file))
+    headers.set(file, dateInside(await point.open(file), file, point));
+  return headers.get(file);
+}
 
 /** Returns the evidence for one file or directory of a recovery point. @param name the date in its name */
 export async function evidenceOf(
@@ -61,10 +69,8 @@ export async function evidenceOf(
   now: Date,
 ): Promise<Evidence[]> {
   if (file.type !== 'directory') {
-    if (file.type === 'file' && !datesOfDumps.has(file))
-      datesOfDumps.set(file, dateInside(await point.open(file), file, point));
     return [
-      ...says('the dump itself', await datesOfDumps.get(file)),
+      ...says('the dump itself', await readHeader(point, file)),
       ...says('its name', name),
       ...says(FILE_TIME, new Date(file.changedAt)),
     ];

@@ -6,6 +6,7 @@ import { type Age, DAY, decideAge, evidenceOf, formatDate } from './age.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
 import { findIn, openPart } from './find.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
+import { tellApart } from './of-database.ts';
 
 export interface Match {
   readonly point: RecoveryPoint;
@@ -68,11 +69,18 @@ async function newestListed(
     const latest = file.type === 'directory' ? Infinity : file.changedAt;
     return { file, date, latest: date?.at ?? latest };
   });
+  const sorted = candidates
+    .sort((a, b) => b.latest - a.latest || 0)
+    .filter(({ date }) => !date || date.at <= until + DAY);
+  const { isOwn, remarks } = await tellApart(
+    sorted.map(({ file }) => ({ point, file })),
+    [point.database ?? []].flat(),
+  );
   let newest: Match | undefined;
   const ignored: string[] = [];
-  for (const { file, date, latest: at } of candidates.sort((a, b) => b.latest - a.latest || 0)) {
+  for (const { file, date, latest: at } of sorted) {
     if (newest && at <= Number(newest.age.at)) break;
-    if (date && date.at > until + DAY) continue;
+    if (!(await isOwn({ point, file }))) continue;
     const age = decideAge(await evidenceOf(point, file, date, now), now);
     if (!age) ignored.push(fromFuture(file.path, file.changedAt));
     if (!age || Number(age.at) > until || (newest && newest.age.at >= age.at)) continue;
@@ -82,7 +90,9 @@ async function newestListed(
     newest = { point, file, age };
   }
   if (!newest && ignored[0] !== undefined) throw missing(`${ignored[0]} (${point.name})`);
-  return newest && { ...newest, age: { ...newest.age, doubts: [...newest.age.doubts, ...ignored] } };
+  return (
+    newest && { ...newest, age: { ...newest.age, doubts: [...newest.age.doubts, ...ignored, ...remarks] } }
+  );
 }
 
 export const missing = (reason: string, hint = 'Correct the path in the drill, or the backup.') =>

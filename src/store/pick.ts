@@ -25,6 +25,8 @@ export interface PickOptions {
   /** Whether a program writes the file anew for each backup: then that of the backup before does not count. */
   readonly isWrittenEachTime?: boolean | undefined;
   readonly live?: LiveFile | undefined;
+  /** As `RecoveryPoint.database`. */
+  readonly database?: string | undefined;
 }
 
 /**
@@ -40,7 +42,10 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const listed = await store.points(at === undefined ? { host, paths: [start], areNamed } : undefined);
   // An older backup may be asked for because the newest can't be read.
   if (at === undefined) await store.requireReadable?.();
-  const { points, ignored } = datePoints(listed, now);
+  const { points, ignored } = datePoints(
+    listed.map((point) => ({ ...point, database: options.database })),
+    now,
+  );
   if (points.length === 0) throw ignored[0] === undefined ? noBackupIn(store) : missing(ignored[0]);
   const of = points.filter((point) => host === undefined || point.host?.toLowerCase() === host.toLowerCase());
   if (!of[0])

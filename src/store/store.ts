@@ -58,6 +58,8 @@ export interface RecoveryPoint {
   readonly isSlow?: boolean;
   /** For the files in it that are encrypted themselves. */
   readonly keys?: Keys | undefined;
+  /** Set while a dump of this database is looked for: newer ones that say that they are of another one don't count. */
+  readonly database?: string | undefined;
   /** Lists each of these paths that exists and, if it is a directory, what is directly in it, or all if the drill names the path itself. */
   list(paths: readonly string[], areNamed?: boolean): Promise<Iterable<StoredFile>>;
   /** Lists everything below the directory. */

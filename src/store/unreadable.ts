@@ -16,12 +16,12 @@ const FORMATS: readonly (readonly [name: RegExp, what: string])[] = [
 
 /** Whether it is packed in a way that no drill unpacks. */
 export const isPacked = (path: string): boolean => PACKED.test(path);
-const PACKED = /\.(zip|7z|rar)(?:\.\d+)?$/i;
+const PACKED = /\.(rar|(?:zip|7z)(?=\.\d))(?:\.\d+)?$/i;
 
 /** A drill decrypts those of GPG and age, and `init` can't look into them. */
 const ENCRYPTED = /\.(?:sql|dump|dmp|psql|bak)(?:\.\w+)?\.(?:gpg|asc|pgp|age|enc)$/i;
 
-/** Returns what is there as an object of "has": `3 zip files, which can not be read`; undefined if no file is known to be such a backup. */
+/** Returns what is there as an object of "has": `3 rar files, which can not be read`; undefined if no file is known to be such a backup. */
 export function describeUnreadable(paths: readonly string[]): string | undefined {
   const known = FORMATS.find(([name]) => paths.some((path) => name.test(path)));
   if (known) return known[1];

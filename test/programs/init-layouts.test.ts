@@ -508,9 +508,40 @@ volumes: { pgdata: {}, media: {} }
     restore: 'has a backup of duplicity, which only duplicity can read',
   },
   {
-    tool: 'zips',
-    files: (night) => ({ [night('backup.%Y%m%d.zip')]: 'PK' }),
-    restore: 'has 2 zip files, which can not be read',
+    tool: 'Coolify',
+    files: (night) => ({
+      [night('databases/root-team-0/shop-db/pg-dump-shop-%s.dmp')]: POSTGRES,
+      [night('volumes/root-team-0/shop/shop_uploads-%s.tar.gz')]: tar({ '1.jpg': 'x' }, '-z', '.'),
+    }),
+    restore: {
+      db: { postgres: '/databases/root-team-0/shop-db/pg-dump-shop-*.dmp' },
+      uploads: { files: '/volumes/root-team-0/shop/shop_uploads-*.tar.gz' },
+    },
+  },
+  ...['sql.gz', 'bson.gz'].map((ending) => ({
+    tool: `Dokploy, with an archive of mongodump as .${ending}`,
+    stack: shop('mongo:7').replace('/var/lib/mysql', '/data/db'),
+    files: (night: Night) => ({
+      [night(`shop_db/%Y-%m-%dT%H:%M:%S.123Z.${ending}`)]: gzipSync(Buffer.from('6de299810000', 'hex')),
+      [night('shop_web/shop_uploads-%Y-%m-%dT%H:%M:%S.123Z.tar')]: tar({ '1.jpg': 'x' }, '.'),
+    }),
+    restore: { db: { load: `/shop_db/*.${ending}` }, uploads: { files: '/shop_web/shop_uploads-*.tar' } },
+  })),
+  {
+    tool: 'CapRover, whose tar has only its own settings',
+    stack: `services: { blog: { image: "blog:1", volumes: ["data:/var/www"] } }\nvolumes: { data: { name: captain--blog-wp-data } }`,
+    files: (night) => ({
+      [night('caprover-backup-%Y_%m_%d.tar')]: tar(
+        { 'data/config-captain.json': '{}', 'meta/backup.json': '{}' },
+        '.',
+      ),
+    }),
+    restore: { data: { files: 'TODO-path' } },
+  },
+  {
+    tool: 'rar',
+    files: (night) => ({ [night('backup.%Y%m%d.rar')]: 'Rar!' }),
+    restore: 'has 2 rar files, which can not be read',
   },
 ];
 

@@ -64,6 +64,8 @@ const KNOWN = {
   'systemd-analyze': large('systemd'),
   unshare: tool('util-linux'),
   xz: tool('xz-utils'),
+  zip: tool('zip'),
+  '7-Zip': { ...tool('7zip'), isThere: () => ['7zz', '7z'].some(hasProgram) },
   zstd: tool('zstd'),
   Chromium: {
     ...large('chromium'),

@@ -84,6 +84,8 @@ const MONGORESTORE: Tool = {
   },
 };
 
+/** Dokploy calls such an archive `.sql.gz`. */
+const START_OF_ARCHIVE = '\x6d\xe2\x99\x81';
 const ARCHIVES = called(
   /\.(?:archive|mongodump|agz)(?:\.(?:gz|zst|xz|bz2))?$|mongo[^/]*\.(?:t?gz|zst|tar|dump)$/i,
 );
@@ -99,6 +101,7 @@ export const MONGODB = {
   dumpedBy: /mongo/,
   findBackups: (files, services) => [
     ...ARCHIVES(files, services),
+    ...files.flatMap(({ path, start }) => (start?.startsWith(START_OF_ARCHIVE) ? { path } : [])),
     ...foldersWith(files, /(?<!\/oplog)\.bson(?:\.gz)?$/, 2).filter(({ path }) =>
       files.some((file) => file.path.startsWith(path) && /\.metadata\.json(?:\.gz)?$/.test(file.path)),
     ),

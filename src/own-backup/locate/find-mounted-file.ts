@@ -1,5 +1,7 @@
 // Whether a path in the backup is a single file that a service mounts, or a folder.
 import { stat } from 'node:fs/promises';
+import { extname } from 'node:path';
+import { isTar } from '../../store/archives/archives.ts';
 import { openDump } from '../../databases/common/dump-format.ts';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
 import type { Store, StoredFile, StoredItem } from '../../store/store.ts';
@@ -26,6 +28,8 @@ export async function findMountedFile(
 async function isFolder({ source }: FilesTarget, item: StoredItem): Promise<boolean> {
   const here = await stat(source).catch(() => undefined);
   if (here) return here.isDirectory();
+  // A jar and an office document are zips, too.
+  if (extname(source) !== '' && extname(source) === extname(item.path) && !isTar(source)) return false;
   const dump = await openDump(await openDecrypted(item), item.path);
   dump.stream.destroy();
   return dump.kind === 'tar';

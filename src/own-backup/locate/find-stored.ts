@@ -11,12 +11,14 @@ import type { StoreSource } from '../../store/kinds.ts';
 import type { Store, StoredFile, StoredItem } from '../../store/store.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
-import { isFromBackup, type StoredKind, type Target } from '../drill-file/targets.ts';
+import { type FilesTarget, isFromBackup, type StoredKind, type Target } from '../drill-file/targets.ts';
 import { isTyped } from '../drill-file/load-target.ts';
 import { findMountedFile } from './find-mounted-file.ts';
 import { findPart, type FoundPart, type PartMemory } from './find-part.ts';
 import { requireWhole } from './split-dump.ts';
 import { liveFileOf } from './live-file.ts';
+import { isCalledZip } from '../../store/archives/zip.ts';
+import { ownDatabaseOf } from '../../databases/recognise.ts';
 
 /** A target with what will be restored into it. */
 export interface StoredTarget<T extends StoredKind = StoredKind> {
@@ -57,7 +59,14 @@ export function storesOf(base: string): FindOptions['open'] {
 export const findItem = async (
   from: StoreSource,
   pattern: string,
-  { rpo, at, open, isWrittenEachTime, live }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live'>,
+  {
+    rpo,
+    at,
+    open,
+    isWrittenEachTime,
+    live,
+    database,
+  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live' | 'database'>,
 ): Promise<StoredItem> =>
   pickItem(await open(from), pattern, {
     host: from.host,
@@ -65,6 +74,7 @@ export const findItem = async (
     at,
     isWrittenEachTime,
     live,
+    database,
     now: new Date(),
   });
 
@@ -74,9 +84,16 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
   // Other files stay as they are while nobody writes to them, such as a mounted one, or a database that is a file.
   const isWrittenEachTime =
     target.kind === 'files'
-      ? splitAtTar(`${path}/`) !== undefined
+      ? splitAtTar(`${path}/`) !== undefined && !isZipItself(target)
       : target.kind === 'load' || target.file === undefined;
-  const item = await findItem(from, path, { ...options, isWrittenEachTime, live: liveFileOf(target) });
+  const database =
+    target.kind === 'dump' ? (target.databaseName ?? ownDatabaseOf(target.service)) : undefined;
+  const item = await findItem(from, path, {
+    ...options,
+    database,
+    isWrittenEachTime,
+    live: liveFileOf(target),
+  });
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, and no dump`,
@@ -94,6 +111,10 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
     target.kind === 'files' && options.parts ? await findPart(target, item, options.parts) : undefined;
   return { target, item, roles, mounted, store, part };
 }
+
+/** Whether a service or a runbook gets the zip as it is. */
+const isZipItself = ({ path, source, forRunbook }: FilesTarget): boolean =>
+  isCalledZip(path) && (forRunbook !== undefined || isCalledZip(source));
 
 /** @throws DrillError as `findItem`; for what the store does not have, with the target's name */
 export const findStored = (targets: readonly Target[], options: FindOptions): Promise<StoredTarget[]> =>

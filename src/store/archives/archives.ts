@@ -17,16 +17,19 @@ import { explainArchive } from './explain.ts';
 import { findLocation } from './location.ts';
 import { listTar, packedIn, readFromTar, extractMembers, membersOf } from './tar.ts';
 import { type Keys, unseal } from './unseal.ts';
+import { isCalledZip, ZIP_ENDING } from './zip.ts';
 
-export const TAR_ENDING = /\.(?:tar(?:\.\w+)?|t[a-z]z2?|tzst)(?:\.(?:gpg|asc|pgp|age))?$/i;
+const TAR_ENDING = /\.(?:tar(?:\.\w+)?|t[a-z]z2?|tzst)(?:\.(?:gpg|asc|pgp|age))?$/i;
 export const isTar = (path: string): boolean => TAR_ENDING.test(path);
+export const withoutEnding = (name: string): string => name.replace(TAR_ENDING, '').replace(ZIP_ENDING, '');
 
 /** Whether the last part of an address is a name of archives, or a pattern for them, and no directory. */
-export const namesFiles = (address: string): boolean => /[*?]|\.(?:tar|tgz)/.test(posix.basename(address));
+export const namesFiles = (address: string): boolean =>
+  /[*?]|\.(?:tar|tgz|zip$|7z$)/.test(posix.basename(address));
 
 const ArchivesSource = z.strictObject({
   archives: sourceText.describe(
-    'directory or address with tar files; its last part may be a pattern for their names',
+    'directory or address with tar, zip or 7z files; its last part may be a pattern for their names',
   ),
   ...COMMON_FIELDS,
 });
@@ -58,7 +61,9 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
   const address = isPattern ? dir : source.archives;
   const location = await findLocation(address, base, environment);
   const listed = (await location.list()).filter(({ name }) => matches(isPattern ? last : '*', name));
-  const found = listed.filter(({ name }) => TAR_ENDING.test(name));
+  // Zips beside tars are those of another job, unless the pattern leaves out the tars.
+  const isArchive = listed.some(({ name }) => isTar(name)) ? isTar : isCalledZip;
+  const found = listed.filter(({ name }) => isArchive(name));
   const written = readNames(found);
   const pointOf = listedPoints();
   const list = async (name: string): Promise<StoredFile[]> =>
@@ -80,7 +85,7 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
   const points = found.map(({ name, changedAt }, index) => {
     const { series: named, date } = written[index] as DatedName;
     // The job may have begun to encrypt them.
-    const series = named.replace(TAR_ENDING, '');
+    const series = withoutEnding(named);
     const evidence = [...says('its name', date), ...says(FILE_TIME, new Date(changedAt))];
     const open = async (): Promise<Readable> => unseal(await location.open(name), keys);
     const inWords = <T>(work: Promise<T>): Promise<T> =>
@@ -113,7 +118,7 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
   return {
     name: location.name,
     isEncrypted: found.every(({ name }) => isCalledEncrypted(name)),
-    others: listed.flatMap(({ name }) => (TAR_ENDING.test(name) ? [] : name)),
+    others: listed.flatMap(({ name }) => (isArchive(name) ? [] : name)),
     points: async () => points,
   };
 }

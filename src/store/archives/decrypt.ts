@@ -5,9 +5,10 @@ import type { RecoveryPoint, StoredFile, StoredItem } from '../store.ts';
 import { explainArchive } from './explain.ts';
 import { NO_KEYS } from './keys.ts';
 import { isEncrypted, unseal } from './unseal.ts';
+import { isCalledZip, isZip } from './zip.ts';
 
 /**
- * Returns the bytes as they are if their beginning does not show that they are encrypted.
+ * Returns the bytes as they are if their beginning does not show that they are encrypted. A zip or 7z file becomes a tar.
  * @throws DrillError as `explainArchive`, and so does the stream
  */
 export async function decrypt(
@@ -16,10 +17,11 @@ export async function decrypt(
   { name, keys = NO_KEYS }: Pick<RecoveryPoint, 'name' | 'keys'>,
 ): Promise<Readable> {
   const { head, from } = await readStart(stored);
-  if (!isEncrypted(head.toString('latin1'))) return from(0);
+  const start = head.toString('latin1');
+  if (!isEncrypted(start) && !isZip(start)) return from(0);
   const explain = (error: unknown): unknown => explainArchive(path, name, error);
   try {
-    return (await readStart(await unseal(from(0), keys), explain)).from(0);
+    return (await readStart(await unseal(from(0), keys, stored), explain)).from(0);
   } catch (error) {
     stored.destroy();
     throw explain(error);
@@ -37,5 +39,6 @@ export const isCalledEncrypted = (name: string): boolean => /\.(?:gpg|asc|pgp|ag
 
 /** Tries the key before anything starts. @throws DrillError as `decrypt` */
 export async function requireKey(item: StoredItem | undefined): Promise<void> {
-  if (item?.kind === 'file' && isCalledEncrypted(item.path)) (await openDecrypted(item)).destroy();
+  if (item?.kind === 'file' && (isCalledEncrypted(item.path) || isCalledZip(item.path)))
+    (await openDecrypted(item)).destroy();
 }

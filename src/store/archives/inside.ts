@@ -8,7 +8,7 @@ import { NO_KEYS } from './keys.ts';
 import { listTar, packedIn, readFromTar, extractMembers, membersOf } from './tar.ts';
 import { unseal } from './unseal.ts';
 
-const INTO_TAR = /^(.*?\.(?:tar(?:[.*?][^/]*)?|t[a-z]z2?|tzst))(\/.*)$/i;
+const INTO_TAR = /^(.*?\.(?:(?:tar|zip|7z)(?:[.*?][^/]*)?|t[a-z]z2?|tzst))(\/.*)$/i;
 
 /** Splits a pattern that goes on inside of a tar, such as `/uploads-*.tgz/uploads`. A slash at the end means all that the tar has. */
 export function splitAtTar(pattern: string): { readonly tar: string; readonly inside: string } | undefined {

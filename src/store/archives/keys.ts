@@ -22,7 +22,7 @@ export async function readKeys(
   return {
     keyFile,
     key: keyFile === undefined ? undefined : await readBytes(keyFile),
-    passphrase: written ?? env['GPG_PASSPHRASE'] ?? env['AGE_PASSPHRASE'],
+    passphrase: written ?? env['GPG_PASSPHRASE'] ?? env['AGE_PASSPHRASE'] ?? env['ZIP_PASSWORD'],
   };
 }
 

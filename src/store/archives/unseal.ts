@@ -8,6 +8,7 @@ import { filter, runProgram, streamProgram } from '../../support/program/command
 import { decompressorFor, readStart } from '../../support/program/decompress.ts';
 import { decodeText } from '../../support/read-text.ts';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
+import { isZip, tarOfZip } from './zip.ts';
 
 export interface Keys {
   /** A private key of GPG, or identities of age. Without one, GPG uses the keys of this account. */
@@ -24,13 +25,18 @@ const GPG = /^(?:-----BEGIN PGP|[\x84\x85\x8c\xc1\xc3]..?[\x03-\x06])/s;
 export const isEncrypted = (start: string): boolean =>
   AGE.test(start) || start.startsWith('-----BEGIN AGE') || GPG.test(start);
 
-/** Returns the tar inside; tar itself says what is wrong with it. @throws DrillError `usage` if a key or a program is missing */
-export async function unseal(bytes: Readable, keys: Keys): Promise<Readable> {
+/**
+ * Returns the tar inside; tar itself says what is wrong with it.
+ * @param stored the stream of the store, if another one has read the start of it
+ * @throws DrillError `usage` if a key or a program is missing
+ */
+export async function unseal(bytes: Readable, keys: Keys, stored = bytes): Promise<Readable> {
   const { head, from } = await readStart(bytes);
   const start = head.toString('latin1');
   const all = from(0);
   if (start === '') throw finding('is empty', { code: 'archive-empty' });
   if (/^[^]{257}ustar/.test(start)) return all;
+  if (isZip(start)) return tarOfZip(all, stored, keys.passphrase);
   // The memory that `zstd --long=31` needs has to be allowed.
   if (start.startsWith('\x28\xb5\x2f\xfd')) return unseal(filter('zstd', ['-dc', '--long=31'], all), keys);
   const decompress = decompressorFor(start);

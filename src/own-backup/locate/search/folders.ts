@@ -30,9 +30,13 @@ export function findPlace(files: Files, place: Pick<DataPlace, 'kind' | 'name'>,
   const ends = [inProject, below?.includes('/') ? below : undefined].filter((end) => end !== undefined);
   return [
     ...ends.map((end) => findEnding(files, `/${end}`, types)),
-    findFolder(files, fullName, place.name, types),
+    findFolder(files, fullName, isOnlyKey(place.name, fullName, stack) ? fullName : place.name, types),
   ].find(Boolean);
 }
+
+/** Whether only the compose file calls the volume so: `data`, if it has the `name` captain--blog-wp-data. No backup tool knows that key. */
+const isOnlyKey = (key: string, fullName: string, { name }: StackFacts): boolean =>
+  ![key, `${name}_${key}`, `${name}-${key}`].includes(fullName);
 
 function findEnding(files: Files, end: string, types: readonly StoredFile['type'][]) {
   const named = [...files.values()].flatMap(({ file }) =>

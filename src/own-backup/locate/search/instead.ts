@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { Store } from '../../../store/store.ts';
 import { describeUnreadable, isPacked, noBackupIn } from '../../../store/unreadable.ts';
 import type { Files } from './folders.ts';
+import { isCalledBackup } from './tars.ts';
 
 /** Backups that an application made of itself: the names of files that all have to be there, and what reads them. */
 const OF_APPLICATIONS: readonly (readonly [names: readonly RegExp[], what: string])[] = [
@@ -10,17 +11,14 @@ const OF_APPLICATIONS: readonly (readonly [names: readonly RegExp[], what: strin
   [[/\/manifest\.json$/, /-thumbnail\.webp$/], 'an export of Paperless, which `document_importer` reads'],
 ];
 
-/** Applications keep zips, too: those of a backup say so, or have a date. */
-const OF_BACKUP = /backup|bkp|dump|export|\d{6}|\d\d-\d\d/i;
-
 /** Returns it as an object of "has". @throws DrillError a finding if there is nothing that a drill can read */
 export function findInstead(store: Store, listed: Files): string | undefined {
   const files = [...listed.values()].flatMap(({ file }) => (file.type === 'file' ? file.path : []));
-  // A volume may have only zips, too: it is a folder.
+  // A volume may have only such files, too: it is a folder.
   const isBackup = (path: string): boolean =>
     posix.dirname(path) === '/' && describeUnreadable([path]) !== undefined;
   if (files.length > 0 && files.every(isBackup)) throw noBackupIn({ ...store, others: files });
   const own = OF_APPLICATIONS.find(([names]) => names.every((name) => files.some((path) => name.test(path))));
   if (own) return `${own[1]}: write { load: <its path>, with: <that command> }`;
-  return describeUnreadable(files.filter((path) => !isPacked(path) || OF_BACKUP.test(posix.basename(path))));
+  return describeUnreadable(files.filter((path) => !isPacked(path) || isCalledBackup(path)));
 }

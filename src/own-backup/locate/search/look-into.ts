@@ -10,7 +10,7 @@ import type { StoreSource } from '../../../store/kinds.ts';
 import type { RecoveryPoint, Store } from '../../../store/store.ts';
 import { noBackupIn } from '../../../store/unreadable.ts';
 import type { StackFacts } from '../../compose/facts.ts';
-import { databaseOfKind } from '../../../databases/recognise.ts';
+import { databaseOfKind, dataStoreOf } from '../../../databases/recognise.ts';
 import { isWithin } from '../../places/project.ts';
 import { groupBy, iterate } from '../../../support/backports/backports.ts';
 import { pickBackup } from './pick-backup.ts';
@@ -24,6 +24,7 @@ import type { Stored } from './tars.ts';
 import { findDumpsOfServer } from './dumps-of-server.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
 import { listUnused } from './left-over.ts';
+import { readStarts } from './starts.ts';
 
 /** What was backed up within this time belongs to one night: dumps and volumes may have a snapshot each. */
 const ONE_NIGHT_MS = 20 * 3_600_000;
@@ -65,6 +66,7 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
   const instead = findInstead(store, listed);
   const { files, dumps, tars, guess } = await search(listed, archives, stack);
   const embedded = await findEmbedded([...listed.values()]);
+  const starts = await readStarts(stack.services.some(dataStoreOf) ? files.values() : []);
   const ofRoles = dumps.flatMap(({ isRoles, pattern }) => (isRoles ? pattern : []));
   const roles =
     ofRoles.find((pattern) => pattern.includes(stack.name)) ?? (dumps.length > 2 ? undefined : ofRoles[0]);
@@ -104,7 +106,7 @@ export async function lookInto(source: StoreSource, base: string, stack: StackFa
       pickBackup(
         service,
         find,
-        [...files.values()].map(({ file }) => file),
+        [...files.values()].map(({ file }) => ({ ...file, start: starts.get(file.path) })),
         stack,
       ),
     guess,

@@ -1,5 +1,5 @@
 // Which of the backups that a tool has written is the newest of one service.
-import type { BackupInStore, FindBackups } from '../../../databases/find-backups.ts';
+import type { BackupInStore, FindBackups, ListedFile } from '../../../databases/find-backups.ts';
 import type { StoredFile } from '../../../store/store.ts';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { databaseOf } from '../../../databases/recognise.ts';
@@ -9,7 +9,7 @@ import { readPaths } from './dated-paths.ts';
 export function pickBackup(
   service: ServiceFacts,
   find: FindBackups,
-  files: readonly StoredFile[],
+  files: readonly (StoredFile & ListedFile)[],
   stack: StackFacts,
 ): BackupInStore | undefined {
   const backups = find(files, stack.services);

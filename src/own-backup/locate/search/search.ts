@@ -51,7 +51,7 @@ export async function search(
 
 async function findNamed(files: Files, context: SearchContext): Promise<SearchResult> {
   const { stack, places, archives, tars } = context;
-  const dumps = await findDumps(files.values(), stack.name);
+  const dumps = await findDumps(files.values(), stack);
   const copied = places.filter((place) => !isDumped(place, dumps, stack));
   const ofArchives = await findTars(archives, copied, stack);
   const left = leftIn({ files, dumps, tars: ofArchives }, context);
@@ -70,7 +70,7 @@ async function openOthers(found: SearchResult, { stack, tars }: SearchContext): 
   const files = new Map([...found.files, ...inside.map((one) => [one.file.path, one] as const)]);
   // They may have the same dumps again.
   if (undumpedIn(found, stack).length === 0) return { ...found, files };
-  return { ...found, files, dumps: [...found.dumps, ...(await findDumps(inside, stack.name))] };
+  return { ...found, files, dumps: [...found.dumps, ...(await findDumps(inside, stack))] };
 }
 
 /** Where one place is left, and one tar that may be of any place, it probably is that of this one. */

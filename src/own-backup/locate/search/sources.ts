@@ -11,7 +11,7 @@ export interface Sources {
   readonly todo?: string | undefined;
   /** Why a place is not there: `snapshot 1a2b3c4d has no folder of that name`. Undefined if nothing shows what is there. */
   readonly missing?: string;
-  /** What may have the dumps: `directory /backup has 3 zip files, which can not be read`. */
+  /** What may have the dumps: `directory /backup has 3 rar files, which can not be read`. */
   readonly instead?: string | undefined;
   /** Where a volume of another stack is, if all of a node is backed up. */
   readonly ofAnother?: string;

@@ -1,13 +1,14 @@
 // The dumps that a store has, and which of them is that of a server.
 import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
-import { familyOf, namedDatabaseOf } from '../../../databases/recognise.ts';
+import { familyOf, namedDatabaseOf, ownDatabaseOf } from '../../../databases/recognise.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { isOfCalendar, readPaths } from './dated-paths.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
 import type { Stored } from './tars.ts';
+import { tellApart } from '../../../store/of-database.ts';
 
 export interface StoredDump extends Omit<ReadDump, 'family'> {
   /** Undefined if it is damaged. */
@@ -18,7 +19,7 @@ export interface StoredDump extends Omit<ReadDump, 'family'> {
   readonly pattern: string;
 }
 
-const COMPRESSED = /\.(?:gz|zst|bz2|xz|lz4)$/i;
+export const COMPRESSED = /\.(?:gz|zst|bz2|xz|lz4)$/i;
 const DUMP = /\.(?:sql|dump|dmp|pgdump|psql|pg|backup|bak|custom)(?:\.bin)?(?:\.(?:gz|zst|bz2|xz|lz4))?$/i;
 /** borgmatic names a dump as its database, in a folder for the server. */
 const OF_BORGMATIC = /\/(?:postgresql|mysql|mariadb)_databases\/[^/]+\/[^/]+$/;
@@ -48,7 +49,10 @@ export const seriesOf = (paths: readonly string[]): string[] =>
   );
 
 /** Of dumps that differ only in the date, the newest is read. */
-export async function findDumps(files: Iterable<Stored>, stack: string): Promise<StoredDump[]> {
+export async function findDumps(
+  files: Iterable<Stored>,
+  { name: stack, services }: StackFacts,
+): Promise<StoredDump[]> {
   const found = [...files]
     .filter(({ file }) => file.type === 'file' && file.bytes > 0)
     .filter(({ file }) => isNamedAsDump(file.path) || mayBeDump(file.path, stack))
@@ -59,7 +63,9 @@ export async function findDumps(files: Iterable<Stored>, stack: string): Promise
   const rank = ([pattern, [newest]]: readonly [string, readonly Stored[]]): number =>
     Number(pattern.includes(stack)) + 2 * Number(newest !== undefined && isNamedAsDump(newest.file.path));
   const sorted = [...series].sort((a, b) => rank(b) - rank(a));
-  const read = sorted.slice(0, 20).map(async ([pattern, [newest]]) => {
+  const databases = services.flatMap((one) => ownDatabaseOf(one) ?? []);
+  const read = sorted.slice(0, 20).map(async ([pattern, all]) => {
+    const newest = await newestOf(all, databases);
     const open = newest && (() => newest.point.open(newest.file));
     const dump =
       open &&
@@ -67,6 +73,13 @@ export async function findDumps(files: Iterable<Stored>, stack: string): Promise
     return dump ? [{ ...dump, pattern }] : [];
   });
   return (await Promise.all(read)).flat();
+}
+
+/** @param dumps newest first */
+async function newestOf(dumps: readonly Stored[], databases: readonly string[]): Promise<Stored | undefined> {
+  const { isOwn } = await tellApart(dumps, databases);
+  for (const dump of dumps) if (await isOwn(dump)) return dump;
+  return undefined;
 }
 
 /** A drill of it says what is wrong. Without it, `init` would say that there is no dump. */

@@ -1,13 +1,14 @@
 // Tars with the files of a volume, which a store may have in place of its folder: `init` proposes them in the form that a drill restores rightly.
 import { posix } from 'node:path';
 import { databaseOfKind } from '../../../databases/recognise.ts';
-import { isTar, TAR_ENDING } from '../../../store/archives/archives.ts';
+import { isTar, withoutEnding } from '../../../store/archives/archives.ts';
 import { openInside } from '../../../store/archives/inside.ts';
 import type { RecoveryPoint, StoredFile } from '../../../store/store.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import type { DataPlace } from '../../places/data.ts';
 import { readPaths } from './dated-paths.ts';
 import { commonFolders, folderOfPlace, OF_TOOLS } from './top-folder.ts';
+import { isCalledZip } from '../../../store/archives/zip.ts';
 
 export type Stored = Readonly<{ point: RecoveryPoint; file: StoredFile }>;
 
@@ -34,12 +35,19 @@ export interface FoundTar {
 }
 
 /** Returns the name without its folder, and without the ending of a tar. */
-export const bareNameOf = (path: string): string => posix.basename(path).replace(TAR_ENDING, '');
+export const bareNameOf = (path: string): string => withoutEnding(posix.basename(path));
+
+/** Applications keep archives, too: those of a backup say so, or have a date. */
+export const isCalledBackup = (path: string): boolean =>
+  /backup|bkp|dump|export|\d{6}|\d\d-\d\d/i.test(posix.basename(path));
+
+const isArchive = (path: string): boolean =>
+  isTar(path) || (isCalledZip(path) && (isCalledBackup(path) || posix.dirname(path) === '/'));
 
 /** Returns the newest tar of each series among the files of a store. */
 export function tarsAmong(files: Iterable<Stored>): Tar[] {
   const tars = [...files]
-    .filter(({ file }) => file.type === 'file' && file.bytes > 0 && isTar(file.path))
+    .filter(({ file }) => file.type === 'file' && file.bytes > 0 && isArchive(file.path))
     .toSorted((a, b) => b.file.changedAt - a.file.changedAt);
   const names = readPaths(tars.map(({ file }) => file.path));
   const newest = new Map<string, Tar>();

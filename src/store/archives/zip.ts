@@ -1,0 +1,104 @@
+// Makes a tar of a zip or 7z file: all that reads archives knows only tars.
+import { createWriteStream, ReadStream } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { type Pack, pack } from 'tar-stream';
+import { AsyncDisposableStack } from '../../support/backports/backports.ts';
+import { cacheDirectory } from '../../support/cache-directory.mjs';
+import { type DrillError, finding } from '../../support/errors.ts';
+import { createPrivateFolder } from '../../support/private-folder.ts';
+import { partsOf } from '../find.ts';
+import { listZip, readZip, type ZipEntry } from './seven-zip.ts';
+
+/** @param start the first bytes, one character each */
+export const isZip = (start: string): boolean => /^(?:PK\x03\x04|7z\xbc\xaf\x27\x1c)/.test(start);
+
+export const ZIP_ENDING = /\.(?:zip|7z)(?:\.(?:gpg|asc|pgp|age))?$/i;
+
+/** Those of Duplicati have only blocks. */
+export const isCalledZip = (path: string): boolean =>
+  ZIP_ENDING.test(path) && !posix.basename(path).startsWith('duplicati-');
+
+/**
+ * The list of an archive is at its end, so one that is no file of this machine stays in a private folder while the tar is read.
+ * @param bytes all of it @param stored the stream that they come from
+ * @throws DrillError `usage` without 7-Zip or a password, else a finding; so does the stream, before the end of the tar
+ */
+export async function tarOfZip(
+  bytes: Readable,
+  stored: Readable,
+  password: string | undefined,
+): Promise<Readable> {
+  await using unused = new AsyncDisposableStack();
+  unused.defer(() => void bytes.destroy());
+  const copy = async (): Promise<string> => {
+    await mkdir(cacheDirectory(), { recursive: true });
+    const file = join(unused.use(await createPrivateFolder({ at: cacheDirectory() })).path, 'archive');
+    await pipeline(bytes, createWriteStream(file));
+    return file;
+  };
+  const zip = { file: stored instanceof ReadStream ? String(stored.path) : await copy(), password };
+  const entries = withSafePaths(await listZip(zip));
+  const contents = (await readZip(zip)).on('error', () => undefined);
+  unused.defer(() => void contents.destroy());
+  const held = unused.move();
+  const tar = pack();
+  addAll(tar, entries, contents).then(
+    () => tar.finalize(),
+    (error: unknown) => tar.destroy(error as Error),
+  );
+  return Readable.from(tar, { objectMode: false }).once('close', () => void held.disposeAsync());
+}
+
+/** In bytes, as in Linux. */
+const LONGEST_PATH = 4096;
+
+/** @throws DrillError a finding for a name that could lead out of the folder that it is unpacked into */
+function withSafePaths(listed: readonly ZipEntry[]): ZipEntry[] {
+  const entries = listed.map((entry) => ({ ...entry, path: partsOf(entry.path).join('/') || '.' }));
+  const links = new Set(entries.flatMap(({ type, path }) => (type === 'symlink' ? path : [])));
+  const leadsOut = ({ path }: ZipEntry): boolean =>
+    path
+      .split('/')
+      .some((part, index, parts) => part === '..' || links.has(parts.slice(0, index).join('/') || '.'));
+  if (
+    entries.some(
+      ({ path, type, bytes }) => Math.max(path.length, type === 'symlink' ? bytes : 0) > LONGEST_PATH,
+    )
+  )
+    throw damaged(`has a name or link of more than ${LONGEST_PATH} characters`);
+  if (entries.some(leadsOut))
+    throw damaged('has a name that leads out of its folder, with .. or through a link');
+  return entries;
+}
+
+const damaged = (reason: string): DrillError =>
+  finding(reason, {
+    code: 'archive-damaged',
+    hint: 'Find out what has written this file: no backup tool does that.',
+  });
+
+async function addAll(tar: Pack, entries: readonly ZipEntry[], contents: Readable): Promise<void> {
+  const chunks = contents.iterator() as AsyncIterator<Buffer, undefined>;
+  let rest: Buffer = Buffer.alloc(0);
+  async function* take(bytes: number): AsyncGenerator<Buffer> {
+    for (let left = bytes; left > 0;) {
+      const chunk = rest.length > 0 ? rest : (await chunks.next()).value;
+      if (!chunk) throw damaged('has less in it than its list says');
+      rest = chunk.subarray(left);
+      yield chunk.subarray(0, left);
+      left -= chunk.length;
+    }
+  }
+  for (const { path, type, mode, bytes, changedAt } of entries) {
+    const header = { name: path, mode, mtime: new Date(changedAt), uid: 0, gid: 0 };
+    if (type === 'directory') tar.entry({ ...header, type });
+    else if (type === 'symlink') tar.entry({ ...header, type, linkname: String(await buffer(take(bytes))) });
+    else await pipeline(take(bytes), tar.entry({ ...header, size: bytes }));
+  }
+  // Only its end tells whether the checksums were right.
+  if (rest.length > 0 || !(await chunks.next()).done) throw damaged('has more in it than its list says');
+}
