@@ -62,12 +62,19 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
   });
 
   test('names a store that goes away, and does not fetch the complete files again', async () => {
-    // The server waits for the files that it mounts.
-    await machine.root.ok(
-      String.raw`sed -i -E 's#^( *)- db:/var.*#&\n\1- uploads:/uploads#' /srv/shop/compose.yml`,
+    // The store goes after the files, and before the dump.
+    const entrypoint = [
+      'sh',
+      '-c',
+      'until [ -e /go ]; do sleep 0.1; done; exec docker-entrypoint.sh postgres',
+    ];
+    const override = '/srv/shop/compose.override.yml';
+    await machine.root.ok(`echo '${JSON.stringify({ services: { db: { entrypoint } } })}' >${override}`);
+    const { exitCode, said } = await meanwhile(
+      `${SERVER_RUNS} && [ "$(grep -cE ' restore .* [0-9.]+ m?s$' /tmp/said)" = 3 ]`,
+      'mv /mnt/restic /mnt/gone; docker exec shop-db-1 touch /go',
     );
-    const { exitCode, said } = await meanwhile(SERVER_RUNS, 'mv /mnt/restic /mnt/gone');
-    await machine.root.ok('mv /mnt/gone /mnt/restic');
+    await machine.root.ok(`mv /mnt/gone /mnt/restic; rm ${override}`);
     expect(said).toMatch(/Not finished: the store has gone away: .*restic repository \/mnt\/restic/);
     expect(exitCode).toBe(2);
     expect(await machine.root.ok('docker ps -aq')).toBe('');
@@ -88,6 +95,17 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
     expect(exitCode).toBe(2);
     await machine.root.ok('rm /srv/small/other');
     await expectGoodEnd();
+  });
+
+  test('gives a user the files through a tar if restic fails in its container', async () => {
+    // No container can follow this link.
+    await machine.root.ok('mv /mnt/restic/data /mnt/packs; ln -s /mnt/packs /mnt/restic/data');
+    const { said } = await machine.ann.sh(`${RESTORE} --yes`);
+    await machine.root.ok('rm /mnt/restic/data; mv /mnt/packs /mnt/restic/data');
+    expect(said).toContain('Restored: the data is back');
+    await requireShop(machine);
+    expect(await machine.root.ok('stat --format=%h /srv/shop/paid*/2026/first.txt')).toBe('1');
+    await expectNothingLeft();
   });
 
   test('keeps a second restore away; after Ctrl-C, takes what somebody writes later for theirs', async () => {
