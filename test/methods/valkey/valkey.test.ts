@@ -110,7 +110,13 @@ test.for(BOTH)(
     expect(await differences()).toEqual({});
     expect(await (await store.server()).settings('appendonly')).toEqual({ appendonly: 'yes' });
     expect(await store.present(['late'])).toEqual([]);
+    const killed = await swarm.taskContainer(store.service);
     await killServer();
+    // Until the swarm has noticed, it counts the killed task as running.
+    await waitUntil('a new task', async () => {
+      const { id } = await swarm.taskContainer(store.service).catch(() => killed);
+      return id === killed.id ? { notYet: 'none runs' } : { done: true };
+    });
     await swarm.converged();
     expect(await differences()).toEqual({});
   },
