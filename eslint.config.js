@@ -153,6 +153,7 @@ const GUARDED_LIBRARIES = {
   'tar-stream': [
     'src/own-backup/**',
     'src/store/**',
+    'src/store/archives/**',
     'src/method/**',
     'src/containers/**',
     'src/databases/**',

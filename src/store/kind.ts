@@ -1,7 +1,6 @@
 // A kind of store: all that the rest of the program has to know of it. `kinds.ts` lists them.
 import { z } from 'zod';
-import type { Keys } from './archives/unseal.ts';
-import type { Store } from './store.ts';
+import type { Keys, Store } from './store.ts';
 
 export interface StoreKind<Source> {
   /** Its field in `from`, which has the address. Also what `init --from <field>:<address>` is told. */

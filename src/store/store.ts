@@ -1,7 +1,6 @@
 // A store of backups that someone else made. Every kind of store is only ever read.
 import type { Readable } from 'node:stream';
 import type { WrittenDate } from '../support/dates-in-names.ts';
-import type { Keys } from './archives/unseal.ts';
 
 /** `pickItem` finds in it what a drill restores. */
 export interface Store {
@@ -30,6 +29,14 @@ export type Sought = Readonly<{ host?: string | undefined; paths: readonly strin
 
 /** Where a directory is in a tar, and which members it needs; none: all. `self` is the directory itself, if the tar has no entry for it. */
 export type Packed = Readonly<{ root: string; members: readonly string[]; self?: StoredFile }>;
+
+/** What opens the encrypted files of a store. */
+export interface Keys {
+  /** A private key of GPG, or identities of age. Without one, GPG uses the keys of this account. */
+  readonly keyFile: string | undefined;
+  readonly key: Buffer | undefined;
+  readonly passphrase: string | undefined;
+}
 
 /** Something that says when a backup was made. */
 export interface Evidence extends WrittenDate {

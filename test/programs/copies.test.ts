@@ -47,7 +47,7 @@ async function planOf(fields: object = {}): Promise<BackupPlan<FoundBackup>> {
 
 /** Returns what the check of a drill says. */
 async function check(fields: object = {}): Promise<string> {
-  const { findCopies = async () => [] } = await (await planOf(fields)).find({ at: undefined } as never);
+  const { findCopies = async () => [] } = await (await planOf(fields)).find({ at: undefined });
   const seen = await filesSurvive(findCopies).observe();
   expect(JSON.stringify(seen)).not.toContain('tulip');
   const remarks = (seen.findings ?? []).map(({ text }) => `\nseen: ${text}`).join('');

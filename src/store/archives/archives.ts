@@ -9,14 +9,14 @@ import { matches } from '../find.ts';
 import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
 import { listedPoints } from '../listing.ts';
 import { isRemote, placeOfAddress } from '../rclone.ts';
-import type { RecoveryPoint, Store, StoredFile } from '../store.ts';
+import type { Keys, RecoveryPoint, Store, StoredFile } from '../store.ts';
 import { readToolEnvironment, resolvePath } from '../tool.ts';
 import { type Chain, explainChain, isIncremental } from './chain.ts';
 import { isCalledEncrypted } from './decrypt.ts';
 import { explainArchive } from './explain.ts';
 import { findLocation } from './location.ts';
 import { listTar, packedIn, readFromTar, extractMembers, membersOf } from './tar.ts';
-import { type Keys, unseal } from './unseal.ts';
+import { unseal } from './unseal.ts';
 import { isCalledZip, ZIP_ENDING } from './zip.ts';
 
 const TAR_ENDING = /\.(?:tar(?:\.\w+)?|t[a-z]z2?|tzst)(?:\.(?:gpg|asc|pgp|age))?$/i;

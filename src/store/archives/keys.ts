@@ -1,10 +1,9 @@
 // What decrypts files of a store, whichever kind of store has them.
 import { readBytes, readText } from '../../support/read-text.ts';
 import type { CommonFields } from '../kind.ts';
-import type { Store } from '../store.ts';
+import type { Keys, Store } from '../store.ts';
 import { readToolEnvironment, resolvePath } from '../tool.ts';
 import { knowSecrets } from '../../support/redaction/names.ts';
-import type { Keys } from './unseal.ts';
 
 /** GPG uses those of this account. */
 export const NO_KEYS: Keys = { keyFile: undefined, key: undefined, passphrase: undefined };

@@ -9,13 +9,7 @@ import { decompressorFor, readStart } from '../../support/program/decompress.ts'
 import { decodeText } from '../../support/read-text.ts';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { isZip, tarOfZip } from './zip.ts';
-
-export interface Keys {
-  /** A private key of GPG, or identities of age. Without one, GPG uses the keys of this account. */
-  readonly keyFile: string | undefined;
-  readonly key: Buffer | undefined;
-  readonly passphrase: string | undefined;
-}
+import type { Keys } from '../store.ts';
 
 const AGE = /^age-encryption\.org/;
 const FOR_SSH = /^(?:[ -~]+\n)*-> ssh-/;
