@@ -81,7 +81,7 @@ export class SampleProject implements AsyncDisposable {
       chown -R 1000:1000 ${UPLOADS}
       touch -d '${at.toISOString()}' /srv/dumps/*
       [ -e /srv/restic ] || restic --quiet init --repo /srv/restic
-      restic --quiet --no-cache --repo /srv/restic backup --host node-1 --time '${time}' /srv/dumps ${UPLOADS}`);
+      restic --quiet --no-cache --repo /srv/restic backup --host node-1 --time '${time}' /srv/dumps /srv/shop/deploy/db_password.txt ${UPLOADS}`);
     if (exitCode !== 0) throw new Error(`the sample has no backup: ${stderr}`);
   }
 
