@@ -26,6 +26,7 @@ const WRITE = `head -c ${Math.round(MIB * 0.75)}M /dev/urandom | split -b 500k -
 {
   printf '%s' "$HEAD"
   echo 'CREATE TABLE public.orders (id integer NOT NULL, note text);'
+  echo '-- Data for Name: orders; Type: TABLE DATA; Schema: public; Owner: shop'
   echo 'COPY public.orders (id, note) FROM stdin;'
   head -c ${ROWS * 144} /dev/urandom | base64 -w 192 | nl -w 1
   printf '%s\\n' '\\.' 'ALTER TABLE ONLY public.orders ADD PRIMARY KEY (id);' "$END"

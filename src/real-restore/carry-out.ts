@@ -4,7 +4,7 @@ import type { ImageFact } from '../lab/lab.ts';
 import { areProjects, type Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
 import { sessionOn } from '../own-backup/restore-backup.ts';
-import { DEFAULT_LIMIT, startOthers } from '../own-backup/restore/restore-stacks.ts';
+import { DEFAULT_LIMIT } from '../own-backup/restore/restore-stacks.ts';
 import { orAborted } from '../support/abort.ts';
 import { monotonic, seconds } from '../support/clock.ts';
 import { DrillError } from '../support/errors.ts';
@@ -19,7 +19,7 @@ import { realStacks } from './deploy/stacks.ts';
 import { Helper } from './machine/helper.ts';
 import { RealSwarm } from './machine/real-swarm.ts';
 import { recordVolume } from './machine/record.ts';
-import { checkRestored } from './outcome/checks.ts';
+import { startAndCheck } from './outcome/checks.ts';
 import { listLeftToDo } from './outcome/left-to-do.ts';
 import { judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { describeAside } from './outcome/way-back.ts';
@@ -82,15 +82,13 @@ async function runSteps(agreed: Plan, begun: Begun): Promise<Outcome> {
   }
   for (const helper of helpers) await helper.write({ stage: 'starting' });
   await dropCopies(plan, deployment);
-  await startOthers(session, limit);
 
-  const startedAt = monotonic();
   const entries = new Map(
     Object.entries(helpers[0]?.record.entries ?? {}).map(([name, { entry }]) => [name, entry]),
   );
-  const checks = await checkRestored(
+  const checks = await startAndCheck(
     job,
-    { session, data: { entries, differences: [] }, seconds: startedAt - began, startedAt },
+    { session, data: { entries, differences: [] }, seconds: monotonic() - began },
     limit,
   );
   await deployment.settle();

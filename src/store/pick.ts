@@ -1,4 +1,5 @@
 // Picks what a drill restores: the newest match in the newest recovery point, of the right machine.
+import { posix } from 'node:path';
 import type { Seconds } from '../support/clock.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { iterate } from '../support/backports/backports.ts';
@@ -50,6 +51,9 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const of = points.filter((point) => host === undefined || point.host?.toLowerCase() === host.toLowerCase());
   if (!of[0])
     throw missing(`no backup of host ${host} in ${name}; it has ${describeHosts(machinesOf(points))}`);
+  // A drill asks next what lies beside a dump. That is listed while the dump's own date is read.
+  if (options.database !== undefined && areNamed && at === undefined && !of[0].isSlow)
+    of[0].list([posix.dirname(start)]).catch(() => undefined);
   const until = at === undefined ? undefined : parseMoment(at);
   const isNamed = ({ id, name: own }: RecoveryPoint): boolean =>
     at === undefined || until !== undefined || own === at || (at.length >= 4 && id.startsWith(at));

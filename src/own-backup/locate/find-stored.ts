@@ -159,10 +159,14 @@ export function artifactOf(
   };
 }
 
-/** Returns the target with an item that is recorded as soon as it has been read to its end. */
+/**
+ * Returns the target with an item that is recorded as soon as it has been read to its end.
+ * @param options.hasDigest whether the record has the digest of a file's bytes, which may take longer than loading them. Default true
+ */
 export function withRecord<T extends StoredKind>(
   one: StoredTarget<T>,
   onArtifact: OnArtifact,
+  { hasDigest = true } = {},
 ): StoredTarget<T> {
   const { item } = one;
   let isRecorded = false;
@@ -171,7 +175,7 @@ export function withRecord<T extends StoredKind>(
     isRecorded = true;
   };
   const open = async (): Promise<Readable> => {
-    const hash = item.kind === 'file' ? createHash('sha256') : undefined;
+    const hash = hasDigest && item.kind === 'file' ? createHash('sha256') : undefined;
     const watch = new Transform({
       transform(chunk: Buffer, _encoding, done) {
         hash?.update(chunk);

@@ -90,6 +90,8 @@ async function hasFiles(
 
 interface RestoreOptions {
   readonly onArtifact: OnArtifact;
+  /** Whether `onArtifact` gets the digests of files. Default true. */
+  readonly hasDigests?: boolean;
   /** How long database servers may take to start. */
   readonly limit: Seconds;
   /** Is awaited as soon as the files of an entry have arrived. */
@@ -120,7 +122,7 @@ export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
 export async function restoreData(
   session: Session,
   { stored, externals, swarm }: FoundInStores,
-  { onArtifact, limit, onFiles, beforeServers }: RestoreOptions,
+  { onArtifact, hasDigests = true, limit, onFiles, beforeServers }: RestoreOptions,
 ): Promise<RestoredData> {
   const entries = new Map<string, RestoredEntry>();
   const servers: StoredTarget<DumpTarget>[] = [];
@@ -140,7 +142,7 @@ export async function restoreData(
   for (const found of stored
     .filter(({ part }) => !part)
     .toSorted((a, b) => Number(isFile(a)) - Number(isFile(b)))) {
-    const one = withRecord(found, onArtifact);
+    const one = withRecord(found, onArtifact, { hasDigest: hasDigests });
     const { target, item } = one;
     const { name } = target;
     if (target.kind === 'files')

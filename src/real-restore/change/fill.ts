@@ -58,6 +58,8 @@ export async function fill(
     {
       limit,
       onArtifact: ({ name, warnings = [] }) => remarks.push(...warnings.map((text) => `${name}: ${text}`)),
+      // They are for the evidence of drills.
+      hasDigests: false,
       onFiles: (name, entry) => note([[name, entry]]),
       beforeServers: (unfilled) =>
         create(inner.filter(({ source }) => !unfilled.some((outer) => isWithin(source, outer)))),

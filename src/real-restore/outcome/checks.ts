@@ -12,18 +12,22 @@ import type { RestoredStacks } from '../../own-backup/checks/restored.ts';
 import { servicesToStart } from '../../own-backup/deploy/session.ts';
 import { askAll, sinceStart, WITH_DATA } from '../../own-backup/expect/ask.ts';
 import { questionsOf } from '../../own-backup/expect/questions-of-drill.ts';
-import type { Seconds } from '../../support/clock.ts';
+import { startOthers } from '../../own-backup/restore/restore-stacks.ts';
+import { monotonic, type Seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { step } from '../../support/trace.ts';
 import type { Job } from '../plan/job.ts';
 
-/** @param limit how long the services may take to start */
-export async function checkRestored(
+/**
+ * Starts the services, and asks them. Meanwhile it checks the data.
+ * @param limit how long the services may take to start @throws what keeps them from starting
+ */
+export async function startAndCheck(
   job: Job,
-  started: Pick<RestoredStacks, 'session' | 'data' | 'seconds' | 'startedAt'>,
+  filled: Pick<RestoredStacks, 'session' | 'data' | 'seconds'>,
   limit: Seconds,
 ): Promise<CheckResult[]> {
-  const { session, startedAt } = started;
+  const { session } = filled;
   const { targets, found } = job;
   // The plan has shown the age of the backup, and somebody has agreed to it.
   const drill = {
@@ -32,11 +36,10 @@ export async function checkRestored(
     expect: job.drill.expect.filter((one) => !('command' in one)),
   };
   const questions = questionsOf({ ...job, drill }, session, found.stored);
-  const answers = await step('ask the expectations', () =>
-    askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, startedAt)),
-  );
+  const answers: RestoredStacks['answers'] = [];
   const restored = {
-    ...started,
+    ...filled,
+    startedAt: monotonic(),
     drill,
     targets,
     found,
@@ -46,20 +49,35 @@ export async function checkRestored(
     state: {},
     servers: new Map(),
   };
-  const checks = [
+  const ofData = [
     ...checksOfRestore(restored),
     // Without the reports: a restore changes nothing of what drills remember.
     ...dataCanBeUsed(restored, { drillFile: job.file, reports: undefined }),
-    ...(answers.length > 0 ? checksOfAnswers(restored) : []),
-    ...databasesHaveRows(restored),
-    ...tarsAreInPlace(restored),
-    ...storesHaveData(restored),
-    ...filesCanBeUsed(restored),
-    servicesRun(restored),
   ];
+  const askServices = async (): Promise<CheckResult[]> => {
+    await startOthers(session, limit);
+    const started = { ...restored, startedAt: monotonic() };
+    const since = sinceStart(WITH_DATA, started.startedAt);
+    answers.push(
+      ...(await step('ask the expectations', () => askAll(session.swarm, questions, limit, since))),
+    );
+    const checks = [
+      ...(answers.length > 0 ? checksOfAnswers(started) : []),
+      ...databasesHaveRows(started),
+      ...tarsAreInPlace(started),
+      ...storesHaveData(started),
+      ...filesCanBeUsed(started),
+      servicesRun(started),
+    ];
+    return step('check the services', () => makeAll(checks));
+  };
+  return (await Promise.all([step('check the data', () => makeAll(ofData)), askServices()])).flat();
+}
+
+async function makeAll(checks: readonly Check[]): Promise<CheckResult[]> {
   const make = async (check: Check): Promise<CheckResult[]> =>
     (await check.applies?.().catch(() => true)) === false ? [] : [await runCheck(check, false, observeOwn)];
-  return step('check the data and the services', async () => (await Promise.all(checks.map(make))).flat());
+  return (await Promise.all(checks.map(make))).flat();
 }
 
 /** Unlike that of a drill, it follows no link, and has no empty volumes to compare with. */

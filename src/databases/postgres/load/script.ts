@@ -6,6 +6,7 @@ const NEWLINE = 0x0a;
 /** A line of interest shows it by so many bytes. */
 const SHOWN_BYTES = 12;
 const OF_INTEREST = /^(?:COPY |INSERT INTO |GRANT |ALTER ROLE |SELECT pg_ca|CREATE EXTEN|\\|--)/;
+const FIRST_OF_INTEREST = new Set(Buffer.from('CIGAS\\-'));
 const COPY = /^COPY .* FROM stdin\b.*;\s*$/i;
 /** Forbids commands of psql, which this program needs. Older versions don't know it. */
 const RESTRICT = /^\\(?:un)?restrict\b/;
@@ -76,6 +77,10 @@ export class DumpScript {
         if (end === 0) break;
         const line = isContinued ? '' : readLine(left, at, end);
         isContinued = false;
+        if (line === '') {
+          at = end;
+          continue;
+        }
         if (this.#isInRows && END_OF_ROWS.test(line)) {
           this.#isInRows = false;
           if (isSkipped) sent = end;
@@ -105,7 +110,7 @@ export class DumpScript {
           yield left.subarray(sent, at);
           yield Buffer.from(withAnyGrantor(line), 'latin1');
           sent = end;
-        } else if (!this.#isInRows && line !== '') this.#note(line);
+        } else if (!this.#isInRows) this.#note(line);
         at = end;
       }
       const isShown: boolean = isContinued || !mayBeOfInterest(left.subarray(at), this.#isInRows);
@@ -152,6 +157,7 @@ async function* endingInNewline(script: Readable): AsyncGenerator<Buffer> {
 
 /** Returns the line if it is one of interest, else nothing. Of statements with rows, only the beginning. */
 function readLine(bytes: Buffer, start: number, end: number): string {
+  if (!FIRST_OF_INTEREST.has(bytes[start] ?? 0)) return '';
   const shown = bytes.toString('latin1', start, Math.min(end, start + SHOWN_BYTES));
   if (!OF_INTEREST.test(shown)) return '';
   return shown.startsWith('INSERT') ? shown : bytes.toString('latin1', start, end);
