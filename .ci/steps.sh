@@ -45,13 +45,6 @@ step() {
   fi
 }
 
-# The cache keeps a lab of some 2 GB for each set of a user's images, and the tests of one day make dozens. Removes those of this run,
-# unless a lab is open.
-forget_labs() {
-  [ -d "$cache/labs" ] && [ -z "$(ls -A "$cache/running")" ] || return 0
-  find "$cache/labs" -mindepth 1 -maxdepth 1 -name '*@*' -newermt "@$STEPS_BEGAN" -exec rm -rf --one-file-system {} +
-}
-
 # Runs the projects of a time of test/schedule/projects.ts, one after the other.
 run_scheduled() {
   local steps name command words
@@ -61,7 +54,6 @@ run_scheduled() {
   while IFS=$'\t' read -r -u 3 name command; do
     read -r -a words <<<"$command"
     step "$name" timeout --kill-after=60 "$STEP_LIMIT" "${words[@]}" 3<&-
-    forget_labs
   done 3<<<"$steps"
 }
 

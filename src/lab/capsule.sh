@@ -1,10 +1,11 @@
 #!/bin/sh
-# The embedded lab: a Docker engine in separate namespaces. Started by embedded.ts as root through
+# The embedded lab: a Docker engine in separate namespaces. Started by capsule.ts as root through
 #   setpriv --pdeathsig KILL unshare --mount --pid --net --ipc --uts --fork --kill-child=KILL sh capsule.sh …
 # so that the death of the program, of unshare or of this shell takes every process, mount, link and firewall rule along.
 #   $1 root file system (shared, never written)   $2 data root of the engine   $3 directory for its socket   $4 cgroup name
+#   $5 the layers of the cache, to which the data root has links
 set -eu
-image=$1 data=$2 socket=$3 cgroup=$4
+image=$1 data=$2 socket=$3 cgroup=$4 layers=$5
 
 # One cgroup for the lab in every hierarchy (version 2 has one): this shell and the engine in `engine`, containers next to it,
 # so that everything that the lab leaves there is found by one name.
@@ -40,9 +41,10 @@ mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
 mount --rbind /dev "$root/dev"
 mount -t tmpfs tmpfs "$root/run"
 mount -t tmpfs tmpfs "$root/tmp"
-mkdir -p "$root/run/lab" "$root/run/lock" "$root/var/lib/docker" "$root/.outside"
+mkdir -p "$root/run/lab" "$root/run/lock" "$root/var/lib/docker" "$root/layers" "$root/.outside"
 mount --bind "$socket" "$root/run/lab"
 mount --bind "$data" "$root/var/lib/docker"
+mount --bind -o ro "$layers" "$root/layers"
 # pivot_root, not chroot: `docker exec` would land in the host's own file system otherwise.
 pivot_root "$root" "$root/.outside"
 cd /

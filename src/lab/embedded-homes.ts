@@ -29,6 +29,18 @@ export async function createHome(name: string): Promise<string> {
   return home;
 }
 
+/** Has the keys of the images in the cache that the lab has links to. */
+const IMAGES = 'images';
+
+export const noteImagesInUse = (home: string, keys: readonly string[]): Promise<void> =>
+  writeFile(join(home, IMAGES), keys.join('\n'));
+
+export async function listImagesInUse(): Promise<Set<string>> {
+  const read = (name: string) => readFile(join(runningDirectory(), name, IMAGES), 'utf8').catch(() => '');
+  const lists = await Promise.all((await readdir(runningDirectory())).map(read));
+  return new Set(lists.flatMap((list) => list.split('\n')));
+}
+
 /**
  * Removes the cgroups of a lab whose processes were killed, then its directory, by which a sweep finds the rest.
  * @returns whether everything is gone; dying processes may still hold cgroups

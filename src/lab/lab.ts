@@ -21,6 +21,8 @@ export interface LabFacts {
   readonly root?: string;
   /** Where its volumes are for programs that need the path of their working directory: nobody can name one below `root`. */
   readonly volumes?: string;
+  /** A folder of the engine's machine to which the template has links. Nodes mount it at the same path. */
+  readonly layers?: string;
   readonly images: readonly ImageFact[];
   /** The volume with the unpacked workload images, from which the disks of nodes are made. */
   readonly template: string;

@@ -86,7 +86,6 @@ async function openEngine(
     workloads,
     named: named.loads,
     engineVersions,
-    prefer: 'registry',
   });
   const { ServerVersion, OperatingSystem } = info;
   const held = opened.move();

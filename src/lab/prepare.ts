@@ -1,7 +1,6 @@
-// Prepares an engine for drills: its images, and a template volume with unpacked workload images, so that nodes need not load them.
+// Prepares an engine of the user's for drills: its images, and a template volume with unpacked workload images, so that nodes need not load them.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline, Transform } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
 import type { Engine } from './engine/engine.ts';
 import { seconds } from '../support/clock.ts';
@@ -10,8 +9,7 @@ import { withLock } from '../support/lock.mjs';
 import { waitUntil } from '../support/poll.ts';
 import { keyOf } from './image/cache.mjs';
 import { ignoreNotFound } from './engine/errors.ts';
-import { execInContainer, outputOf } from './engine/process.ts';
-import { recipeKey } from './image/debian.ts';
+import { execInContainer } from './engine/process.ts';
 import { nodeRecipe, nodeRecipeOf, nodeRole } from './image/engine-versions.ts';
 import {
   builtFact,
@@ -26,51 +24,47 @@ import type { ImageFact, ImageRecipe, LabFacts, MissingEngine, EngineVersion } f
 import { type ImageLoad, importOf } from './named/find.ts';
 import { progress } from './progress.mjs';
 import { noteUse } from './uses.ts';
+import { loadAll } from './named/load.ts';
 
 /** Part of cache keys. Raise it if templates made by older code must not be used. */
-export const TEMPLATE_VERSION = 1;
+const TEMPLATE_VERSION = 1;
 export const NODE_START = join(import.meta.dirname, 'node-start.sh');
 
-const BETWEEN_LINES_MS = 10_000;
-
-export interface PrepareOptions {
+interface PrepareOptions {
   /** Images that the drills need beyond those of nodes and helpers. */
   readonly workloads: readonly ImageRecipe[];
   /** Engine versions that the drills need beyond the lab's own. */
   readonly engineVersions: readonly EngineVersion[];
   /** Images that users name. */
   readonly named: readonly ImageLoad[];
-  readonly prefer: 'registry' | 'debian';
 }
 
-export type Prepared = Required<Pick<LabFacts, 'images' | 'template' | 'missingEngines'>>;
+type Prepared = Required<Pick<LabFacts, 'images' | 'template' | 'missingEngines'>>;
 
 /** @throws DrillError `no-image`, but not for other engine versions; `usage` if two images have the same role */
 export async function prepare(
   engine: Engine,
-  { workloads, engineVersions, named, prefer }: PrepareOptions,
+  { workloads, engineVersions, named }: PrepareOptions,
 ): Promise<Prepared> {
   // The vault runs on the lab's engine, its clients in the nodes.
-  const node = ensureImage(engine, nodeRecipe, prefer);
-  const basic = [node, ensureImage(engine, toolsRecipe, prefer)];
+  const node = ensureImage(engine, nodeRecipe, 'registry');
+  const basic = [node, ensureImage(engine, toolsRecipe, 'registry')];
   const recipes = inTemplate(workloads);
   const others = recipes.map(async (recipe) => {
     const hasRegistry = (await Promise.all(basic)).some(({ origin }) => origin === 'registry');
     // Without a registry, workload images go straight into the template.
-    const isDirect = !hasRegistry && canBuildImages() && !(await findImage(engine, recipe, prefer));
-    return isDirect ? builtFact(recipe) : ensureImage(engine, recipe, prefer);
+    const isDirect = !hasRegistry && canBuildImages() && !(await findImage(engine, recipe, 'registry'));
+    return isDirect ? builtFact(recipe) : ensureImage(engine, recipe, 'registry');
   });
-  const facts = Promise.all([...basic, ...others]);
-  // In the embedded lab, each image is unpacked as soon as it is built.
-  const known = prefer === 'debian' ? undefined : await facts;
+  const images = await Promise.all([...basic, ...others]);
   const unpacked = [toolsRecipe, ...recipes];
-  const keys = known?.map(({ digest }) => digest) ?? unpacked.map(recipeKey);
+  const keys = images.map(({ digest }) => digest);
   const template = `swarm-drill-template-${keyOf(TEMPLATE_VERSION, keys, ...keysOf(named))}`;
-  const loads = unpacked.map((recipe, index) => loadOf(engine, recipe, known?.[index + 1]));
+  const loads = unpacked.map((recipe, index) => loadOf(engine, recipe, images[index + 1] as ImageFact));
   const ensureTemplate = async (): Promise<void> => {
     const { reference } = await node;
     const { Name } = await engine.info();
-    if (prefer === 'registry') await noteUse(engine, `template ${template}`);
+    await noteUse(engine, `template ${template}`);
     // Two runs may need the same new template.
     await withLock(
       `/template/${Name}/${template}`,
@@ -82,13 +76,13 @@ export async function prepare(
       { waiting: () => progress('waiting for another swarm-drill that is unpacking the workload images') },
     );
   };
-  const [images] = await Promise.all([facts, ensureTemplate()]);
-  const versions = await prepareEngineVersions(engine, engineVersions, prefer);
+  await ensureTemplate();
+  const versions = await prepareEngineVersions(engine, engineVersions);
   return { images: [...images, ...versions.images], template, missingEngines: versions.missing };
 }
 
 /** What users' images add to cache keys. */
-export const keysOf = (named: readonly ImageLoad[]): string[] =>
+const keysOf = (named: readonly ImageLoad[]): string[] =>
   named.flatMap(({ images }) => images.map(({ reference, digest }) => `${reference} ${digest}`)).sort();
 
 async function makeTemplate(
@@ -125,16 +119,7 @@ async function makeTemplate(
       async () => ({ done: await execInContainer(engine, container, ['docker', 'version']) }),
       { limit: seconds(60) },
     );
-    const state = { done: 0, bytes: 0 };
-    const say = (): void =>
-      progress(
-        `unpacking the images: ${state.done} of ${loads.length} done, ${Math.round(state.bytes / 1e6)} MB read`,
-      );
-    const timer = setInterval(say, BETWEEN_LINES_MS);
-    const count = (bytes: number): void => void (state.bytes += bytes);
-    await Promise.all(
-      loads.map((load) => loadInto(engine, container, load, count).then(() => state.done++)),
-    ).finally(() => clearInterval(timer));
+    await loadAll(loads, (argv, input) => execInContainer(engine, container, argv, input && { input }));
     await requireContainers(engine, container);
     await engine.containers.stop(container, { grace: seconds(30) });
     await engine.volumes.create({ Name: markerOf(template), Labels: { [CACHE_LABEL]: 'template' } });
@@ -159,16 +144,12 @@ async function requireContainers(engine: Engine, node: string): Promise<void> {
 }
 
 /** A missing version only affects the drills that need it. */
-async function prepareEngineVersions(
-  engine: Engine,
-  versions: readonly EngineVersion[],
-  prefer: 'registry' | 'debian',
-) {
+async function prepareEngineVersions(engine: Engine, versions: readonly EngineVersion[]) {
   const images: ImageFact[] = [];
   const missing: MissingEngine[] = [];
   for (const version of versions)
     try {
-      const fact = await ensureImage(engine, nodeRecipeOf(version), prefer);
+      const fact = await ensureImage(engine, nodeRecipeOf(version), 'registry');
       images.push({ ...fact, role: nodeRole(version) });
     } catch (error) {
       if (!(error instanceof DrillError)) throw error;
@@ -178,7 +159,7 @@ async function prepareEngineVersions(
 }
 
 /** Sorted and without duplicates, because they are part of the template's name. */
-function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
+export function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
   const recipes = new Map<string, ImageRecipe>();
   for (const recipe of [toolsRecipe, ...workloads]) {
     const { role } = recipe;
@@ -192,40 +173,11 @@ function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
 
 type TemplateLoad = ImageLoad<Pick<ImageFact, 'reference'>>;
 
-/** Returns how to get an image into a node. @param fact undefined while it is built */
-const loadOf = (engine: Engine, recipe: ImageRecipe, fact?: ImageFact): TemplateLoad =>
-  !fact || fact.origin === 'debian'
+/** Returns how to get an image into a node. */
+const loadOf = (engine: Engine, recipe: ImageRecipe, fact: ImageFact): TemplateLoad =>
+  fact.origin === 'debian'
     ? importOf({ reference: localReference(recipe) }, recipe)
     : { images: [fact], argv: ['docker', 'load'], open: () => engine.images.save(fact.reference) };
-
-async function loadInto(
-  engine: Engine,
-  container: string,
-  { images, argv, open }: TemplateLoad,
-  count: (bytes: number) => void,
-): Promise<void> {
-  const counting = new Transform({
-    transform(chunk: Buffer, _encoding, done) {
-      count(chunk.length);
-      done(null, chunk);
-    },
-  });
-  const image = pipeline(await open(), counting, () => undefined);
-  const loading = await engine.containers.startProcess(container, argv);
-  const { stdout, stderr, exitCode } = await outputOf(loading, image);
-  const names = images.map(({ reference }) => reference);
-  if (exitCode !== 0)
-    throw new DrillError(`${names.join(', ')} could not be loaded into a node`, {
-      code: 'image-load',
-      command: argv.join(' '),
-      output: stderr,
-    });
-  // An image that was saved by digest has no name.
-  const [, id] = /^Loaded image ID: (\S+)$/m.exec(stdout) ?? [];
-  const [name] = names;
-  if (id !== undefined && name !== undefined)
-    await execInContainer(engine, container, ['docker', 'tag', id, name]);
-}
 
 /** Created last: a template without this volume is incomplete. */
 const markerOf = (template: string): string => `${template}.swarm-drill-template-is-whole`;

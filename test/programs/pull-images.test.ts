@@ -7,7 +7,7 @@ import { listArchive } from '../../src/lab/named/archive.ts';
 import { checkImage } from '../../src/lab/named/check.ts';
 import { findImages } from '../../src/lab/named/find.ts';
 import { parseImageName } from '../../src/lab/named/name.ts';
-import { pullImage } from '../../src/lab/named/skopeo.ts';
+import { pullImage, tarOf } from '../../src/lab/named/skopeo.ts';
 import { hostSource } from '../../src/lab/named/sources.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { ImageRegistry } from '../support/image-registry.ts';
@@ -55,7 +55,7 @@ test('pulls an image once, and again when its tag has moved', async () => {
   const first = await open.push('shop/web', '1.4', 'first');
   const pulled = await pull(name);
   expect(pulled.digest).toBe(first);
-  expect(await listArchive(pulled.path)).toMatchObject([{ names: [name] }]);
+  expect(await listArchive(await tarOf(parseImageName(name), first))).toMatchObject([{ names: [name] }]);
   const before = layers(open);
   expect(await pull(name)).toEqual(pulled);
   expect(layers(open) - before).toBeLessThanOrEqual(1); // its configuration

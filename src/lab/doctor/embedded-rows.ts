@@ -8,7 +8,7 @@ import { runProgram } from '../../support/program/command.ts';
 import { embeddedObstacle } from '../embedded.ts';
 import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 
-const NEEDED_BYTES = 6e9;
+const NEEDED_BYTES = 4e9;
 
 export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
   const subject = 'embedded lab';

@@ -13,10 +13,10 @@ import { progress } from '../progress.mjs';
 export const keyOf = (...parts) =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 
-/** Entries unused for this long are removed when another one is made: each takes some 2 GB. */
-const UNUSED_LIMIT_MS = 30 * 24 * 60 * 60_000;
+/** Entries unused for this long are removed when another one is made. */
+export const UNUSED_LIMIT_MS = 30 * 24 * 60 * 60_000;
 /** An entry `name@version` replaces other versions, which are removed after this time, when no drill uses them any more. */
-const REPLACED_LIMIT_MS = 3 * 24 * 60 * 60_000;
+export const REPLACED_LIMIT_MS = 3 * 24 * 60 * 60_000;
 
 /**
  * Entries that this process is looking up or making, by path.

@@ -1,6 +1,7 @@
 // Gets images into an engine: finds, pulls or builds them.
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { platform } from 'node:os';
 import { Readable } from 'node:stream';
 import { pack } from 'tar-stream';
@@ -9,6 +10,7 @@ import { ignoreNotFound } from '../engine/errors.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { pullFailure } from '../named/pull-failure.ts';
 import { howToGet } from './availability.ts';
+import { cached, keyOf } from './cache.mjs';
 import { debianImage, recipeKey, suiteOf } from './debian.ts';
 import { pullThrough } from './pull.ts';
 import type { ImageFact, ImageRecipe, LabFacts, NamedImage } from '../lab.ts';
@@ -148,7 +150,7 @@ async function registryImage(engine: Engine, recipe: ImageRecipe): Promise<Image
 }
 
 /** @param digest of the image that was built from Debian packages */
-const builtFrom = (recipe: ImageRecipe, digest: string): ImageFact => ({
+export const builtFrom = (recipe: ImageRecipe, digest: string): ImageFact => ({
   role: recipe.role,
   reference: localReference(recipe),
   digest,
@@ -161,9 +163,14 @@ const builtImage = async (engine: Engine, recipe: ImageRecipe): Promise<ImageFac
 
 /** Describes the image that `debianImage` builds, as nodes import it. */
 export async function builtFact(recipe: ImageRecipe): Promise<ImageFact> {
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(await debianImage(recipe))) hash.update(chunk as Buffer);
-  return builtFrom(recipe, `sha256:${hash.digest('hex')}`);
+  const tar = await debianImage(recipe);
+  const { ino, size, birthtimeMs } = await stat(tar);
+  const digest = await cached(`digests/${keyOf(tar, ino, size, birthtimeMs)}`, async (file) => {
+    const hash = createHash('sha256');
+    for await (const chunk of createReadStream(tar)) hash.update(chunk as Buffer);
+    await writeFile(file, `sha256:${hash.digest('hex')}`);
+  });
+  return builtFrom(recipe, await readFile(digest, 'utf8'));
 }
 
 export const canBuildImages = (): boolean => platform() === 'linux' && process.getuid?.() === 0;

@@ -20,6 +20,10 @@ export interface ImageLoad<Image = ImageFact> {
   /** Command in the node, with the tar as input. */
   readonly argv: readonly string[];
   readonly open: () => Promise<Readable>;
+  /** Set if a compose file asks for one: a digest may stand for images of several platforms. */
+  readonly platform?: string | undefined;
+  /** Removes the tar, when the cache has the images unpacked. */
+  readonly discard?: () => Promise<void>;
 }
 
 /** Where the lab gets images that are in no archive. */

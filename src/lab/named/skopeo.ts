@@ -18,19 +18,36 @@ import { requireOnline } from './offline.ts';
 
 const PULLED = 'pulled';
 
+const keyOfName = (name: ImageName): string => keyOf(fullName(name), name.platform ?? process.arch);
+
+/** Relative to the cache. With `.tar`, it has the image; without, it is empty, and says that the image is unpacked. */
+const entryOf = (name: ImageName, digest: string): string =>
+  join(PULLED, `${keyOfName(name)}@${digest.replace('sha256:', '')}`);
+
+/** Returns the path of a tar for `docker load`, and pulls it first if the cache lacks it. */
+export const tarOf = (name: ImageName, digest: string, limits?: ArrivalLimits): Promise<string> =>
+  cached(`${entryOf(name, digest)}.tar`, (path) => copy(name, digest, path, limits));
+
+export async function discardTar(name: ImageName, digest: string): Promise<void> {
+  await cached(entryOf(name, digest), (path) => writeFile(path, ''));
+  await rm(join(cacheDirectory(), `${entryOf(name, digest)}.tar`), { force: true });
+}
+
 /**
  * Pulls an image unless the cache has what the registry has now.
- * @returns the path of a tar for `docker load`, and `unasked` if the registry could not say whether it still has that
+ * @param isUnpacked says of a digest whether the lab needs no tar of it
+ * @returns also `unasked`, if the registry could not say whether it still has that
  * @throws DrillError with skopeo's reason
  */
-export async function pullImage(name: ImageName, limits?: ArrivalLimits) {
-  const key = keyOf(fullName(name), name.platform ?? process.arch);
-  const pathOf = (digest: string): string => join(PULLED, `${key}@${digest.replace('sha256:', '')}.tar`);
-  const pull = async (digest: string, unasked?: string) => ({
-    path: await cached(pathOf(digest), (path) => copy(name, digest, path, limits)),
-    digest,
-    unasked,
-  });
+export async function pullImage(
+  name: ImageName,
+  limits?: ArrivalLimits,
+  isUnpacked: (digest: string) => boolean = () => false,
+) {
+  const pull = async (digest: string, unasked?: string) => {
+    await (isUnpacked(digest) ? discardTar(name, digest) : tarOf(name, digest, limits));
+    return { digest, unasked };
+  };
   try {
     // Also with a digest in the name: what the registry no longer has, no new machine gets.
     const { digest, platform } = await inspect(name);
@@ -38,7 +55,7 @@ export async function pullImage(name: ImageName, limits?: ArrivalLimits) {
     return await pull(name.digest ?? digest);
   } catch (error) {
     const latest =
-      pullFailure(error) === 'unreachable' ? (name.digest ?? (await lastPulled(key))) : undefined;
+      pullFailure(error) === 'unreachable' ? (name.digest ?? (await lastPulled(keyOfName(name)))) : undefined;
     if (latest === undefined) throw (await movedTag(name, error)) ?? error;
     return pull(latest, 'its registry does not answer');
   }
@@ -59,13 +76,13 @@ export async function movedTag(name: ImageName, error: unknown): Promise<DrillEr
 async function lastPulled(key: string): Promise<string | undefined> {
   const directory = join(cacheDirectory(), PULLED);
   const names = (await readdir(directory).catch(() => [])).filter(
-    (name) => name.startsWith(`${key}@`) && name.endsWith('.tar'),
+    (name) => name.startsWith(`${key}@`) && !name.endsWith('.unfinished'),
   );
   const used = await Promise.all(
     names.map(async (name) => ({ name, at: (await stat(join(directory, name))).mtimeMs })),
   );
   const [latest] = used.sort((a, b) => b.at - a.at);
-  return latest && `sha256:${latest.name.slice(key.length + 1, -'.tar'.length)}`;
+  return latest && `sha256:${basename(latest.name, '.tar').slice(key.length + 1)}`;
 }
 
 /** Asks the registry for the current digest of the tag, or whether it still has the digest in the name. */

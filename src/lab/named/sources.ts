@@ -13,9 +13,10 @@ import { requireEmulation } from '../image/emulation.ts';
 import { otherPlatform, platformOf } from '../image/platform.ts';
 import { pullThrough } from '../image/pull.ts';
 import { type ImageName, repositoryOf } from './name.ts';
-import { pullImage } from './skopeo.ts';
+import { discardTar, pullImage, tarOf } from './skopeo.ts';
 import { progress } from '../progress.mjs';
 import { noteUseOfOurs } from '../uses.ts';
+import { isUnpacked } from '../unpacked/provide.ts';
 
 const HAD_IT = "the lab's engine, which had it";
 
@@ -63,9 +64,12 @@ export const hostSource: ImageSource = {
     return findIn(connect(host), name, 'the engine of this machine');
   },
   async pull(name) {
-    const { path, digest, unasked } = await pullImage(name);
+    const loadWith = (digest: string, source: string): ImageLoad =>
+      loadOf(name, { digest, source }, async () => createReadStream(await tarOf(name, digest)));
+    const isThere = (digest: string): boolean => isUnpacked(loadWith(digest, ''));
+    const { digest, unasked } = await pullImage(name, undefined, isThere);
     const source = unasked === undefined ? 'registry' : `registry, as it was pulled last: ${unasked}`;
-    return loadOf(name, { digest, source }, async () => createReadStream(path));
+    return { ...loadWith(digest, source), discard: () => discardTar(name, digest) };
   },
 };
 
@@ -75,11 +79,12 @@ async function findIn({ images }: Engine, name: ImageName, source: string): Prom
 }
 
 const loadOf = (
-  { local }: ImageName,
+  { local, platform }: ImageName,
   fact: Pick<ImageFact, 'digest' | 'source'>,
   open: ImageLoad['open'],
 ): ImageLoad => ({
   images: [{ role: local, reference: local, ...fact, origin: 'registry' }],
   argv: ['docker', 'load'],
   open,
+  platform,
 });

@@ -51,7 +51,11 @@ export const nodeContainer = (lab: LabFacts, spec: NodeSpec) =>
       Privileged: true,
       NetworkMode: spec.network,
       Tmpfs: { '/run': 'rw,exec' },
-      Binds: [`${spec.volume}:/var/lib/docker`, `${lab.template}:${TEMPLATE_MOUNT}:ro`],
+      Binds: [
+        `${spec.volume}:/var/lib/docker`,
+        `${lab.template}:${TEMPLATE_MOUNT}:ro`,
+        ...(lab.layers === undefined ? [] : [`${lab.layers}:${lab.layers}:ro`]),
+      ],
       LogConfig: { Type: 'json-file', Config: {} },
     },
     NetworkingConfig: {

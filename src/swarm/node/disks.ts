@@ -20,7 +20,7 @@ cd "$1"
 tar -cf "$2/disk.tar" --exclude='./overlay2/*/diff' --exclude=./engine-id --exclude=./network --exclude=./volumes/backingFsBlockDev .
 tar -xpf "$2/disk.tar" -C "$2"
 rm "$2/disk.tar"
-for layer in overlay2/*/diff; do [ ! -e "$layer" ] || ln -s "${TEMPLATE_MOUNT}/$layer" "$2/$layer"; done`;
+for layer in overlay2/*/diff; do [ ! -e "$layer" ] && [ ! -L "$layer" ] || ln -s "${TEMPLATE_MOUNT}/$layer" "$2/$layer"; done`;
 
 /** Limits the part `$2` (`swarm` or `all`) of the disk `$1` to `$3` bytes: a file system in a sparse file, which `node-start.sh` mounts. */
 const LIMIT_DISK = `set -eu

@@ -9,7 +9,6 @@ const options = {
   workloads: [],
   engineVersions: [],
   named: [],
-  prefer: 'registry',
 } as const;
 
 test('unpacks the images once for two first runs side by side, in a container that names its run', async () => {

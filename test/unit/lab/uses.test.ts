@@ -35,7 +35,7 @@ async function prepareRun(engine: InMemoryEngine, day: number, release: string):
   const info = await engine.info();
   const named = await findImages([{ name: `${APPLICATION}:${release}` }], engineSource(engine, info));
   expect(named.missing).toEqual([]);
-  await prepare(engine, { workloads: [], engineVersions: [], named: named.loads, prefer: 'registry' });
+  await prepare(engine, { workloads: [], engineVersions: [], named: named.loads });
 }
 
 async function contentsOf(engine: InMemoryEngine) {
