@@ -25,6 +25,7 @@ import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
 import { type ManagerOptions, withManager } from '../commands/swarm/swarm-manager.ts';
 import { requireYes } from './ask.ts';
 import { toShellExports } from '../../method/stack/git-stack/dotenv.ts';
+import { askForBackup } from '../../store/asked.ts';
 
 export interface RestoreOptions extends Omit<ManagerOptions, 'node'> {
   readonly node?: readonly string[];
@@ -41,6 +42,7 @@ export interface RestoreOptions extends Omit<ManagerOptions, 'node'> {
 export async function runRestore(written: string, options: RestoreOptions): Promise<void> {
   const { engine, node: nodes = [], at, reports, dryRun, yes, setAside = false } = options;
   endChildrenWithThisProcess();
+  askForBackup(at);
   const [drill, ...others] = await selectDrills([written]);
   if (!drill || others.length > 0) throw usage(`${written} has several drills`, 'Name one of them.');
   if (options.printEnv) return void process.stdout.write(toShellExports(readOf(drill)?.env ?? {}));

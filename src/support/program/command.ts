@@ -7,6 +7,7 @@ import { adviceIn, commandName, commandReason } from './command-reason.ts';
 import { hasRefused } from './machine-failure.ts';
 import { DrillError } from '../errors.ts';
 import { noteChild } from './children.ts';
+import { giveWay } from './background.ts';
 
 export interface CommandOptions extends Pick<
   Options,
@@ -74,6 +75,7 @@ export function streamProgram(
   });
   endIf(running, isHopeless);
   noteChild(running);
+  giveWay(running);
   const { stdin, stdout } = running;
   // Not a pipe through a second stream: that takes twice as long for the gigabytes of a volume.
   const output = new Readable({
