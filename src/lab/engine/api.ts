@@ -14,6 +14,8 @@ export interface EngineInfo {
   readonly ServerVersion: string;
   readonly OperatingSystem: string;
   readonly KernelVersion: string;
+  /** Of its storage: `overlay2`. */
+  readonly Driver?: string;
   readonly DockerRootDir: string;
   /** Host name of its machine. */
   readonly Name: string;

@@ -48,7 +48,10 @@ async function linkLayer(root: string, driver: string, layer: Layer): Promise<vo
   await copyFiles(inCache(layer, 'facts'), factsIn(root, driver, layer.chain));
   await mkdir(to, { recursive: true });
   // The other driver copies a layer for each container, and follows no symbolic link for that.
-  if (driver !== OVERLAY) return void (await runProgram('cp', ['-alT', from, to]));
+  if (driver !== OVERLAY) {
+    await runProgram('cp', ['-alT', from, to]);
+    return;
+  }
   await copyFiles(from, to);
   await symlink(join(LAYERS_MOUNT, layer.chain, 'folder/diff'), join(to, 'diff'));
   // Options of a mount have these short names.

@@ -46,7 +46,7 @@ async function loadInto(capsule: Capsule, loads: readonly Unpackable[]) {
   };
   await loadAll(loads, run);
   const engine = connect(capsule.host);
-  const { Driver: driver } = await engine.info();
+  const { Driver: driver = '' } = await engine.info();
   return Promise.all(
     loads.flatMap((load) =>
       load.images.map(async (image) => {

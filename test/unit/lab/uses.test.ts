@@ -8,6 +8,7 @@ import { engineSource } from '../../../src/lab/named/sources.ts';
 import { prepare } from '../../../src/lab/prepare.ts';
 import { sweep } from '../../../src/lab/sweep.ts';
 import { InMemoryCluster, InMemoryEngine } from '../../support/in-memory-engine.ts';
+import { missingImageNotices } from '../../../src/lab/named/missing.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -87,4 +88,22 @@ test('an image whose pull failed belongs to whoever loads it later', async () =>
   engine.imageNames.add('web:1');
   await sweep(engine, { all: true });
   expect([...engine.imageNames]).toContain('web:1');
+});
+
+test('names an image that the engine has and its registry no longer does', async () => {
+  const engine = startEngine();
+  const notices = async () => {
+    const { loads } = await findImages(
+      [{ name: `${APPLICATION}:1.0` }],
+      engineSource(engine, await engine.info()),
+    );
+    return missingImageNotices({ images: loads.flatMap(({ images }) => images) });
+  };
+  expect(await notices()).toEqual([]);
+  engine.images.inspectInRegistry = () => Promise.reject(new Error('manifest unknown'));
+  expect(await notices()).toEqual([
+    expect.stringMatching(/only this engine has the image .*web:1\.0.*manifest unknown/),
+  ]);
+  engine.images.inspectInRegistry = () => Promise.reject(new Error('dial tcp: i/o timeout'));
+  expect(await notices()).toEqual([]);
 });
