@@ -11,6 +11,7 @@ const OWN_BACKUP_ROOMS = [
   'drill-file',
   'locate',
   'origins',
+  'backed-up',
   'deploy',
   'copies',
   'restore',

@@ -13,6 +13,7 @@ import { growth } from './growth.ts';
 import { jobs } from './jobs.ts';
 import { manifest } from './manifest.ts';
 import { parts } from './parts.ts';
+import { projects } from './projects.ts';
 import { restore } from './restore.ts';
 import { stored } from './stored.ts';
 import { watch } from './watch.ts';
@@ -37,12 +38,22 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   commits,
   growth,
   parts,
+  projects,
   'real-restore': realRestore,
   watch,
 };
 
 /** They measure no speed, need to be told against what, or take half an hour. */
-const ONLY_BY_NAME = ['application', 'copies', 'commits', 'growth', 'parts', 'real-restore', 'watch'];
+const ONLY_BY_NAME = [
+  'application',
+  'copies',
+  'commits',
+  'growth',
+  'parts',
+  'projects',
+  'real-restore',
+  'watch',
+];
 
 /** Runs the parts of these names; without names all but `ONLY_BY_NAME`. @throws DrillError `usage` for a name that no part has */
 export async function bench(names: readonly string[]): Promise<void> {

@@ -133,6 +133,8 @@ export interface Conditions {
   readonly inParts?: readonly string[];
   /** Set if it restores a project of `docker compose`: its report then speaks of no swarm. */
   readonly isProject?: true;
+  /** @internal Set if its compose files come from the backup. */
+  readonly hasFilesInBackup?: true;
   /** @internal Set if `swarm-drill restore` does the same on a real engine. */
   readonly isRestorable?: true;
   /** Returns a message with things called as the user's files call them. */

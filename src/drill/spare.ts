@@ -5,6 +5,7 @@ import { step, withoutFacts } from '../support/trace.ts';
 import type { Site } from '../swarm/site.ts';
 import type { BackupPlan } from './plan.ts';
 import type { RunContext } from './runtime.ts';
+import { startNodes } from './start-nodes.ts';
 
 /** Returns the name under which the lab has the second swarm of a drill. */
 export const spareOf = (drill: string): string => `${drill}--spare`;
@@ -14,13 +15,14 @@ export function openSpare(
   { runtime, options, drill }: RunContext,
   scope: Scope,
 ): (found: unknown) => Promise<unknown> {
-  const { topology, addressPool, engineVersion = options.engineVersion, ...plan } = drill.plan as BackupPlan;
+  const plan = drill.plan as BackupPlan;
+  const { engineVersion = options.engineVersion } = plan;
   let site: Site | undefined;
   const open = async (found: unknown): Promise<unknown> => {
     // An attempt that failed has left its nodes.
     await site?.clear();
     site ??= await runtime.openSite(spareOf(drill.name), scope, engineVersion, { isSpare: true });
-    const swarm = await runtime.startSwarm(site, topology, addressPool);
+    const swarm = await startNodes(runtime, site, plan);
     await plan.prepare({ swarm, found });
     return plan.restore({ swarm, found, onArtifact: () => {} });
   };

@@ -7,6 +7,7 @@ import { enterPhase, runChecks } from './phases.ts';
 import type { BackupPlan } from './plan.ts';
 import type { RunContext } from './runtime.ts';
 import { noteServiceLogs } from './service-logs.ts';
+import { needsSwarm, startNodes } from './start-nodes.ts';
 
 export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts): Promise<void> {
   const { journal } = run;
@@ -24,8 +25,10 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   enterPhase(run, 'verify');
   const results = await runChecks(run, plan.verify({ restored, reports }));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
-  const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
-  journal.write({ event: 'topology', when: 'after', nodes: topology });
+  if (needsSwarm(plan)) {
+    const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
+    journal.write({ event: 'topology', when: 'after', nodes: topology });
+  }
   // The checks that follow replace the containers.
   await noteServiceLogs(swarm);
   const spare = run.spare && (async () => plan.expecting({ restored: await run.spare?.(found) }));
@@ -46,7 +49,7 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   const site = (run.site ??= await step('open the site', () =>
     runtime.openSite(run.drill.name, run.scope, plan.engineVersion ?? run.options.engineVersion),
   ));
-  const swarm = await runtime.startSwarm(site, plan.topology, plan.addressPool);
+  const swarm = await startNodes(runtime, site, plan);
   const environment = await step('record the environment', () => runtime.environment(), { harness: true });
   journal.write({ event: 'environment', environment });
 

@@ -116,6 +116,8 @@ export interface ImageFact {
   readonly digest: string;
   /** `registry`, or what it was built from; for people. */
   readonly source: string;
+  /** Set if only the lab's engine has it: why its registry refuses it. */
+  readonly gone?: string;
   /** `registry` also if the image was built on one from a registry. */
   readonly origin: 'registry' | 'archive' | 'debian';
 }

@@ -8,6 +8,7 @@ import type { ContainerSpec } from './engine/api.ts';
 import type { Engine } from './engine/engine.ts';
 import type { ContainerProcess, ExecOptions } from './engine/start-process.ts';
 import { TOOL_LABEL } from './labels.ts';
+import { isInBackground } from '../support/program/background.ts';
 
 export interface ToolOptions {
   readonly argv: readonly string[];
@@ -25,6 +26,9 @@ export interface ToolOptions {
 type ToolSpec = Omit<ToolOptions, 'input'> & {
   readonly image: string;
 };
+
+/** Of the usual 1024. */
+const LOW_SHARES = 128;
 
 /** Creates a container for a program that runs as root. The caller starts and removes it. @param settings override the usual ones @returns its id */
 export async function createTool(
@@ -47,6 +51,7 @@ export async function createTool(
       // The caller reads the output. Logging it would write whole volumes to disk again, and double the time.
       LogConfig: { Type: 'none', Config: {} },
       Binds: Object.entries(volumes).map(([name, path]) => `${name}:${path}`),
+      ...(isInBackground() && { CpuShares: LOW_SHARES }),
       ...HostConfig,
     },
   });

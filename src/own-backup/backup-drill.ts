@@ -1,11 +1,11 @@
 // A drill of a user's own backup, as a plan for the runner: what happens, in this order, and which file does it.
-import { relative } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
-import type { BackupPlan, Drill } from '../drill/plan.ts';
+import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
 import { composeImage, managerWith } from '../lab/image/recipes.ts';
-import { usage } from '../support/errors.ts';
+import { DrillError, usage } from '../support/errors.ts';
 import { readText } from '../support/read-text.ts';
 import { parseYaml } from '../support/yaml.ts';
 import { BackupDrill, type BackupDrillInput, TEXT_FIELDS } from './drill-file/definition.ts';
@@ -53,7 +53,8 @@ export const backupDrill = (definition: BackupDrillInput): Promise<Drill> => {
 export const loadDrillFile = async (file: string): Promise<Drill> =>
   declareBackupDrill(file, await readFields(file));
 
-async function readFields(file: string): Promise<BackupDrill> {
+/** @throws DrillError `usage` with file and line of each mistake */
+export async function readFields(file: string): Promise<BackupDrill> {
   const name = relative(process.cwd(), file);
   const hint = 'Correct the file. Nothing was started.';
   return parseYaml(BackupDrill, await readText(file), { name, hint, texts: TEXT_FIELDS });
@@ -64,7 +65,11 @@ export const readTags = async (file: string): Promise<readonly Tag[]> =>
   (await readFields(file)).tags ?? DEFAULT_TAGS;
 
 export async function declareBackupDrill(file: string, written: BackupDrill): Promise<Drill> {
-  const read = await readDrill(file, written);
+  const read = await readDrill(file, written).catch((error: unknown) => {
+    if (error instanceof DrillError && error.blame === 'finding') return error;
+    throw error;
+  });
+  if (read instanceof DrillError) return declareLost(file, written, read);
   const { drill, base } = read;
   const restorer = restorerOf(read);
   const plan: BackupPlan<FoundBackup, RestoredStacks> = {
@@ -131,21 +136,53 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
   return declared;
 }
 
-const readOfDrills = new WeakMap<Drill, ReadDrill>();
+/** A backup that lacks the compose files is a result, as is one that lacks a dump. */
+function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
+  const plan: Conditions & Pick<BackupPlan, 'find' | 'listBackups'> = {
+    failure: FAILURE,
+    topology: { managers: 1, workers: 0 },
+    objectives: objectivesOf(written),
+    ...(written.tags && { tags: written.tags }),
+    ...(written.formerly !== undefined && { formerly: written.formerly }),
+    scope: scopeOf(written),
+    ofMachine: () => findMachineNeeds(written, dirname(file)),
+    check: async () => [{ subject: 'compose files', state: 'missing', detail: lost.message, fix: lost.hint }],
+    listBackups: async () => [],
+    find: () => Promise.reject(lost),
+  };
+  const title = written.title ?? 'does the last backup have the compose files?';
+  const declared = declare(title, file, plan as BackupPlan);
+  readOfDrills.set(declared, lost);
+  return declared;
+}
 
-/** Returns the fields and files of a drill of a stored backup; undefined for any other drill. */
-export const readOf = (drill: Drill): ReadDrill | undefined => readOfDrills.get(drill);
+const FAILURE = 'production is gone, its backup is left';
+
+const objectivesOf = ({ rto, rpo }: BackupDrill): Conditions['objectives'] => ({
+  ...(rto && { rto }),
+  ...(rpo && { rpo }),
+});
+
+const readOfDrills = new WeakMap<Drill, ReadDrill | DrillError>();
+
+/** Returns the fields and files of a drill of a stored backup; undefined for any other drill. @throws DrillError if the backup lacks them */
+export function readOf(drill: Drill): ReadDrill | undefined {
+  const read = readOfDrills.get(drill);
+  if (read instanceof DrillError) throw read;
+  return read;
+}
 
 /** Returns what is known of the drill without looking into a store. */
 const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDrill) => ({
-  failure: 'production is gone, its backup is left',
+  failure: FAILURE,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
   ...(drill.formerly !== undefined && { formerly: drill.formerly }),
   ...(areProjects({ stacks }) && { isProject: true as const }),
   ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
+  ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
   inOwnWords: ownWordsOf(stacks),
   topology: nodes.topology,
-  objectives: { ...(drill.rto && { rto: drill.rto }), ...(drill.rpo && { rpo: drill.rpo }) },
+  objectives: objectivesOf(drill),
   ...(drill.tags && { tags: drill.tags }),
   images: [
     ...(runbook ? [managerWith(runbook.fields.packages)] : areProjects({ stacks }) ? [composeImage] : []),

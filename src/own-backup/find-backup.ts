@@ -14,6 +14,7 @@ import { type FindOptions, findStored, storesOf } from './locate/find-stored.ts'
 import { findUnused } from './locate/unused.ts';
 import { findCopies } from './copies/find-copies.ts';
 import { listNeededFiles } from './copies/needed-files.ts';
+import { requireNoLinks } from './backed-up/allowed.ts';
 
 /** Returns how to look into the stores of the drill, which are opened anew. */
 export const findOptionsOf = ({ base, drill }: ReadDrill): FindOptions => ({
@@ -45,6 +46,7 @@ export async function findBackup(
     findStored(targets, { ...options, parts }),
     findSwarmFile(drill, options),
   ]);
+  requireNoLinks(read.stacks, stored);
   const externals = await readExternals(read, restorer, swarm);
   // Before the clock of the recovery starts.
   await requireHeaders(drill.expect, read.base);

@@ -12,13 +12,15 @@ import { isWithin } from './places/project.ts';
 import type { BackupDrill, Source } from './drill-file/definition.ts';
 import { isCalledZip } from '../store/archives/zip.ts';
 import { pathsIn } from './drill-file/known-paths.ts';
+import { isInBackup } from './drill-file/in-backup.ts';
 
 /** @param base directory of the drill file */
 export async function findMachineNeeds(
   drill: BackupDrill,
   base: string,
-  stacks: readonly StackFacts[] = [],
+  all: readonly StackFacts[] = [],
 ): Promise<MachineNeeds> {
+  const stacks = all.filter(({ backedUp }) => !backedUp);
   const sources = sourcesOf(drill);
   const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
   const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
@@ -29,7 +31,9 @@ export async function findMachineNeeds(
   ].filter((one) => typeof one === 'object');
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
   const named = [
-    ...(typeof drill.env === 'string' || Array.isArray(drill.env) ? [drill.env].flat() : []),
+    ...(typeof drill.env === 'string' || Array.isArray(drill.env)
+      ? [drill.env].flat().filter((one) => !isInBackup(one))
+      : []),
     // Docker reads them by itself, and git often ignores them.
     ...stacks.flatMap(({ project, files, envFiles, secrets }) => [
       ...(project ? files : []),
@@ -55,8 +59,8 @@ export async function findMachineNeeds(
   };
 }
 
-const namesZip = ({ from, restore, runbook }: BackupDrill): boolean =>
-  !runbook && pathsIn({ from, restore }).some((path) => path.split('/').some(isCalledZip));
+const namesZip = ({ from, restore, runbook, compose, stack }: BackupDrill): boolean =>
+  !runbook && pathsIn({ from, restore, compose, stack }).some((path) => path.split('/').some(isCalledZip));
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 

@@ -152,13 +152,17 @@ const listedTops = (one: StoredTarget | undefined): Tops | undefined =>
 
 /** Has the Docker of this machine read the files, if there is one: its schema has more rules than ours. */
 async function checkStack(
-  { name, files, services, project }: StackFacts,
+  { name, files, services, project, backedUp }: StackFacts,
   env: Needs['env'],
 ): Promise<CheckedNeed> {
   // Compose has read it.
   if (project) return { subject: `project ${name}`, state: 'ok', detail: count(services.length, 'service') };
   const need = { subject: `stack ${name}`, detail: count(services.length, 'service') };
-  const argv = ['stack', 'config', ...files.flatMap((file) => ['--compose-file', file])];
+  const argv = [
+    'stack',
+    'config',
+    ...files.flatMap((file) => ['--compose-file', (backedUp?.root ?? '') + file]),
+  ];
   const refusal = await runProgram('docker', argv, { env }).then(() => undefined, reasonOf);
   // Older versions and Podman have no such command.
   if (

@@ -14,6 +14,8 @@ import { planRunbook, type PlannedRunbook } from './runbook/plan.ts';
 import { findRunbookTargets } from './runbook/runbook-targets.ts';
 import { DrillError, reworded } from '../support/errors.ts';
 import { ownWordsOf } from './compose/own-words.ts';
+import { requireAllowed } from './backed-up/allowed.ts';
+import { askedBackup } from '../store/asked.ts';
 
 export interface ReadDrill extends Stacks {
   /** Absolute path of the drill file. */
@@ -32,9 +34,10 @@ export interface ReadDrill extends Stacks {
 export async function readDrill(file: string, written: BackupDrill): Promise<ReadDrill> {
   knowNames(pathsIn(written));
   const base = dirname(file);
-  const read = await readStacks(written, base);
+  const read = await readStacks(written, base, askedBackup());
   const stacks = read.stacks.map(withOneVolume);
   const drill = withFullPaths(written, stacks);
+  requireAllowed(stacks, drill, read.leftOut);
   const runbook = drill.runbook && (await planRunbook(drill.runbook, base));
   const targets = readTargets(drill, stacks);
   const knownStacks =

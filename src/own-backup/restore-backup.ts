@@ -13,6 +13,8 @@ import type { OnArtifact } from './locate/find-stored.ts';
 import type { RestoredStacks } from './checks/restored.ts';
 import { namesStacks } from './drill-file/definition.ts';
 import { putFoldersOnDisk } from './deploy/database-folders.ts';
+import { describeGone } from '../lab/named/missing.ts';
+import { parseImageName } from '../lab/named/name.ts';
 
 interface OnEmptySwarm {
   readonly swarm: Swarm;
@@ -70,7 +72,15 @@ export async function restoreBackup(
     targets,
     found,
     ...by,
-    data: { ...data, differences: [...ofProduction, ...data.differences, ...found.remarks] },
+    data: {
+      ...data,
+      differences: [
+        ...ofProduction,
+        ...data.differences,
+        ...found.remarks,
+        ...describeGoneImages(read, empty.swarm),
+      ],
+    },
     seconds: startedAt - began,
     startedAt,
     asked: forQuestions,
@@ -80,3 +90,10 @@ export async function restoreBackup(
     servers: new Map(),
   };
 }
+
+const describeGoneImages = ({ images }: ReadDrill, { site }: Swarm): string[] =>
+  site.lab.images.flatMap(({ reference, gone }) =>
+    gone !== undefined && images.some(({ name }) => parseImageName(name).local === reference)
+      ? describeGone(reference, gone)
+      : [],
+  );

@@ -28,6 +28,7 @@ import { homesOf } from './plan/placement.ts';
 import type { Plan } from './plan/plan.ts';
 import { requireNoStop } from './plan/row.ts';
 import { takeSurvey } from './plan/survey.ts';
+import { putBackFiles } from './change/project-files.ts';
 
 const CLEAN_UP_MS = 120_000;
 
@@ -75,6 +76,7 @@ async function runSteps(agreed: Plan, begun: Begun): Promise<Outcome> {
       await helper.write({ ...plan.survey.machines[index]?.record });
   else {
     await makeWay(plan, helpers, deployment);
+    await putBackFiles(plan);
     begun.loading = deployment;
     remarks.push(...(await fill(plan, { ...session, swarm }, helpers[0] as Helper, limit)));
     currentSignal().throwIfAborted();

@@ -67,14 +67,22 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
     if (plan.formerly !== undefined) await inheritMemories(dirname(run.directory), name, plan.formerly);
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
+  const newProjects = findNewProjects(drills);
   try {
     await interruption.orStopped(runInLabs(selection, { ...request, checking }, run, view, interruption));
+    for (const line of await interruption.orStopped(newProjects)) print(line);
   } catch (error) {
     reportError(error);
     return await finishRun(ending, error);
   }
   return await finishRun(ending);
 }
+
+/** Only for drills that take their compose files from a backup. */
+const findNewProjects = async (drills: readonly Drill[]): Promise<string[]> =>
+  drills.some(({ plan }) => plan.hasFilesInBackup)
+    ? (await import('./new-projects.ts')).describeNewProjects()
+    : [];
 
 type TypeCheck = ReturnType<typeof startTypeCheck>;
 

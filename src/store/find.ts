@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { nearestName } from '../support/nearest-name.ts';
 import { iterate } from '../support/backports/backports.ts';
-import type { RecoveryPoint, StoredFile } from './store.ts';
+import type { NearFile, RecoveryPoint, StoredFile } from './store.ts';
 
 /** Returns the files and directories that match, newest first, then by name from the last. */
 export async function findIn(point: RecoveryPoint, pattern: string): Promise<readonly StoredFile[]> {
@@ -79,4 +79,21 @@ export async function describeNearest(point: RecoveryPoint, pattern: string): Pr
     at = posix.join(at, name);
   }
   return at;
+}
+
+/** Finds each path step by step from the folder, so that none leads through a link. */
+export async function lookNear(
+  point: RecoveryPoint,
+  folder: string,
+  paths: readonly string[],
+): Promise<(NearFile | undefined)[]> {
+  const wanted = paths.map((path) => posix.join(folder, path));
+  const isAbove = (path: string): boolean => `${folder}/`.startsWith(posix.join(path, '/'));
+  const look = async (path: string): Promise<StoredFile | undefined> => {
+    const parent = posix.dirname(path);
+    if (!isAbove(parent) && (await look(parent))?.type !== 'directory') return undefined;
+    return iterate(await point.list([parent])).find((one) => one.path === path);
+  };
+  const found = await Promise.all(wanted.map(look));
+  return found.map((file) => file && { file, open: () => point.open(file) });
 }

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import { entriesOf, pathIn } from './entries.ts';
-import { findIn, openPart } from './find.ts';
+import { findIn, lookNear, openPart } from './find.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import { partOf, select } from './part.ts';
 import type { RecoveryPoint, StoredItem } from './store.ts';
@@ -99,6 +99,7 @@ export async function itemOf(
       );
       return found.map((one) => ({ ...one, path: pathOf({ ...match, file: one }) }));
     },
+    lookNear: (paths) => lookNear(point, posix.dirname(file.path), paths),
     asFolder: isDirectory
       ? undefined
       : async () => {

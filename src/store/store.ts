@@ -61,6 +61,7 @@ export interface RecoveryPoint {
   /** What the job was told to back up, if the store records it. */
   readonly paths?: readonly string[];
   readonly tags?: readonly string[];
+  readonly label?: string | undefined;
   /** Whether all of it has to be read to list it. */
   readonly isSlow?: boolean;
   /** For the files in it that are encrypted themselves. */
@@ -137,6 +138,11 @@ export interface StoredFile extends StoredEntry {
   readonly isImplied?: true;
 }
 
+export interface NearFile {
+  readonly file: StoredFile;
+  open(): Promise<Readable>;
+}
+
 /** The file or directory that a drill restores. */
 export interface StoredItem {
   /** That of the recovery point, for messages. */
@@ -178,6 +184,8 @@ export interface StoredItem {
   beside(ending: string): Promise<Readable | undefined>;
   /** Lists what else its recovery point has. @param pattern starts at its folder: `*`, `../uploads/*` */
   near?(pattern: string): Promise<readonly StoredFile[]>;
+  /** Finds files of its recovery point by their paths from its folder; undefined for one that is missing, or behind a link. */
+  lookNear(paths: readonly string[]): Promise<readonly (NearFile | undefined)[]>;
   /** The same of the backups before, newest first; each is looked for when it is asked for. */
   earlier(): AsyncIterable<StoredItem>;
 }

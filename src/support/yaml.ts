@@ -43,6 +43,7 @@ export function readYaml(text: string, { name, hint, texts = [] }: YamlSource) {
     prettyErrors: false,
     merge: true,
     uniqueKeys: false,
+    logLevel: 'error',
   });
   const refuse = (at: number, reason: string): never => {
     throw usage(`${name}, ${describe(lines.linePos(at))}: ${reason}`, hint);
@@ -92,6 +93,40 @@ export function readYaml(text: string, { name, hint, texts = [] }: YamlSource) {
       return places.find(Boolean) ?? { line: 1, col: 1 };
     },
   };
+}
+
+/**
+ * Refuses what another reader of YAML may understand in another way: tags other than those of Compose, keys that are no plain texts, and the
+ * line ends that only YAML 1.1 has.
+ * @throws DrillError `usage`
+ */
+export function requirePlainYaml(text: string, { name, hint }: YamlSource): void {
+  let odd = /[\u0085\u2028\u2029]|^%/m.test(text) ? 'a directive, or an unusual line end' : undefined;
+  visit(parseDocument(text, { merge: true, uniqueKeys: false }), {
+    Pair(_, { key }) {
+      if (!isScalar(key) || key.tag !== undefined) odd ??= 'a key that is no plain text';
+    },
+    Node(_, { tag }) {
+      if (tag !== undefined && !/^(?:!reset|!override|tag:yaml\.org,2002:str)$/.test(tag)) odd ??= 'a tag';
+    },
+  });
+  if (odd !== undefined) throw usage(`${name}: has ${odd}, which programs read in different ways`, hint);
+}
+
+/** Replaces each value that is one of these texts. All else stays in its line. */
+export function replaceTexts(text: string, replacements: ReadonlyMap<string, string>): string {
+  const parts: string[] = [];
+  let done = 0;
+  visit(parseDocument(text, { merge: true, uniqueKeys: false }), {
+    Scalar(place, { value, range }) {
+      const other = typeof value === 'string' && place !== 'key' ? replacements.get(value) : undefined;
+      if (other === undefined || !range) return;
+      const lineEnds = text.slice(range[0], range[1]).replaceAll(/[^\n]/g, '');
+      parts.push(text.slice(done, range[0]), JSON.stringify(other), lineEnds);
+      done = range[1];
+    },
+  });
+  return parts.join('') + text.slice(done);
 }
 
 /** What comes along when a text is copied from a page. The library names other causes for it. */

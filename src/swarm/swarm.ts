@@ -62,6 +62,12 @@ export class Swarm {
     return swarm;
   }
 
+  /** @internal Starts the only machine of a project of `docker compose`. Its engine is in no swarm. */
+  static async startAlone(site: Site): Promise<Swarm> {
+    const nodes = nameNodes({ managers: 1, workers: 0 });
+    return new Swarm(site, await step('start the machine', () => site.startNodes(nodes)));
+  }
+
   /** All nodes except destroyed ones. */
   get nodes(): readonly Node[] {
     return this.#nodes.filter(({ isDestroyed }) => !isDestroyed);

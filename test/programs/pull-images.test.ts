@@ -119,7 +119,7 @@ test('is checked without a lab as a run looks for it', async () => {
   const gone = await open.push('shop/checked', '1', 'old');
   const now = await open.push('shop/checked', '1', 'new');
   const name = `${open.address}/shop/checked:1`;
-  const { path } = await pull(`${name}@${now}`);
+  const path = await tarOf(parseImageName(`${name}@${now}`), now);
   expect(await checkImage({ name: `${name}@${now}` })).toMatchObject({ isThere: true });
   expect(await checkImage({ name, archives: [path] })).toEqual({ isThere: true, detail: `archive ${path}` });
   open.remove('shop/checked', gone);

@@ -28,6 +28,7 @@ export const runtime: Runtime = {
   }),
   openSite: async () => site,
   startSwarm: async () => swarm,
+  startMachine: async () => swarm,
   openVault: async () => ({}) as unknown as Vault,
   vaultChecks: async () => [],
   leftovers: async () => ({}),

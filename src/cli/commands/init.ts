@@ -7,6 +7,7 @@ import { findNotIgnored } from '../../support/not-ignored.ts';
 import { asReachedHere, DEFAULT_REPORTS, FILES } from '../../support/project.ts';
 import { redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
+import { initFromBackup } from './init-machine.ts';
 
 const examples = `
 Examples:
@@ -15,6 +16,8 @@ Examples:
   swarm-drill init base.yml live.yml --name shop    files that are deployed together, as the stack "shop"
   swarm-drill init shop.yml --from s3:https://s3.example/backup --env backup.env
                                                     also look into the restic repository
+  swarm-drill init --from /srv/restic --env backup.env
+                                                    a drill for each project that is in this backup
   swarm-drill init --runbook ops/restore.sh         rehearse your own restore script`;
 
 export const initSubcommand = new Command('init')
@@ -37,6 +40,10 @@ export const initSubcommand = new Command('init')
   .addOption(redactOption())
   .addHelpText('after', examples)
   .action(async (files: string[], options: Omit<InitOptions, 'project'>) => {
+    if (files.length === 0 && options.runbook === undefined && options.from !== undefined) {
+      const hasTodos = await initFromBackup(options.from, { project: FILES, ...options });
+      return printNext(undefined, { hasTodos, env: options.env });
+    }
     const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
       files,
       {
@@ -69,21 +76,27 @@ export const initSubcommand = new Command('init')
           ...counts.map((line) => `  ${line}`),
         ].join('\n'),
       );
-    const exposed = await findNotIgnored([
-      `${DEFAULT_REPORTS}/`,
-      ...(options.env === undefined ? [] : [options.env]),
-    ]);
-    const steps = [
-      ...(todos.length > 0 ? ['Fill in these lines.'] : []),
-      ...(exposed.length > 0 ? [`Add ${exposed.join(' and ')} to .gitignore.`] : []),
-      `\`swarm-drill validate ${drill}\` checks the drill without starting anything.`,
-      `\`swarm-drill run ${drill}\` restores the backup.`,
-      '`swarm-drill ci init` runs it every night, and proposes how often it has to recover.',
-    ];
-    console.log(
-      asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),
-    );
+    await printNext(drill, { hasTodos: todos.length > 0, env: options.env });
   });
+
+/** @param drill default: all */
+async function printNext(
+  drill: string | undefined,
+  { hasTodos, env }: { readonly hasTodos: boolean; readonly env: string | undefined },
+): Promise<void> {
+  const command = (name: string): string => ['swarm-drill', name, drill].filter(Boolean).join(' ');
+  const exposed = await findNotIgnored([`${DEFAULT_REPORTS}/`, ...(env === undefined ? [] : [env])]);
+  const steps = [
+    ...(hasTodos ? ['Fill in these lines.'] : []),
+    ...(exposed.length > 0 ? [`Add ${exposed.join(' and ')} to .gitignore.`] : []),
+    `\`${command('validate')}\` checks ${drill === undefined ? 'the drills' : 'the drill'} without starting anything.`,
+    `\`${command('run')}\` restores the backup.`,
+    '`swarm-drill ci init` runs it every night, and proposes how often it has to recover.',
+  ];
+  console.log(
+    asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),
+  );
+}
 
 function describeDecision(
   name: string,

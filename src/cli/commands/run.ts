@@ -25,6 +25,7 @@ import {
   offlineOption,
   redactOption,
 } from './options.ts';
+import { askForBackup } from '../../store/asked.ts';
 
 interface Options extends Omit<RunRequest, 'reports'> {
   readonly reports?: string;
@@ -134,6 +135,7 @@ export const runSubcommand = new Command('run')
     const run = lastGood
       ? (await import('../../runner/last-good.ts')).findLastGood
       : (await import('../../runner/run.ts')).runDrills;
+    askForBackup(request.at);
     const selection = await select({ names, tags, passWithNoDrills, lastFailed, shard, reports });
     if (selection.drills.length === 0) return console.error(`no drill has the tag ${tags.join(' or ')}`);
     process.exitCode = await run(selection, { reports, ...request });

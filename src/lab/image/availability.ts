@@ -38,14 +38,22 @@ export async function askFor(
   platform = platformOf(info.Architecture),
 ): Promise<Availability> {
   knowNames([reference]);
+  const existing = await ignoreNotFound(engine.images.inspect(reference));
+  return existing ? { state: 'in the engine' } : askRegistry(engine, info, reference, platform);
+}
+
+async function askRegistry(
+  engine: Engine,
+  info: EngineInfo,
+  reference: string,
+  platform: string,
+): Promise<Availability> {
   const unavailable = (reason: string, failure: PullFailure): Availability => ({
     state: 'unavailable',
     reference,
     reason,
     failure,
   });
-  const existing = await ignoreNotFound(engine.images.inspect(reference));
-  if (existing) return { state: 'in the engine' };
   try {
     requireOnline();
     const { Platforms } = await engine.withLimit(ANSWER_LIMIT).images.inspectInRegistry(reference);
@@ -62,6 +70,16 @@ export async function askFor(
     const isKnown = failure !== 'other' && !(failure === 'refused' && hasMirrors);
     return isKnown ? unavailable(reason, failure) : { state: 'unknown', reason };
   }
+}
+
+/** Asks the registry for an image that the engine has. @returns why it refuses; undefined if it has the image, or can't be asked */
+export async function whyGone(
+  engine: Engine,
+  info: EngineInfo,
+  reference: string,
+): Promise<string | undefined> {
+  const answer = await askRegistry(engine, info, reference, platformOf(info.Architecture));
+  return answer.state === 'unavailable' && answer.failure === 'refused' ? answer.reason : undefined;
 }
 
 /** Says how to get images that failed in this way. @param loadable their names in the engine */

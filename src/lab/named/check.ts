@@ -6,7 +6,7 @@ import { platformOf } from '../image/platform.ts';
 import type { NamedImage } from '../lab.ts';
 import { listArchive } from './archive.ts';
 import { findInArchive, type ImageSource, standInAfter, NOT_BUILT } from './find.ts';
-import { HOW_TO_GET } from './missing.ts';
+import { describeGone, HOW_TO_GET } from './missing.ts';
 import { type ImageName, parseImageName } from './name.ts';
 import { pullFailure } from './pull-failure.ts';
 import { movedTag, readDigest } from './skopeo.ts';
@@ -52,11 +52,14 @@ const BUILT_IN_LAB =
 
 async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
   const refusal = await source.ask?.(name);
-  if (refusal === undefined)
+  if (refusal === undefined) {
+    if (!(await source.findBuilt(name))) return { isThere: true, detail: 'the engine will pull it' };
+    const gone = await source.whyGone?.(name);
     return {
       isThere: true,
-      detail: (await source.findBuilt(name)) ? 'the engine has it' : 'the engine will pull it',
+      detail: gone === undefined ? 'the engine has it' : describeGone(name.local, gone),
     };
+  }
   const { reason, failure, reference } = refusal;
   return (
     replacedAfter(name, failure) ?? { isThere: false, detail: reason, fix: howToGet(failure, [reference]) }

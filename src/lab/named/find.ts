@@ -32,6 +32,8 @@ export interface ImageSource {
   readonly platform: string;
   /** Asks, without a download, why a pull would fail; undefined if it may succeed. */
   ask?(name: ImageName): Promise<Unavailable | undefined>;
+  /** Returns why the registry refuses an image that the engine has. */
+  whyGone?(name: ImageName): Promise<string | undefined>;
   /** Returns the image if an engine has it already: that of the lab, or, for the embedded lab, that of this machine. */
   findBuilt(name: ImageName): Promise<ImageLoad | undefined>;
   /** @throws DrillError or EngineError with the reason of the program that pulls */

@@ -29,6 +29,16 @@ export function requireImages(
   });
 }
 
-/** One line for each missing image, for the user who started the run. */
-export const missingImageNotices = ({ missingImages = [] }: Pick<LabFacts, 'missingImages'>): string[] =>
-  missingImages.map((missing) => `lab: ${describe(missing)}`);
+export const describeGone = (image: string, reason: string): string =>
+  `only this engine has the image ${image}, and a new machine would not get it: its registry says: ${reason}`;
+
+/** One line for each image that is missing or that no registry has, for the user who started the run. */
+export const missingImageNotices = ({
+  missingImages = [],
+  images = [],
+}: Partial<Pick<LabFacts, 'missingImages' | 'images'>>): string[] => [
+  ...missingImages.map((missing) => `lab: ${describe(missing)}`),
+  ...images.flatMap(({ reference, gone }) =>
+    gone === undefined ? [] : `lab: ${describeGone(reference, gone)}`,
+  ),
+];

@@ -8,7 +8,7 @@ import { ignoreNotFound } from '../engine/errors.ts';
 import type { ImageFact } from '../lab.ts';
 import { addressOfContext } from '../engine/contexts.ts';
 import type { ImageLoad, ImageSource } from './find.ts';
-import { askFor } from '../image/availability.ts';
+import { askFor, whyGone } from '../image/availability.ts';
 import { requireEmulation } from '../image/emulation.ts';
 import { otherPlatform, platformOf } from '../image/platform.ts';
 import { pullThrough } from '../image/pull.ts';
@@ -33,6 +33,7 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
       const answer = await askFor(engine, info, referenceOf(name), name.platform);
       return answer.state === 'unavailable' ? answer : undefined;
     },
+    whyGone: (name) => whyGone(engine, info, referenceOf(name)),
     findBuilt: (name) => findIn(engine, name, HAD_IT),
     async pull(name) {
       const reference = referenceOf(name);
@@ -49,7 +50,8 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
       const { Id, RepoDigests } = image;
       const digest = name.digest ?? RepoDigests[0]?.split('@')[1] ?? Id;
       const source = existing === undefined ? 'registry' : HAD_IT;
-      return loadOf(name, { digest, source }, () => engine.images.save(reference));
+      const gone = existing && (await whyGone(engine, info, reference));
+      return loadOf(name, { digest, source, ...(gone && { gone }) }, () => engine.images.save(reference));
     },
   };
 }
@@ -80,7 +82,7 @@ async function findIn({ images }: Engine, name: ImageName, source: string): Prom
 
 const loadOf = (
   { local, platform }: ImageName,
-  fact: Pick<ImageFact, 'digest' | 'source'>,
+  fact: Pick<ImageFact, 'digest' | 'source' | 'gone'>,
   open: ImageLoad['open'],
 ): ImageLoad => ({
   images: [{ role: local, reference: local, ...fact, origin: 'registry' }],

@@ -8,7 +8,7 @@ import { besideDrill } from '../../support/beside-drill.ts';
 import { utcNow } from '../../support/clock.ts';
 import { readText } from '../../support/read-text.ts';
 import { sha256 } from '../../support/sha256.ts';
-import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
 import { type HostFile, listFiles } from '../deploy/host-files.ts';
 import { readCommitted } from '../places/clone.ts';
 import type { RestoredStacks } from './restored.ts';
@@ -69,7 +69,10 @@ const isSame = (before: Digests, now: Digests = {}): boolean =>
   Object.entries(before).every(([name, digest]) => now[name] === digest);
 
 async function digestOfFiles({ session, runbook }: RestoredStacks, drillFile: string): Promise<string> {
-  const files = [drillFile, ...session.stacks.flatMap((stack) => stack.files)];
+  const files = [
+    drillFile,
+    ...session.stacks.flatMap((stack) => stack.files.map((file) => hereOf(stack, file))),
+  ];
   const texts = await Promise.all(files.map(readText));
   return sha256(JSON.stringify(runbook ? [...texts, runbook.runbook.digest] : texts));
 }
@@ -111,7 +114,12 @@ async function digestOf(
     .filter(({ name }) => configs.includes(name))
     .map(async ({ name, fullName, file }) => {
       const external = found.externals.find((one) => one.kind === 'config' && one.name === fullName);
-      return [name, file === undefined ? sha256(external?.value ?? '') : await digestOfFile({ from: file })];
+      return [
+        name,
+        file === undefined
+          ? sha256(external?.value ?? '')
+          : await digestOfFile({ from: hereOf(stack, file) }),
+      ];
     });
   const all = [local, software, run, environment, labels, await Promise.all([...contents, ...values])];
   return sha256(JSON.stringify(all)).slice(0, 4);

@@ -26,7 +26,32 @@ export interface StackFacts {
   readonly problems: readonly Problem[];
   /** Only for a project of `docker compose`. */
   readonly project?: ProjectFacts;
+  /** Set if its files come from the backup. All its paths are those of the machine that was backed up then: this machine's mean nothing. */
+  readonly backedUp?: BackedUp;
 }
+
+export interface BackedUp {
+  /** Of the project, on its machine. */
+  readonly folder: string;
+  /** That folder in the backup, and the same as the drill names it. */
+  readonly path: string;
+  readonly pattern: string;
+  /** A folder of this machine that stands for `/`, in which Docker can read the files. */
+  readonly root: string;
+  readonly files: readonly BackedUpFile[];
+}
+
+export interface BackedUpFile extends Readonly<Record<'uid' | 'gid' | 'mode', number>> {
+  readonly path: string;
+  /** Of its copy on this machine. */
+  readonly here: string;
+  /** Whether it is the value of a secret or config. */
+  readonly isMounted: boolean;
+}
+
+/** Returns where this machine has a file of the stack. Of a stack from the backup, any other file is empty. */
+export const hereOf = ({ backedUp }: Pick<StackFacts, 'backedUp'>, path: string): string =>
+  backedUp ? (backedUp.files.find((one) => one.path === path)?.here ?? '/dev/null') : path;
 
 /** Never print any of it: it has passwords. */
 export interface ProjectFacts {

@@ -9,6 +9,7 @@ import type { BackupDrill } from '../drill-file/definition.ts';
 import type { Target } from '../drill-file/targets.ts';
 import { storesIn } from '../origins/in-backup.ts';
 import { hasSecretSetting, secretVariablesIn } from './variables.ts';
+import { isInBackup } from '../drill-file/in-backup.ts';
 
 export interface DrillWithFiles {
   readonly drill: BackupDrill;
@@ -39,7 +40,10 @@ export interface NeededFile extends NamedFile {
 /** Leaves out what opens the backup, which can't be kept in it, and files that are missing here, which stop the drill by themselves. */
 export async function listNeededFiles(read: DrillWithFiles): Promise<NeededFile[]> {
   const keys = await readKeysOfStores(read);
-  const named = [...read.stacks.flatMap((stack) => filesOf(stack, read.leftOut)), ...namedInDrill(read)];
+  const named = [
+    ...read.stacks.filter(({ backedUp }) => !backedUp).flatMap((stack) => filesOf(stack, read.leftOut)),
+    ...namedInDrill(read),
+  ];
   const needed = new Map<string, NeededFile>();
   for (const file of named.filter(({ path }) => !keys.files.includes(path))) {
     const content = await readFile(file.path).catch(() => undefined);
@@ -80,7 +84,9 @@ function namedInDrill({ drill, base, stacks }: DrillWithFiles): NamedFile[] {
     folder,
   });
   return [
-    ...[drill.env].flat().flatMap((one) => (typeof one === 'string' ? at(one, 'variables') : [])),
+    ...[drill.env]
+      .flat()
+      .flatMap((one) => (typeof one === 'string' && !isInBackup(one) ? at(one, 'variables') : [])),
     ...(['secret', 'config'] as const).flatMap((kind) =>
       Object.values(drill[`${kind}s`] ?? {}).flatMap((one) => ('file' in one ? at(one.file, kind) : [])),
     ),

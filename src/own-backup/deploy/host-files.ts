@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { pack, type Pack } from 'tar-stream';
 import type { Node } from '../../swarm/node/node.ts';
-import type { StackFacts } from '../compose/facts.ts';
+import { hereOf, type StackFacts } from '../compose/facts.ts';
 import { readCommitted } from '../places/clone.ts';
 import { isOfHost } from '../places/data.ts';
 import { isWithin, type ProjectPath } from '../places/project.ts';
@@ -35,14 +35,15 @@ export interface HostFile {
 /** Copies the compose files, env files, and files of secrets and configs. @param texts further files, by path on the node */
 export async function copyToNode(
   node: Node,
-  { files, envFiles, secrets, configs }: StackFacts,
+  stack: StackFacts,
   texts: Readonly<Record<string, string>>,
 ): Promise<void> {
+  const { files, envFiles, secrets, configs } = stack;
   const referenced = [...secrets, ...configs].flatMap(({ file }) => file ?? []);
   const paths = new Set([...files, ...envFiles, ...referenced]);
   await copyFiles(
     node,
-    [...paths].map((path) => ({ path, from: path })),
+    [...paths].map((path) => ({ path, from: hereOf(stack, path) })),
     texts,
   );
 }
@@ -69,12 +70,14 @@ export async function createBindSources(
     node,
     [...sources].filter((path) => !known.has(path)),
   );
-  const isFile = (path: string): boolean => statSync(path, MAY_LACK)?.isFile() ?? path in USUAL_FILES;
+  // A compose file of a backup must not choose files of this machine.
+  const lookHere = (path: string) => (stack.backedUp ? undefined : statSync(path, MAY_LACK));
+  const isFile = (path: string): boolean => lookHere(path)?.isFile() ?? path in USUAL_FILES;
   const single = missing.filter((path) => !OF_ITS_ENGINE.test(path) && isFile(path));
   const directories = missing.filter((path) => !single.includes(path));
   if (directories.length > 0) await node.exec(['mkdir', '-p', ...directories]);
   await giveToUsers(node, stack.services, directories);
-  const lacking = single.filter((path) => !statSync(path, MAY_LACK));
+  const lacking = single.filter((path) => !lookHere(path));
   for (const path of single.filter((one) => !lacking.includes(one)))
     // Nothing brings the others back, and a service can't start on a directory in place of a file.
     files.push(isOfHost(path) ? { path, from: path } : { path, from: '/dev/null', mode: 0o666 });

@@ -9,15 +9,17 @@ import type { Node } from '../../swarm/node/node.ts';
 import { type Swarm, TASK_ANSWER_LIMIT } from '../../swarm/swarm.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { readStack } from '../compose/read-stack.ts';
-import { type BackupDrillInput, namesStacks } from '../drill-file/definition.ts';
+import { type BackupDrillInput, namesStacks, type Source } from '../drill-file/definition.ts';
 import type { AddedVolumes } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
 import { findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
-import type { StoredTarget } from '../locate/find-stored.ts';
+import { type StoredTarget, storesOf } from '../locate/find-stored.ts';
 import type { ReadValue } from './externals.ts';
 import { type NodePlan, type PlannedNode, planNodes } from './nodes.ts';
+import { type Backup, readBackedUp, readBackedUpVariables } from '../backed-up/read-backed-up.ts';
+import { isInBackup } from '../drill-file/in-backup.ts';
 
 /** What is known before a node starts. */
 export interface Stacks {
@@ -76,7 +78,8 @@ export interface Deployment {
   hold(): Promise<void>;
 }
 
-type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-out'> & {
+type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-out' | 'folder'> & {
+  readonly from?: Source | undefined;
   readonly nodes?: Topology | undefined;
   readonly dataOn?: PlannedNode['role'] | undefined;
 };
@@ -84,20 +87,27 @@ type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-o
 /**
  * Reads the compose files that a drill names, and plans the nodes that they need.
  * @param base directory of the drill file
+ * @param at an older backup than the newest, for files that are in it
  * @throws DrillError `usage` for a file that is missing or no compose file, and for a name that no stack has
  */
-export async function readStacks(fields: StackFields, base: string): Promise<Stacks> {
-  const env = await readVariables(fields.env, base);
+export async function readStacks(fields: StackFields, base: string, at?: string): Promise<Stacks> {
+  const backup = { base, at, from: fields.from, folder: fields.folder, open: storesOf(base) };
+  const env = await readVariables(fields.env, backup);
+  const isBackedUp = (files: string | readonly string[]): boolean => [files].flat().some(isInBackup);
   const stacks = await Promise.all([
     ...Object.entries(fields.stack ?? {}).map(([name, files]) =>
-      readStack(name, pathsFrom(base, files), env),
+      isBackedUp(files)
+        ? readBackedUp({ kind: 'stack', name, files }, env, backup)
+        : readStack(name, pathsFrom(base, files), env),
     ),
     ...projectsOf(fields.compose).map(([name, files]) =>
-      readComposeProject(
-        typeof files === 'string' ? resolvePath(base, files) : pathsFrom(base, files),
-        env,
-        name,
-      ),
+      isBackedUp(files)
+        ? readBackedUp({ kind: 'project', name, files }, env, backup)
+        : readComposeProject(
+            typeof files === 'string' ? resolvePath(base, files) : pathsFrom(base, files),
+            env,
+            name,
+          ),
     ),
   ]);
   const notRun = Object.keys(fields['leave-out'] ?? {});
@@ -128,10 +138,16 @@ export const areProjects = ({ stacks }: Pick<Stacks, 'stacks'>): boolean =>
   stacks.some(({ project }) => project);
 
 /** Reads no `.env`: `docker stack deploy` doesn't, and Compose does it by itself. Later files win. */
-async function readVariables(env: BackupDrillInput['env'], base: string): Promise<Stacks['env']> {
+async function readVariables(env: BackupDrillInput['env'], backup: Backup): Promise<Stacks['env']> {
   if (typeof env === 'object' && !Array.isArray(env))
     return Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
-  const files = await Promise.all(pathsFrom(base, env).map(readEnvFile));
+  const files = await Promise.all(
+    [env ?? []]
+      .flat()
+      .map((file) =>
+        isInBackup(file) ? readBackedUpVariables(file, backup) : readEnvFile(resolvePath(backup.base, file)),
+      ),
+  );
   return Object.assign({}, ...files) as Stacks['env'];
 }
 

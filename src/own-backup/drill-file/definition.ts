@@ -7,6 +7,7 @@ import { type Seconds, seconds } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
 import { Headers } from './headers.ts';
+import { composeFilesOf, isInBackup } from './in-backup.ts';
 
 const text = z.string().trim().min(1);
 const texts = z.union([text, z.array(text).min(1)]);
@@ -245,6 +246,18 @@ const Fields = z.strictObject({
     .describe(
       'a project of `docker compose`, in place of `stack`: its compose file, with all that Compose reads beside it; a list of exactly the files; or several projects by their names',
     ),
+  folder: text
+    .regex(/^\/./, 'expected an absolute path')
+    .optional()
+    .describe(
+      'with compose files in the backup (`backup:/…`): the folder of the project on its machine. Default: as in the backup',
+    ),
+  allow: z
+    .record(text, text)
+    .optional()
+    .describe(
+      'with compose files in the backup: services that may be privileged or get devices or the engine, and paths outside of the project, each with the reason',
+    ),
   env: z
     .union([texts, z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))])
     .optional()
@@ -294,19 +307,30 @@ const Fields = z.strictObject({
     .min(1)
     .optional(),
 });
-export const BackupDrill = Fields.superRefine(({ stack, compose, runbook, swarm, nodes }, context) => {
-  const refuse = (field: string, message: string): void =>
-    context.addIssue({ code: 'custom', path: [field], message, input: {} });
-  if (stack === undefined && compose === undefined && runbook === undefined)
-    refuse('stack', 'expected stacks, a project in `compose`, or a `runbook` that starts them');
-  if (stack !== undefined && compose !== undefined) refuse('compose', 'expected either `stack` or `compose`');
-  if (compose !== undefined && nodes !== undefined)
-    refuse('nodes', 'a project of `docker compose` runs on one machine: remove this');
-  if (compose !== undefined && swarm !== undefined)
-    refuse('swarm', 'a project of `docker compose` has no swarm: remove this');
-  else if (swarm !== undefined && runbook !== undefined)
-    refuse('swarm', 'a `runbook` begins on an empty swarm: name the swarm file in `restore`, if it needs it');
-});
+export const BackupDrill = Fields.superRefine(
+  ({ stack, compose, runbook, swarm, nodes, folder }, context) => {
+    const refuse = (field: string, message: string): void =>
+      context.addIssue({ code: 'custom', path: [field], message, input: {} });
+    if (stack === undefined && compose === undefined && runbook === undefined)
+      refuse('stack', 'expected stacks, a project in `compose`, or a `runbook` that starts them');
+    if (stack !== undefined && compose !== undefined)
+      refuse('compose', 'expected either `stack` or `compose`');
+    const written = composeFilesOf({ stack, compose });
+    if (runbook !== undefined && written.some(isInBackup))
+      refuse('runbook', 'a `runbook` brings its compose files itself: name those of this machine, or none');
+    if (folder !== undefined && !written.some(isInBackup))
+      refuse('folder', 'only for compose files in the backup, such as backup:/opt/shop/compose.yml');
+    if (compose !== undefined && nodes !== undefined)
+      refuse('nodes', 'a project of `docker compose` runs on one machine: remove this');
+    if (compose !== undefined && swarm !== undefined)
+      refuse('swarm', 'a project of `docker compose` has no swarm: remove this');
+    else if (swarm !== undefined && runbook !== undefined)
+      refuse(
+        'swarm',
+        'a `runbook` begins on an empty swarm: name the swarm file in `restore`, if it needs it',
+      );
+  },
+);
 
 /** In these, 0042 and 1.10 are no numbers. */
 export const TEXT_FIELDS = [

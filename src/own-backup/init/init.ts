@@ -44,7 +44,10 @@ export async function initDrill(
   const paths = given.length > 0 ? given : (runbook?.composeFiles ?? []);
   const [first = runbook?.file ?? ''] = paths;
   if (paths.length === 0 && !runbook)
-    throw usage('init: no compose file', 'Name those of the stack, or the runbook with --runbook.');
+    throw usage(
+      'init: no compose file',
+      'Name those of the stack, a backup that has them with --from, or the runbook with --runbook.',
+    );
   const guessed = name ?? runbook?.stack ?? guessStackName(first);
   if (!isStackName(guessed))
     throw usage(`--name ${guessed}: no name of a stack`, 'Use letters, digits, - and _.');

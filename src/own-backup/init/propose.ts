@@ -9,6 +9,7 @@ import { findElsewhere } from './elsewhere.ts';
 import { proposeExpectations } from './expect.ts';
 import { proposeRestore } from './restore-entries.ts';
 import { noteGaps } from './gaps.ts';
+import { proposeAllow } from './allow-entries.ts';
 
 const OTHER_STACK = 'TODO-stack';
 const OTHER_VOLUME = 'TODO-volume';
@@ -26,6 +27,8 @@ interface ProposeOptions {
   readonly isNamed?: boolean;
   /** Whether nobody has said that the files are a stack. */
   readonly mayBeProject?: boolean;
+  /** As in the drill file. */
+  readonly folder?: string | undefined;
 }
 
 export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
@@ -80,6 +83,8 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
       );
   }
 
+  if (options.folder !== undefined)
+    add({ name: 'folder', value: options.folder, comment: 'where `restore` puts the project' });
   const unset = variables.filter(({ isSet }) => !isSet).map(({ name }) => name);
   if (envFile !== undefined)
     add({
@@ -96,18 +101,36 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
   }
   addAll('secrets', externalValues(stack.secrets));
   addAll('configs', externalValues(stack.configs));
-  if (restore.some(({ value }) => !('empty' in (value as object)) && !('from' in (value as object))))
+  if (
+    stack.backedUp ||
+    restore.some(({ value }) => !('empty' in (value as object)) && !('from' in (value as object)))
+  )
     add({ name: 'from', value: sources.from, todo: sources.todo });
   addAll('restore', restore);
   addAll('expect', expected);
-  addAll('leave-out', companionsOf(stack));
+  const companions = companionsOf(stack);
+  addAll('leave-out', companions);
+  addAll(
+    'allow',
+    proposeAllow(
+      stack,
+      restore,
+      companions.map(({ name = '' }) => name),
+    ),
+  );
   add({ name: 'rto', value: '4h' });
   add({ name: 'rpo', value: '26h' });
+  const withData = restore.filter(({ value, todo }) => !('empty' in (value as object)) || todo !== undefined);
   const volumes = restore.flatMap(({ name = '', value }) => ('files' in (value as object) ? name : []));
   return {
     text: text.toString(),
     todos,
     restored,
+    keepsData: withData.length > 0,
+    /** Whether the backup has any of that. */
+    isInBackup: withData.some(
+      ({ value }) => !('empty' in (value as object)) && !JSON.stringify(value).includes('TODO-'),
+    ),
     counts: countLines(stack, volumes),
     notes: noteGaps(stack, found, sources),
   };

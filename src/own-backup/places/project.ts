@@ -24,7 +24,13 @@ export interface MountedPath {
   readonly clone: Clone | undefined;
 }
 
-export async function readProject({ files, services }: StackFacts): Promise<Project> {
+export async function readProject({ files, services, backedUp }: StackFacts): Promise<Project> {
+  // Nothing of it is here, whatever this machine has at the same paths.
+  if (backedUp)
+    return {
+      doubt: undefined,
+      look: (path) => ({ real: path, type: undefined, isInside: false, clone: undefined }),
+    };
   const [first = '/'] = files;
   const directory = realPath(dirname(first));
   const sources = services

@@ -10,7 +10,7 @@ import { openDecrypted } from '../../store/archives/decrypt.ts';
 import type { StoredItem } from '../../store/store.ts';
 import { DrillError, reworded } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
+import { hereOf, type ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
 import type { DatabaseFile, DumpTarget } from '../drill-file/targets.ts';
 import type { Session } from '../deploy/session.ts';
@@ -129,11 +129,14 @@ export async function readSettings(
   { stacks }: Pick<Session, 'stacks'>,
   service: ServiceFacts,
 ): Promise<string> {
-  const { configs = [] } = stacks.find(({ services }) => services.includes(service)) ?? {};
+  const stack = stacks.find(({ services }) => services.includes(service));
+  const { configs = [] } = stack ?? {};
   const mounted = [
     ...configs.filter(({ name }) => service.configs.includes(name)).map(({ file }) => file),
     ...service.mounts.map(({ source }) => source),
   ].filter((file) => file?.endsWith('.conf'));
-  const texts = await Promise.all(mounted.map((file) => readText(file as string).catch(() => '')));
+  const texts = await Promise.all(
+    mounted.map((file) => readText(hereOf(stack ?? {}, file as string)).catch(() => '')),
+  );
   return [...texts, service.run].join('\n');
 }

@@ -13,7 +13,7 @@ import type { ProjectPath } from '../places/project.ts';
 import { type OnArtifact, type StoredTarget, withRecord } from '../locate/find-stored.ts';
 import type { Unused } from '../locate/unused.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
-import { listStarted } from '../deploy/containers.ts';
+import { listOwn, listStarted } from '../deploy/containers.ts';
 import { putPart } from './bring-part.ts';
 import { putDump } from './load-dumps.ts';
 import { compareArrived, createDestination } from './files.ts';
@@ -25,6 +25,7 @@ import type { SwarmFile } from './swarm/file.ts';
 import { isNeededEarly } from './early-services.ts';
 import { orAborted } from '../../support/abort.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
+import { inBackground } from '../../support/program/background.ts';
 
 /** How long a recovery may take if the drill has no RTO. */
 export const DEFAULT_LIMIT = seconds(600);
@@ -63,8 +64,10 @@ export const proveLost = (session: Session, stored: readonly StoredTarget[]): Pr
     }),
   );
 
-const hasService = async ({ swarm }: Session, name: string): Promise<boolean> =>
-  (await listStarted(swarm)).has(name);
+const hasService = async (session: Session, name: string): Promise<boolean> =>
+  areProjects(session)
+    ? (await listOwn(homeOf(session, [name]).engine, name)).length > 0
+    : (await listStarted(session.swarm)).has(name);
 
 /** A new node has some directories, such as `/etc`: what counts is whether it has the files of the backup. */
 async function hasFiles(
@@ -137,6 +140,10 @@ export async function restoreData(
     );
     entries.set(target.name, { ...arrived, kind: 'files' });
   }
+  const targets = stored.map(({ target }) => target);
+  const loadsBeside = (source: string): boolean =>
+    targets.some((one) => one.kind === 'dump' && !one.file) &&
+    !isNeededEarly(source, session.stacks, targets);
   // A database that is a file may be in a volume whose other files are restored, too: it comes after them.
   const isFile = ({ target }: StoredTarget): boolean => target.kind === 'dump';
   for (const found of stored
@@ -149,7 +156,11 @@ export async function restoreData(
       filling.set(
         target.source,
         step(`restore ${name}`, async () => {
-          const entry = { ...(await putFiles(session, { ...one, target })), kind: 'files' } as const;
+          const put = () => putFiles(session, { ...one, target });
+          const entry = {
+            ...(await (loadsBeside(target.source) ? inBackground(put) : put())),
+            kind: 'files',
+          } as const;
           entries.set(name, entry);
           await onFiles?.(name, entry);
         }),
@@ -172,7 +183,6 @@ export async function restoreData(
   const deploying = step(areProjects(session) ? 'prepare the projects' : 'deploy the stacks', () =>
     deployment.deploy(externals, lacking),
   );
-  const targets = stored.map(({ target }) => target);
   const unfilled = [...filling.keys()].filter((source) => !isNeededEarly(source, session.stacks, targets));
   const awaited = [...filling].flatMap(([source, filled]) => (unfilled.includes(source) ? [] : filled));
   const failed = new AbortController();

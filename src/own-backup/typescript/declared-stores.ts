@@ -24,8 +24,3 @@ export async function checkStores(drillFile: string): Promise<CheckedNeed[]> {
   const { checkStore } = await import('../locate/check-store.ts');
   return Promise.all(stores.map(({ file, from }) => checkStore(from, file)));
 }
-
-let asked: string | undefined;
-/** @param at an older backup than the newest: a day, a moment, or a name in the store */
-export const askForBackup = (at: string | undefined): void => void (asked = at);
-export const askedBackup = (): string | undefined => asked;

@@ -5,12 +5,13 @@ import { callingFile } from '../../drill/drill.ts';
 import type { Volume } from '../../containers/volume.ts';
 import { StoreSource } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
-import { askedBackup, declareStore } from './declared-stores.ts';
+import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
 import { dumpTarget, filesTarget, restoreDump, restoreFiles } from './stored-part.ts';
 import type { Session } from '../deploy/session.ts';
 import type { DatabaseTarget } from './stack-database.ts';
+import { askedBackup } from '../../store/asked.ts';
 
 /** The fields of `from` in a drill file: `{ restic: 's3:https://s3.example/backup', env: '../ops/backup.env' }`. */
 export type StoredBackupSource = z.input<typeof StoreSource>;

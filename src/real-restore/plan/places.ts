@@ -116,8 +116,8 @@ function mayGetData(service: ServiceFacts, { source, target, readOnly }: MountFa
 function usedBy(service: ServiceFacts, job: Job): Use[] {
   const stack = stackOf(service, job);
   const services = [service.fullName];
-  // Compose mounts these files. Swarm has their contents itself.
-  const files = (stack.project ? (['secrets', 'configs'] as const) : []).flatMap((kind) =>
+  // Compose mounts these files. Swarm has their contents itself, and those of the backup are put back with the compose files.
+  const files = (stack.project && !stack.backedUp ? (['secrets', 'configs'] as const) : []).flatMap((kind) =>
     stack[kind].filter(({ name }) => service[kind].includes(name)).flatMap(({ file }) => file ?? []),
   );
   return [

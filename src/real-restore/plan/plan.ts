@@ -16,6 +16,7 @@ import { judgeDisks, judgePorts } from './room.ts';
 import { note, ok, type Row, type Section, stop } from './row.ts';
 import { describeServices, startedServices } from './services.ts';
 import { type SeenMachine, type Survey, takeSurvey } from './survey.ts';
+import { judgeProjectFiles } from './project-files.ts';
 
 export interface MachinePlan {
   readonly machine: Machine;
@@ -68,7 +69,11 @@ export async function makePlan(
     { title: 'Backup', rows: [...describeFound(job, restored), ...(await describeDrills(job, reports))] },
     {
       title: 'Services',
-      rows: [...describeServices(job, places), ...(await judgeUse(job, survey, placement))],
+      rows: [
+        ...describeServices(job, places),
+        ...judgeProjectFiles(job, places, first),
+        ...(await judgeUse(job, survey, placement)),
+      ],
     },
     {
       title: 'Swarm',

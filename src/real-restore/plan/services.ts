@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { nameOf } from '../../own-backup/compose/names.ts';
-import { fieldsOf, listOf, textOf } from '../../own-backup/compose/raw.ts';
+import { fieldsOf, textOf } from '../../own-backup/compose/raw.ts';
 import { externalNetworksOf } from '../../own-backup/deploy/externals.ts';
 import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
 import { isPerTask } from '../../own-backup/places/data.ts';
@@ -10,6 +10,7 @@ import { isWithin } from '../../own-backup/places/project.ts';
 import { allServices, type Job } from './job.ts';
 import type { Place } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
+import { powersOf } from '../../own-backup/compose/powers.ts';
 
 /** Returns the services that the restore starts. One of `leave-out` is among them if another can't run without its network. */
 export const startedServices = (job: Job): ServiceFacts[] =>
@@ -45,7 +46,7 @@ export function describeServices(job: Job, places: readonly Place[]): Row[] {
     note('will wait for you', list(waitingServices(job))),
     ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
     ...stacks.flatMap((stack) =>
-      stack.services.map((one) => note(nameOf(one, stacks), powersOf(one, stack).join('; '))),
+      stack.services.map((one) => note(nameOf(one, stacks), describePowers(one, stack).join('; '))),
     ),
     note('filled outside of the project', outside.map(({ source }) => source).join(', ')),
     note(
@@ -57,20 +58,10 @@ export function describeServices(job: Job, places: readonly Place[]): Row[] {
   ].filter(({ detail }) => detail !== '');
 }
 
-function powersOf({ name, mounts, inProject }: ServiceFacts, { project }: StackFacts): string[] {
-  const fields = fieldsOf(fieldsOf(project?.config.services)[name]);
-  const capabilities = listOf(fields.cap_add).map(textOf);
-  return [
-    fields.privileged === true && 'is privileged',
-    mounts.some(({ source }) => /docker\.sock$|^(?:\/var)?\/run\/?$/.test(source)) &&
-      "has the engine's socket, and so all rights on the machine",
-    mounts.some(({ source }) => source === '/') && 'sees all files of the machine',
-    listOf(fields.devices).length > 0 && 'uses devices',
-    capabilities.length > 0 && `has ${capabilities.join(', ')}`,
-    fields.pid === 'host' && 'sees the processes of the machine',
-    inProject?.networkMode === 'host' && 'is in the network of the machine',
-  ].filter((power) => power !== false);
-}
+const describePowers = (service: ServiceFacts, { project }: StackFacts): string[] => [
+  ...powersOf(service, fieldsOf(fieldsOf(project?.config.services)[service.name])),
+  ...(service.inProject?.networkMode === 'host' ? ['is in the network of the machine'] : []),
+];
 
 function findImpossible(job: Job, places: readonly Place[]): Row[] {
   const isFilled = (volume: string): boolean =>

@@ -6,7 +6,7 @@ import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
 import { hideCryptoWarning } from '../../support/quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
-import { askForBackup } from '../../own-backup/typescript/declared-stores.ts';
+import { askForBackup } from '../../store/asked.ts';
 import { createRuntime } from './runtime.ts';
 import { drillOptions } from './settings.ts';
 import { loadDrills } from '../select/drill-files.ts';
@@ -51,9 +51,9 @@ async function run(
   others: OtherDrills,
   signal: AbortSignal,
 ): Promise<DrillEnd> {
+  askForBackup(settings.at);
   const drill = (await loadDrills({ name, file })).find((one) => one.name === name);
   if (!drill) throw new DrillError(`${file} declares no drill "${name}" any more`, { code: 'no-drill' });
-  askForBackup(settings.at);
   const runtime = createRuntime({ lab, run: settings.id, images: drill.plan.images, keep: settings.keep });
   const options = { ...drillOptions(settings, name), signal, others, unhandled };
   await runDrill(drill, runtime, options);

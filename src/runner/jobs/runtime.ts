@@ -62,6 +62,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
       return opened;
     },
     startSwarm: (ofSite, topology, addressPool) => Swarm.start(ofSite, topology, addressPool),
+    startMachine: (ofSite) => Swarm.startAlone(ofSite),
     async openVault(ofSite, scope, onArtifact, options) {
       vault = await Vault.open(ofSite, scope, onArtifact, options);
       return vault;

@@ -5,7 +5,7 @@ import { WatchedDrill } from '../../drill/watched.ts';
 import { writeDrillReport } from '../../report/write.ts';
 import { describeError, DrillError } from '../../support/errors.ts';
 import { asReachedHere } from '../../support/project.ts';
-import { askForBackup } from '../../own-backup/typescript/declared-stores.ts';
+import { askForBackup } from '../../store/asked.ts';
 import { endWithProgram } from '../jobs/lifeline.ts';
 import {
   diedOf,

@@ -70,6 +70,7 @@ export class Listings {
 
   async #readListing(snapshot: readonly string[], isDeep: boolean, paths: ReadonlySet<string>) {
     const listing = new Map([...paths].map((path) => [path, new FileList()]));
+    if (isDeep) listing.get('/')?.push(TOP);
     let id = '';
     for await (const line of linesOf(
       this.#read('ls', '--json', ...snapshot, ...(isDeep ? ['--recursive'] : []), ...paths),
@@ -98,6 +99,18 @@ const keyOf = (snapshot: string, isDeep: boolean, path: string): string => `${sn
 /** Its mode is as Go has it. */
 type Node = { readonly struct_type: 'node' } & Readonly<Record<'path' | 'type' | 'mtime', string>> &
   Readonly<Record<'uid' | 'gid' | 'mode', number> & { size?: number }>;
+
+/** restic has no entry for it. */
+const TOP: StoredFile = {
+  path: '/',
+  type: 'directory',
+  bytes: 0,
+  uid: 0,
+  gid: 0,
+  mode: 0o755,
+  changedAt: 0,
+  isImplied: true,
+};
 
 const TYPES = { dir: 'directory', file: 'file', symlink: 'symlink' } as const;
 

@@ -14,10 +14,16 @@ import { Listings } from './listings.ts';
 import type { RecoveryPoint, RestoreCommand, Sought, Store } from '../store.ts';
 import { askTool, readFromTool, readToolEnvironment, resolvePath, type Tool, variablesOf } from '../tool.ts';
 import { restoreCommand } from './in-container.ts';
+import { readLabel } from './labels.ts';
+import { usage } from '../../support/errors.ts';
 
 const ResticSource = z.strictObject({
   restic: sourceText.describe('repository'),
   tags: z.array(sourceText).optional().describe('only snapshots that have one of these tags'),
+  labels: z
+    .array(sourceText)
+    .optional()
+    .describe('only snapshots to which rustic has given one of these labels'),
   ...COMMON_FIELDS,
 });
 export type ResticSource = z.infer<typeof ResticSource>;
@@ -38,7 +44,10 @@ export const RESTIC = {
   open: openRestic,
 } satisfies StoreKind<ResticSource>;
 
-export async function openRestic({ restic, env: file, tags }: ResticSource, base: string): Promise<Store> {
+export async function openRestic(
+  { restic, env: file, tags, labels }: ResticSource,
+  base: string,
+): Promise<Store> {
   const { env, cwd } = await readToolEnvironment(file, base);
   const isRemote = /^(?!local:)[a-z0-9]+:/.test(restic);
   const repository = isRemote ? restic : resolvePath(base, restic.replace(/^local:/, ''));
@@ -56,15 +65,29 @@ export async function openRestic({ restic, env: file, tags }: ResticSource, base
     reason: /^(?!Load\(|repository |created new cache|restoring |\s*$).+/m,
   };
   const isWanted = (snapshot: Snapshot): boolean =>
-    !tags || tags.some((tag) => tag.split(',').every((one) => snapshot.tags?.includes(one)));
+    (!tags || tags.some((tag) => tag.split(',').every((one) => snapshot.tags?.includes(one)))) &&
+    (!labels || labels.includes(snapshot.label ?? ''));
+  if (labels && isRemote)
+    throw usage(
+      `${tool.store}: labels can only be read in a folder of this machine`,
+      'Mount the repository, or copy it with `fetch`.',
+    );
   // Without a cache, a remote repository would send its index for each command.
   const run = ['--no-lock', '--cache-dir', await cacheOf(repository)];
   const ask = (...args: string[]): Promise<string> => askTool(tool, [...run, ...args], { onWarnings });
   const read = (...args: string[]): Readable => readFromTool(tool, [...run, ...args]);
   let warnings = '';
   const onWarnings = (text: string): void => void (warnings += text);
-  let listed: Promise<string> | undefined;
-  const list = async () => (JSON.parse(await (listed ??= ask('snapshots', '--json'))) ?? []) as Snapshot[];
+  let listed: Promise<Snapshot[]> | undefined;
+  const list = (): Promise<Snapshot[]> => (listed ??= readSnapshots());
+  const readSnapshots = async (): Promise<Snapshot[]> => {
+    const all = (JSON.parse(await ask('snapshots', '--json')) ?? []) as Snapshot[];
+    if (isRemote || !(labels ?? mayHaveLabels(all))) return all;
+    const key = await ask('--quiet', 'cat', 'masterkey');
+    const labelled: Snapshot[] = [];
+    for (const one of all) labelled.push({ ...one, label: await readLabel(repository, one.id, key) });
+    return labelled;
+  };
   const listings = new Listings(read);
   const inTurn = takeTurns();
   const commandFor: Access['commandFor'] = async (...args) =>
@@ -119,6 +142,15 @@ interface Snapshot extends Readonly<Record<'id' | 'short_id' | 'time', string>> 
   readonly hostname?: string;
   readonly paths?: readonly string[];
   readonly tags?: readonly string[];
+  readonly label?: string | undefined;
+}
+
+/** A tool that has each volume at `/` makes several such snapshots in a row. */
+function mayHaveLabels(snapshots: readonly Snapshot[]): boolean {
+  const days = snapshots.flatMap(({ paths, hostname, time }) =>
+    paths?.join() === '/' ? `${hostname} ${time.slice(0, 10)}` : [],
+  );
+  return new Set(days).size < days.length;
 }
 
 type Read = (...args: string[]) => Readable;
@@ -149,11 +181,11 @@ function takeTurns(): Access['inTurn'] {
 }
 
 function pointOf(
-  { id, short_id, time, hostname, paths = [], tags = [] }: Snapshot,
+  { id, short_id, time, hostname, paths = [], tags = [], label }: Snapshot,
   { read, list, inTurn, commandFor }: Access,
 ): RecoveryPoint {
-  const restore = (folder: string, ...only: string[]): Promise<void> =>
-    inTurn(() => finished(read('restore', id, '--target', folder, ...only).resume()));
+  const restore = (folder: string, ...options: string[]): Promise<void> =>
+    inTurn(() => finished(read('restore', id, '--target', folder, ...options).resume()));
   return {
     id,
     name: `snapshot ${short_id}`,
@@ -161,10 +193,12 @@ function pointOf(
     evidence: says('the snapshot', new Date(time)),
     paths,
     tags,
+    label,
     // As `restic forget` groups them, and autorestic, whose volumes all have the same path.
     series: JSON.stringify([
       ...readNames(paths.toSorted().map((name) => ({ name }))).map(({ series }) => series),
       ...tags.filter((tag) => tag.startsWith(LOCATION)),
+      ...(label === undefined ? [] : [label]),
     ]),
     list: (paths, areNamed = false) => list(id, paths, areNamed),
     async listAll(directory) {
@@ -174,9 +208,9 @@ function pointOf(
     open: async ({ path }) => read('dump', id, path),
     tarLacksOthers: 'its named pipes and devices were left out: the tar of restic has none',
     packed: async (self) => ({ root: self.path.slice(1), members: [], self }),
-    restoreTo: ({ path }, folder) => restore(folder, '--include', patternOf(path)),
+    restoreTo: ({ path }, folder) => restore(folder, ...only(path)),
     async restoreBy({ path }, run) {
-      const command = await commandFor(id, '--include', patternOf(path));
+      const command = await commandFor(id, ...only(path));
       return command !== undefined && inTurn(() => run(command));
     },
     async restorePart({ roots }, folder) {
@@ -191,6 +225,8 @@ function pointOf(
     },
   };
 }
+
+const only = (path: string): string[] => (path === '/' ? [] : ['--include', patternOf(path)]);
 
 /** restic lists a byte that is no text as U+FFFD. */
 const patternOf = (path: string): string =>

@@ -12,13 +12,15 @@ import { fieldsOf, isFields, listOf, textOf } from '../raw.ts';
 type Values = Readonly<Record<string, string>>;
 
 /** In the order in which Compose looks for them. */
-const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-const OVERRIDES = [
+export const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+export const OVERRIDES = [
   'compose.override.yml',
   'compose.override.yaml',
   'docker-compose.override.yml',
   'docker-compose.override.yaml',
 ];
+
+export const isUsualName = (name: string): boolean => USUAL.includes(name);
 
 export interface ProjectFiles {
   /** Where `docker compose` is typed. */

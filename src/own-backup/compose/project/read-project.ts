@@ -21,12 +21,14 @@ import {
  * @param named as `findProjectFiles` takes it
  * @param env values that win over `.env`
  * @param name of the project. Default: the one that Compose gives it
+ * @param options.readsBuilds whether the folders of `build` are those of this machine
  * @throws DrillError `compose-refuses` and `usage`; a variable or the file of a secret that is missing is among the `problems`
  */
 export async function readComposeProject(
   named: string | readonly string[],
   env: Readonly<Record<string, string>>,
   name?: string,
+  { readsBuilds = true } = {},
 ): Promise<StackFacts> {
   const found = await findProjectFiles(named, env);
   const written = await readWritten(found.files);
@@ -43,7 +45,7 @@ export async function readComposeProject(
     notes: new Notes(),
     positionOf: (path) => positionIn(written, path),
   };
-  const services = await readServices(project, file);
+  const services = await readServices(project, file, readsBuilds);
   const objects = {
     volumes: readObjects(project, 'volumes', [file]),
     networks: readObjects(project, 'networks', [file]),
@@ -115,7 +117,11 @@ const valuesOfObjects = (
     Object.entries(values).filter(([name]) => objects.some(({ fields }) => fields.environment === name)),
   );
 
-async function readServices(project: string, file: ComposeFile): Promise<ServiceFacts[]> {
+async function readServices(
+  project: string,
+  file: ComposeFile,
+  readsBuilds: boolean,
+): Promise<ServiceFacts[]> {
   const all = fieldsOf(file.content.services);
   const lineOf = (name: string): number => file.positionOf(['services', name]).line;
   // Compose sorts them by name.
@@ -134,7 +140,7 @@ async function readServices(project: string, file: ComposeFile): Promise<Service
       constraints: [],
       maxPerNode: 0,
       ports: service.ports.map((port) => ({ ...port, mode: 'ingress' })),
-      inProject: await describeInProject(name, project, all),
+      inProject: await describeInProject(name, project, all, readsBuilds),
     });
   }
   return [
@@ -164,7 +170,12 @@ const withBorrowedMounts = (services: ReadonlyMap<string, Service>, all: Fields)
     }),
   );
 
-async function describeInProject(name: string, project: string, all: Fields): Promise<InProject> {
+async function describeInProject(
+  name: string,
+  project: string,
+  all: Fields,
+  readsBuilds: boolean,
+): Promise<InProject> {
   const fields = fieldsOf(all[name]);
   const aliases = Object.values(fieldsOf(fields.networks)).flatMap((one) => listOf(fieldsOf(one).aliases));
   const before = new Set([name]);
@@ -184,7 +195,7 @@ async function describeInProject(name: string, project: string, all: Fields): Pr
     built: isFields(fields.build)
       ? {
           mayBePulled: fields.image !== undefined && fields.pull_policy !== 'build',
-          from: await readBuild(fields.build),
+          from: readsBuilds ? await readBuild(fields.build) : undefined,
         }
       : undefined,
   };

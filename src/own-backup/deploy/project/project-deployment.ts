@@ -4,7 +4,7 @@ import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import { labFailure } from '../../../support/errors.ts';
 import { step } from '../../../support/trace.ts';
 import type { Node } from '../../../swarm/node/node.ts';
-import type { StackFacts } from '../../compose/facts.ts';
+import { hereOf, type StackFacts } from '../../compose/facts.ts';
 import { composeReason } from '../../compose/project/compose-config.ts';
 import { type Fields, isFields } from '../../compose/raw.ts';
 import { listOwn } from '../containers.ts';
@@ -82,7 +82,7 @@ async function prepareProject(session: Session, stack: StackFacts, facts: NodeFa
     // Their owner on this machine means nothing on the node.
     copyFiles(
       node,
-      files.map((path) => ({ path, from: path, mode: 0o444 })),
+      files.map((path) => ({ path, from: hereOf(stack, path), mode: 0o444 })),
     ),
     ...volumes.map((Name) => node.engine.volumes.create({ Name })),
   ]);

@@ -14,6 +14,13 @@ export type Files = ReadonlyMap<string, Stored>;
 /** Returns the path of the place in the backup, with `*` for a date: that of its host, or the only one that is called like it. */
 export function findPlace(files: Files, place: Pick<DataPlace, 'kind' | 'name'>, stack: StackFacts) {
   const types: readonly StoredFile['type'][] = place.kind === 'bind' ? ['directory', 'file'] : ['directory'];
+  const { backedUp } = stack;
+  if (backedUp && place.kind === 'bind' && isWithin(place.name, backedUp.folder)) {
+    const below = posix.relative(backedUp.folder, place.name);
+    const found = files.get(posix.join(backedUp.path, below))?.file;
+    if (found && types.includes(found.type))
+      return { pattern: posix.join(backedUp.pattern, below), path: found.path };
+  }
   for (const path of [hostPathOf(place, stack), ...pathsInCompanions(place, stack)]) {
     const found = path === undefined ? undefined : files.get(path)?.file;
     if (found && types.includes(found.type)) return { pattern: found.path, path: found.path };

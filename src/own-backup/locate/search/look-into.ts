@@ -29,14 +29,22 @@ import { readStarts } from './starts.ts';
 /** What was backed up within this time belongs to one night: dumps and volumes may have a snapshot each. */
 const ONE_NIGHT_MS = 20 * 3_600_000;
 
+/** @returns all recovery points, and those of the newest night; the newest first */
+export function lastNight(listed: readonly RecoveryPoint[]) {
+  const { points } = datePoints(listed, new Date());
+  const lastAt = Math.max(...points.map(({ takenAt }) => Number(takenAt ?? 0)));
+  return {
+    points,
+    night: points.filter(({ takenAt }) => !takenAt || lastAt - Number(takenAt) < ONE_NIGHT_MS),
+  };
+}
+
 /**
- * Lists what the newest night has, by path. Of several machines, the one counts that has most volumes of the stack.
+ * Lists what the newest night has of each machine, by path.
  * @throws DrillError as `Store.points`, and a finding for a store without a backup
  */
-export async function listNight(store: Store, stack: StackFacts) {
-  const { points } = datePoints(await store.points(), new Date());
-  const lastAt = Math.max(...points.map(({ takenAt }) => Number(takenAt ?? 0)));
-  const night = points.filter(({ takenAt }) => !takenAt || lastAt - Number(takenAt) < ONE_NIGHT_MS);
+export async function listMachines(store: Store) {
+  const { points, night } = lastNight(await store.points());
   const [last] = night;
   if (!last) throw noBackupIn(store);
   const machines = await Promise.all(
@@ -49,20 +57,41 @@ export async function listNight(store: Store, stack: StackFacts) {
         lists.push({ point, files: listed });
         for (const file of listed) if (!files.has(file.path)) files.set(file.path, { point, file });
       }
-      const known = stack.volumes.filter(({ fullName, name }) => findFolder(files, fullName, name));
-      return { host: nameOfMachine(ofMachine), files, lists, known: known.length };
+      return { host: nameOfMachine(ofMachine), files: files as Files, lists };
     }),
   );
+  return { points, last, machines };
+}
+
+/** Of several machines, the one counts that is named, or else the one that has most volumes of the stack. @throws as `listMachines` */
+export async function listNight(store: Store, stack: StackFacts, named?: string) {
+  const { points, last, machines } = await listMachines(store);
+  const rankOf = ({ host, files }: (typeof machines)[number]): number =>
+    named !== undefined && host === named
+      ? Number.MAX_SAFE_INTEGER
+      : stack.volumes.filter(({ fullName, name }) => findFolder(files, fullName, name)).length;
   const nothing = { host: undefined, files: new Map() as Files, lists: [] };
-  const [{ host, files, lists } = nothing] = machines.toSorted((a, b) => b.known - a.known);
+  const [{ host, files, lists } = nothing] = machines.toSorted((a, b) => rankOf(b) - rankOf(a));
   return { points, last, files, lists, host: machines.length > 1 ? host : undefined };
 }
 
+interface LookOptions {
+  readonly open?: (source: StoreSource) => Promise<Store>;
+  /** Says of a path in the backup whether it may be the stack's. Default: each may. */
+  readonly isOwn?: (path: string) => boolean;
+}
+
 /** @param base directory that its relative paths start from @throws DrillError as `openStore` and `listNight` */
-export async function lookInto(source: StoreSource, base: string, stack: StackFacts): Promise<Sources> {
-  const store = await openStore(source, { base });
-  const { points, last, files: listed, lists, host } = await listNight(store, stack);
-  const archives = findOwnArchives(source, lists);
+export async function lookInto(
+  source: StoreSource,
+  base: string,
+  stack: StackFacts,
+  { open = (one) => openStore(one, { base }), isOwn }: LookOptions = {},
+): Promise<Sources> {
+  const store = await open(source);
+  const { points, last, files: ofAll, lists, host } = await listNight(store, stack, source.host);
+  const listed = isOwn ? new Map(iterate(ofAll).filter(([path]) => isOwn(path))) : ofAll;
+  const archives = findOwnArchives(source, lists).filter(({ name }) => isOwn?.(`/${name}`) ?? true);
   const instead = findInstead(store, listed);
   const { files, dumps, tars, guess } = await search(listed, archives, stack);
   const embedded = await findEmbedded([...listed.values()]);

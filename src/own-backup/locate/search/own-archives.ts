@@ -40,9 +40,15 @@ function archivesOf(source: ArchivesSource, listed: readonly ListedArchive[]): O
   });
 }
 
-/** autorestic mounts each volume at `/data`: only a tag says which one it was. */
+/** autorestic mounts each volume at `/data`, and Arcane has each at `/`: only a tag or a label says which one it was. */
 function snapshotsOf(source: ResticSource, listed: readonly ListedArchive[]): OwnArchive[] {
-  return listed.flatMap(({ point, files }) => {
+  return listed.flatMap(({ point, files }): OwnArchive | [] => {
+    const { label } = point;
+    if (label !== undefined && point.paths?.join() === '/') {
+      const path = `/label:${label}`;
+      const list = async (): Promise<Stored[]> => filesIn(point, files, path);
+      return { name: label, series: path, path, top: '', list, from: { ...source, labels: [label] } };
+    }
     const tag = point.tags?.find((one) => one.startsWith(LOCATION));
     if (tag === undefined || point.paths?.length !== 1 || !point.paths[0]?.endsWith('/data')) return [];
     const path = `/${tag}`;

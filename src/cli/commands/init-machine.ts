@@ -1,0 +1,40 @@
+// swarm-drill init --from, without a compose file: what it prints about the projects of a backup.
+import { relative } from 'node:path';
+import type { InitOptions } from '../../own-backup/init/init.ts';
+import { type InitialisedProject, initMachine } from '../../own-backup/init/machine/init-machine.ts';
+import { count } from '../../support/count.ts';
+import { usage } from '../../support/errors.ts';
+import { audienceOf } from '../../terminal/audience.ts';
+
+const HEADINGS: Readonly<Record<InitialisedProject['state'], string>> = {
+  ready: 'Ready',
+  'needs an answer': 'Only you know these',
+  'no data': 'The backup has none of their data',
+  'keeps no data': 'No drill, as drills/without-drill.yml says',
+  'has a drill': 'Left as they are (--force replaces them)',
+  unreadable: 'No drill, because their files can’t be used',
+};
+
+/** @returns whether lines are left to fill in */
+export async function initFromBackup(from: string, options: InitOptions): Promise<boolean> {
+  if (options.name !== undefined || options.counts)
+    throw usage(
+      `${options.counts ? '--counts' : '--name'} is for one project`,
+      'Name its compose file, too.',
+    );
+  const projects = await initMachine(from, options);
+  const lines = Object.entries(HEADINGS).flatMap(([state, heading]) => {
+    const own = projects.filter((one) => one.state === state);
+    return own.length === 0 ? [] : ['', `${heading}:`, ...own.flatMap(describe)];
+  });
+  const written = projects.filter(({ file }) => file !== undefined).length;
+  console.log(`found ${count(projects.length, 'project')}, and wrote ${count(written, 'drill')}`);
+  console.log(audienceOf(process.stdout).show(lines.join('\n')));
+  return projects.some(({ todos }) => todos.length > 0);
+}
+
+const describe = ({ name, file = '', todos, notes }: InitialisedProject): string[] => [
+  `  ${name}`,
+  ...todos.map(({ line, where, what }) => `    ${relative(process.cwd(), file)}:${line}  ${where}: ${what}`),
+  ...notes.map((note) => `    note: ${note}`),
+];

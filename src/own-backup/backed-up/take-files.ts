@@ -1,0 +1,127 @@
+// Takes the compose files of a project from the backup, with each file that they name. Docker then reads a folder that has nothing else.
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join, posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { missing } from '../../store/match.ts';
+import type { NearFile, StoredItem } from '../../store/store.ts';
+import { parseEnvFile } from '../../support/env-file.ts';
+import { usage } from '../../support/errors.ts';
+import { decodeText } from '../../support/read-text.ts';
+import { readYaml, replaceTexts, requirePlainYaml } from '../../support/yaml.ts';
+import type { BackedUpFile } from '../compose/facts.ts';
+import { isUsualName, OVERRIDES } from '../compose/project/project-files.ts';
+import { type Reference, referencesIn } from './references.ts';
+
+export interface TakenFiles {
+  /** The paths below it are those of the machine that was backed up. Absolute paths in its compose files lead into it, too. */
+  readonly root: string;
+  /** What Docker merges, in this order. */
+  readonly composeFiles: readonly string[];
+  readonly files: readonly BackedUpFile[];
+}
+
+export interface Wanted {
+  /** The first compose file. */
+  readonly item: StoredItem;
+  /** The folder of the project on its machine. */
+  readonly folder: string;
+  /** The compose files there, if the drill names exactly these. */
+  readonly named: readonly string[] | undefined;
+}
+
+const LIMITS = { files: 200, bytes: 4 * 2 ** 20 };
+
+/** @param into an empty folder @throws DrillError `not-in-store`, a finding; `usage` for a file that Docker must not read */
+export async function takeFiles({ item, folder, named }: Wanted, into: string): Promise<TakenFiles> {
+  const root = join(into, 'read');
+  const taken = new Map<string, { readonly content: Buffer; readonly file: BackedUpFile }>();
+  const takeAll = async (
+    wanted: readonly Pick<Reference, 'path' | 'kind' | 'isOptional'>[],
+  ): Promise<void> => {
+    const fresh = [...new Map(wanted.map((one) => [one.path, one])).values()].filter(
+      ({ path }) => !taken.has(path),
+    );
+    if (taken.size + fresh.length > LIMITS.files)
+      throw usage(`${item.path} names more than ${LIMITS.files} files`, 'Keep such a project in git.');
+    const found = await item.lookNear(fresh.map(({ path }) => posix.relative(folder, path)));
+    const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {
+      const near = found[index];
+      if (!near && isOptional) return;
+      const content = await read(near, path, item);
+      const { uid, gid, mode } = (near as NearFile).file;
+      const here = join(into, 'files', path);
+      await Promise.all([write(here, content), write(join(root, path), content)]);
+      taken.set(path, { content, file: { path, here, uid, gid, mode, isMounted: kind === 'value' } });
+    };
+    await Promise.all(fresh.map(take));
+  };
+  const textAt = (path: string): string => decodeText(taken.get(path)?.content ?? Buffer.alloc(0), path);
+  const envIn = (path: string) =>
+    ({ path: posix.join(path, '.env'), kind: 'variables', isOptional: true }) as const;
+
+  const first = posix.join(folder, posix.basename(item.path));
+  const isFound = named === undefined && isUsualName(posix.basename(first));
+  const overrides = isFound ? OVERRIDES.map((name) => posix.join(folder, name)) : [];
+  await takeAll([
+    envIn(folder),
+    ...(named ?? [first]).map((path) => ({ path, kind: 'compose' }) as const),
+    ...overrides.map((path) => ({ path, kind: 'compose', isOptional: true }) as const),
+  ]);
+  const listed = named === undefined ? filesInVariables(textAt(envIn(folder).path), folder) : [];
+  const composeFiles =
+    named ??
+    (listed.includes(first) ? listed : [first, ...overrides.filter((one) => taken.has(one)).slice(0, 1)]);
+  const queue = new Map(composeFiles.map((path) => [`${path}\0${folder}`, { path, base: folder }]));
+  for (const { path, base } of queue.values()) {
+    await takeAll([{ path, kind: 'compose' }]);
+    const text = textAt(path);
+    const source = { name: `${path} of the backup`, hint: 'Correct the file in production.' };
+    const { value } = readYaml(text, source);
+    requirePlainYaml(text, source);
+    const references = referencesIn(value, path, base);
+    await takeAll(references.map((one) => (one.kind === 'folder' ? envIn(one.path) : one)));
+    for (const one of references) {
+      if (one.kind === 'folder') await mkdir(join(root, one.path), { recursive: true });
+      if (one.base !== undefined) queue.set(`${one.path}\0${one.base}`, { path: one.path, base: one.base });
+    }
+    const absolute = references.filter(({ written }) => written.startsWith('/'));
+    await write(
+      join(root, path),
+      replaceTexts(text, new Map(absolute.map((one) => [one.written, root + one.path]))),
+    );
+  }
+  for (const path of taken.keys())
+    if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
+      throw usage(`${path} of the backup has COMPOSE_ENV_FILES`, 'Name these files in `env` of the drill.');
+  return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
+}
+
+function filesInVariables(text: string, folder: string): string[] {
+  const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR = ':' } = parseLoosely(text);
+  return COMPOSE_FILE?.split(COMPOSE_PATH_SEPARATOR).map((name) => posix.resolve(folder, name)) ?? [];
+}
+
+/** Compose knows more forms than a shell, and says itself what is wrong. */
+function parseLoosely(text: string): Readonly<Record<string, string>> {
+  try {
+    return parseEnvFile(text, '.env');
+  } catch {
+    return {};
+  }
+}
+
+async function read(near: NearFile | undefined, path: string, item: StoredItem): Promise<Buffer> {
+  if (near?.file.type !== 'file')
+    throw missing(
+      `the project needs ${path}, and ${item.pointName} ${near ? 'has a link or a folder in its place' : 'lacks it'}`,
+      'Add the file itself to the backup.',
+    );
+  if (near.file.bytes > LIMITS.bytes)
+    throw usage(`${path} of the backup has more than ${LIMITS.bytes / 2 ** 20} MiB`, 'Mount it as a volume.');
+  return buffer(await near.open());
+}
+
+async function write(file: string, content: string | Buffer): Promise<void> {
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, content);
+}

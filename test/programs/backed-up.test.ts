@@ -1,0 +1,257 @@
+// Compose files that come from the backup: they are read as Docker reads them, and can't make this machine read or run anything.
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import type { BackupPlan } from '../../src/drill/plan.ts';
+import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
+import { hereOf } from '../../src/own-backup/compose/facts.ts';
+import { askForBackup } from '../../src/store/asked.ts';
+import { describeError } from '../../src/support/errors.ts';
+import { needs } from '../support/needs.ts';
+
+const OF_THIS_MACHINE = 'only-this-machine-has-it';
+const web = { image: 'web:1', volumes: ['./data:/data'] };
+
+let home: string;
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), 'swarm-drill-backed-up-'));
+  await write({
+    'private.env': `LEAK=${OF_THIS_MACHINE}\n`,
+    'private.yml': { services: { leak: { image: OF_THIS_MACHINE } } },
+    'bk/opt/shop/data/a.txt': 'a',
+  });
+});
+afterEach(async () => {
+  askForBackup(undefined);
+  await rm(home, { recursive: true });
+});
+
+async function write(files: Record<string, string | object>, folder = ''): Promise<void> {
+  for (const [name, content] of Object.entries(files)) {
+    await mkdir(dirname(join(home, folder, name)), { recursive: true });
+    await writeFile(join(home, folder, name), typeof content === 'string' ? content : stringify(content));
+  }
+}
+
+async function load(files: Record<string, string | object>, fields: object = {}) {
+  await write(files, 'bk/opt/shop');
+  await write({
+    'drills/shop.drill.yml': {
+      ...('stack' in fields ? {} : { compose: 'backup:/opt/shop/compose.yml' }),
+      from: { directory: '../bk' },
+      restore: { './data': { files: '/opt/shop/data' } },
+      ...fields,
+    },
+  });
+  return loadDrillFile(join(home, 'drills/shop.drill.yml'));
+}
+
+const read = async (...given: Parameters<typeof load>) => readOf(await load(...given))!.stacks[0]!;
+/** All that the drill has read, or why it has not. */
+const outcome = (...given: Parameters<typeof load>): Promise<string> =>
+  read(...given).then((stack) => JSON.stringify(stack), describeError);
+
+describe('compose files in the backup', needs('root'), () => {
+  test('are read with .env, override, include, extends, env files and secrets, at the paths of their machine', async () => {
+    const stack = await read({
+      'compose.yml': {
+        include: ['parts/db.yml'],
+        services: {
+          web: {
+            ...web,
+            image: 'web:${TAG}',
+            env_file: ['/opt/shop/web.env', { path: 'no.env', required: false }],
+            secrets: ['key'],
+          },
+          job: { extends: { file: 'parts/base.yml', service: 'base' } },
+        },
+        secrets: { key: { file: './key' } },
+      },
+      'compose.override.yml': 'services:\n  web:\n    ports: !override ["80:80"]\n',
+      'parts/db.yml': { services: { db: { image: 'db:${DB}', env_file: '../web.env' } } },
+      'parts/.env': 'DB=7',
+      'parts/base.yml': { services: { base: { image: 'job:1' } } },
+      '.env': 'TAG=2\r\n',
+      'web.env': 'COLOUR=red',
+      key: 'the key',
+    });
+    expect(stack).toMatchObject({ name: 'shop', problems: [], project: { folder: '/opt/shop' } });
+    expect(stack.services.map(({ image }) => image).sort()).toEqual(['db:7', 'job:1', 'web:2']);
+    expect(stack.services.find(({ name }) => name === 'web')).toMatchObject({
+      environment: { COLOUR: 'red' },
+      mounts: [{ source: '/opt/shop/data' }],
+      ports: [{ published: 80 }],
+      position: { file: '/opt/shop/compose.yml' },
+    });
+    expect(await readFile(hereOf(stack, stack.secrets[0]!.file!), 'utf8')).toBe('the key');
+    expect(await readFile(hereOf(stack, '/opt/shop/compose.yml'), 'utf8')).toContain('- /opt/shop/web.env');
+  });
+
+  test('may be those of a stack, with its variables', async () => {
+    const stack = await read(
+      {
+        'stack.yml': { services: { web: { ...web, image: 'web:${TAG}', env_file: 'web.env' } } },
+        'web.env': 'A=1',
+        'shop.env': 'TAG=3',
+      },
+      { stack: { shop: 'backup:/opt/shop/stack.yml' }, env: 'backup:/opt/shop/shop.env' },
+    );
+    expect(stack.services).toMatchObject([
+      { image: 'web:3', environment: { A: '1' }, mounts: [{ source: '/opt/shop/data' }] },
+    ]);
+  });
+
+  test('are those of the night that --at names', async () => {
+    for (const [day, tag] of [
+      ['2026-01-10', 'old'],
+      ['2026-01-11', 'new'],
+    ] as const) {
+      await write(
+        { 'compose.yml': { services: { web: { ...web, image: `web:${tag}` } } }, 'data/a': 'a' },
+        'night/shop',
+      );
+      await execa('sh', ['-ec', `mkdir -p tars; tar -C night --mtime=${day} -cf tars/all-${day}.tar shop`], {
+        cwd: home,
+      });
+    }
+    const fields = { compose: 'backup:/shop/compose.yml', from: { archives: '../tars' } };
+    expect((await read({}, fields)).services[0]?.image).toBe('web:new');
+    askForBackup('2026-01-10');
+    expect((await read({}, fields)).services[0]?.image).toBe('web:old');
+  });
+
+  test.for([
+    ['the compose file', {}, /no \/opt\/shop\/compose\.yml/],
+    [
+      'an env file',
+      { 'compose.yml': { services: { web: { ...web, env_file: 'web.env' } } } },
+      /needs \/opt\/shop\/web\.env/,
+    ],
+  ] as const)('are a finding where the backup lacks %s', async ([, files, reason]) => {
+    const plan = (await load(files)).plan as unknown as BackupPlan;
+    await expect(plan.find({ at: undefined })).rejects.toMatchObject({
+      blame: 'finding',
+      message: expect.stringMatching(reason),
+    });
+    expect(await plan.check?.()).toMatchObject([{ state: 'missing' }]);
+  });
+
+  describe('read nothing of this machine through', () => {
+    const up = (name: string): string => `${'../'.repeat(12)}${home.slice(1)}/${name}`;
+    const withWeb = (fields: object, top: object = {}) => ({
+      'compose.yml': { services: { web: { ...web, ...fields } }, ...top },
+    });
+    const lacks = /the project needs/;
+    const noPath = /names a file by a variable, an address, or a path above/;
+    const WAYS: Record<string, () => readonly [Record<string, string | object>, RegExp]> = {
+      env_file: () => [withWeb({ env_file: `${home}/private.env` }), lacks],
+      'env_file with ../': () => [withWeb({ env_file: up('private.env') }), noPath],
+      'env_file with a variable': () => [
+        { ...withWeb({ env_file: '${F}' }), '.env': `F=${home}/private.env` },
+        noPath,
+      ],
+      label_file: () => [withWeb({ label_file: `${home}/private.env` }), lacks],
+      include: () => [withWeb({}, { include: [`${home}/private.yml`] }), lacks],
+      'include in capitals': () => [withWeb({}, { include: [{ PATH: `${home}/private.yml` }] }), lacks],
+      'include of a repository': () => [withWeb({}, { include: ['https://git.invalid/a.git'] }), noPath],
+      'an included file': () => [
+        { ...withWeb({}, { include: ['a.yml'] }), 'a.yml': { include: [`${home}/private.yml`] } },
+        lacks,
+      ],
+      extends: () => [withWeb({ extends: { file: `${home}/private.yml`, service: 'leak' } }), lacks],
+      'a secret': () => [
+        withWeb({ secrets: ['a'] }, { secrets: { a: { file: `${home}/private.env` } } }),
+        lacks,
+      ],
+      'an anchor': () => [
+        {
+          'compose.yml': `x-a: &a { env_file: ${home}/private.env }\nservices:\n  web: { <<: *a, image: a }`,
+        },
+        lacks,
+      ],
+      'a line end of YAML 1.1': () => [
+        { 'compose.yml': `#\u0085include: [${home}/private.yml]\nservices: { web: { image: a } }` },
+        /unusual line end/,
+      ],
+      'a key in base64': () => [
+        { 'compose.yml': `!!binary aW5jbHVkZQ==: [${home}/private.yml]\nservices: { web: { image: a } }` },
+        /no plain text/,
+      ],
+      COMPOSE_FILE: () => [{ ...withWeb({}), '.env': `COMPOSE_FILE=compose.yml:${home}/private.yml` }, lacks],
+      COMPOSE_ENV_FILES: () => [
+        { ...withWeb({}), '.env': `COMPOSE_ENV_FILES=${home}/private.env` },
+        /has COMPOSE_ENV_FILES/,
+      ],
+    };
+    test.for(Object.keys(WAYS))('%s', async (name) => {
+      const [files, reason] = WAYS[name]!();
+      const said = await outcome(files);
+      expect(said).toMatch(reason);
+      expect(said).not.toContain(OF_THIS_MACHINE);
+    });
+
+    test('a link, or a folder that is one', async () => {
+      await symlink(join(home, 'private.env'), join(home, 'bk/opt/shop/link.env'));
+      await symlink(home, join(home, 'bk/opt/shop/out'));
+      expect(await outcome(withWeb({ env_file: 'link.env' }))).toMatch(/has a link or a folder in its place/);
+      expect(await outcome(withWeb({ env_file: 'out/private.env' }))).toMatch(/lacks it/);
+    });
+
+    test('a path that the backup and this machine both have', async () => {
+      await write({ [`bk${home}/private.env`]: 'LEAK=of-the-backup' });
+      const files = withWeb({ env_file: `${home}/private.env` });
+      expect(await outcome(files)).toMatch(/the project reads .*private\.env[^]*allow:/);
+      const stack = await read(files, { allow: { [`${home}/private.env`]: 'shared' } });
+      expect(stack.services[0]?.environment).toEqual({ LEAK: 'of-the-backup' });
+    });
+
+    test('a build', async () => {
+      await write({ Dockerfile: `FROM ${OF_THIS_MACHINE}` });
+      expect((await read(withWeb({ build: home }))).services[0]?.inProject?.built).toEqual({
+        mayBePulled: true,
+        from: undefined,
+      });
+    });
+
+    test('variables that Docker itself would get', async () => {
+      const said = await outcome(
+        { ...withWeb({}), 'stack.env': 'LD_PRELOAD=/x.so' },
+        { env: 'backup:/opt/shop/stack.env' },
+      );
+      expect(said).toMatch(/sets LD_PRELOAD/);
+    });
+  });
+
+  test.for([
+    [{ privileged: true }, 'tool is privileged', 'tool'],
+    [{ devices: ['/dev/sda:/dev/sda'] }, 'tool uses devices', 'tool'],
+    [{ volumes: ['/var/run/docker.sock:/s'] }, "tool has the engine's socket", 'tool'],
+    [{ cap_add: ['CHOWN', 'SYS_ADMIN'] }, 'tool has SYS_ADMIN', 'tool'],
+    [{ pid: 'host' }, 'tool sees the processes', 'tool'],
+    [
+      { volumes: ['/etc/cron.d:/c', '/etc/localtime:/etc/localtime:ro'] },
+      'tool mounts /etc/cron.d',
+      '/etc/cron.d',
+    ],
+    [{ volumes: ['../../root:/c'] }, 'tool mounts /root', '/root'],
+    [{ volumes: ['etc:/c'] }, 'tool mounts /etc', '/etc'],
+  ] as const)('may have %j only if the drill allows it', async ([fields, what, name]) => {
+    const volumes = { etc: { driver_opts: { type: 'none', o: 'bind', device: '/etc' } } };
+    const files = { 'compose.yml': { services: { web, tool: { image: 'tool:1', ...fields } }, volumes } };
+    expect(await outcome(files)).toContain(`in the compose file of the backup, ${what}`);
+    expect((await read(files, { allow: { [name]: 'as in production' } })).services).toHaveLength(2);
+    expect((await read(files, { 'leave-out': { tool: 'not needed' } })).services).toHaveLength(2);
+  });
+
+  test('mount nothing through a link that the backup brings', async () => {
+    await symlink('/', join(home, 'bk/opt/shop/data/out'));
+    const files = {
+      'compose.yml': { services: { web: { ...web, volumes: [...web.volumes, './data/out/etc:/e'] } } },
+    };
+    const plan = (await load(files)).plan as unknown as BackupPlan;
+    await expect(plan.find({ at: undefined })).rejects.toThrow(/has a link there: out/);
+  });
+});
