@@ -51,7 +51,9 @@ function claimOf(stack: StackFacts): (path: string) => number {
     ].map((one) => BY_PLACE + `${path}/`.lastIndexOf(one) + one.length);
     if (byPlace.length > 0) return Math.max(...byPlace);
     const words = asWords(path);
-    return Math.max(0, ...names.filter((name) => words.includes(name)).map(({ length }) => length));
+    // Only one project is called `shop`, but many may call their database so.
+    const weightOf = (name: string): number => name.length + (name === asWords(stack.name) ? 0.5 : 0);
+    return Math.max(0, ...names.filter((name) => words.includes(name)).map(weightOf));
   };
 }
 
