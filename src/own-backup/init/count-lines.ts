@@ -28,10 +28,7 @@ export function countLines(stack: StackFacts, restored: readonly string[]): stri
   });
   return [
     `${countTables(server, rows)} >${file}`,
-    ...places.map(
-      ([of = '', path = '']) =>
-        `find ${commandLine([path])} -type f -printf '%P\\n' | awk -F/ '{ print (NF > 1 ? "${of}/" $1 : "${of}") }' | sort | uniq -c >>${file}`,
-    ),
+    ...places.map(([of = '', path = '']) => `${countFiles(of, path)} >>${file}`),
   ];
 }
 
@@ -39,3 +36,13 @@ const countTables = (
   { fullName, inProject }: ServiceFacts,
   { sql, client }: SqlServer['countLine'],
 ): string => `echo "${sql}" | ${execIn(fullName, inProject?.project)} sh -c '${client}'`;
+
+/** Root runs this line, so no name is a part of awk's program. A line end in a name would begin a new count. */
+const countFiles = (of: string, path: string): string =>
+  [
+    `find ${commandLine([path])} -type f -printf '%P\\0'`,
+    `tr '\\n\\0' '?\\n'`,
+    `of=${commandLine([of])} awk -F/ '{ print ENVIRON["of"] (NF > 1 ? "/" $1 : "") }'`,
+    'sort',
+    'uniq -c',
+  ].join(' | ');
