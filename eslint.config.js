@@ -183,7 +183,7 @@ const GUARDED_LIBRARIES = {
   picocolors: ['src/terminal/palette.ts'],
   'ci-info': ['src/terminal/audience.ts'],
   nodemailer: ['src/nights/notify/mail.ts'],
-  yaml: ['src/support/yaml.ts', 'test/**'],
+  yaml: ['src/support/yaml.ts', 'src/support/yaml-limits.ts', 'test/**'],
   canonicalize: ['src/evidence/format/json.ts', 'test/**'],
   '@sigstore/bundle': ['test/**'],
   'axe-core': ['test/pages/**'],

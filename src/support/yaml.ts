@@ -6,16 +6,15 @@ import {
   isNode,
   isPair,
   isScalar,
-  Lexer,
   LineCounter,
   parseDocument,
-  Parser,
   visit,
   type YAMLParseError,
 } from 'yaml';
 import type { z } from 'zod';
 import { usage } from './errors.ts';
 import { isSecret } from './redaction/passwords.ts';
+import { requireFewAliases, requireWithinLimits } from './yaml-limits.ts';
 
 interface YamlSource {
   /** Of the file, for messages. */
@@ -53,6 +52,7 @@ export function readYaml(text: string, { name, hint, texts = [] }: YamlSource) {
     for (const [pattern, reason] of PASTED) if (pattern.test(text)) refuse(text.search(pattern), reason);
     refuse(error.pos[0], describeSyntaxError(error));
   }
+  requireFewAliases(document.contents, name);
   /** Numbers that may have a thousands separator. */
   const unclear: { readonly at: number; readonly text: string }[] = [];
   visit(document, {
@@ -134,35 +134,6 @@ const PASTED = [
   [/^```/m, 'the fence of a Markdown block: remove this line'],
   [/(?<=^ *(?:-|[\w.-]+:)?)\u00a0/m, 'a no-break space, as web pages have them: type a space in its place'],
 ] as const;
-
-/** In characters, and in levels. */
-const LIMITS = { size: 2_000_000, depth: 100 };
-
-/** The library calls itself for each level, and a full stack can end the process. @throws DrillError `usage` */
-function requireWithinLimits(text: string, name: string): void {
-  if (text.length > LIMITS.size)
-    throw usage(
-      `${name}: larger than ${LIMITS.size / 1e6} MB, the limit for a YAML file`,
-      'Split it, or name the right file.',
-    );
-  let brackets = 0;
-  const mayBeDeep =
-    /^[ \t?:-]{100}/m.test(text) ||
-    (text.match(/[[\]{}]/g) ?? []).some(
-      (one) => (brackets = Math.max(0, brackets + ('[{'.includes(one) ? 1 : -1))) >= LIMITS.depth,
-    );
-  // Brackets in texts don't count, which only the parser can tell.
-  if (!mayBeDeep) return;
-  const parser = new Parser();
-  for (const token of new Lexer().lex(text)) {
-    Array.from(parser.next(token));
-    if (parser.stack.length > LIMITS.depth)
-      throw usage(
-        `${name}: nested more than ${LIMITS.depth} levels deep, the limit for a YAML file`,
-        'Correct its brackets and indentation.',
-      );
-  }
-}
 
 /** An entry of a list has no key: its value stands for both. */
 function startOf(

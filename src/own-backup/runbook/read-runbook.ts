@@ -77,7 +77,8 @@ export function readRunbook(name: string, text: string, { section, values = {} }
     throw usage(`${name}: has no block of commands`, 'Begin each with ```sh, ```bash or ```console.');
   const commands = lines.map(() => '');
   for (const block of blocks)
-    commands.splice(block.first - 1, block.last - block.first + 1, ...commandsIn(block, lines));
+    for (const [index, command] of commandsIn(block, lines).entries())
+      commands[block.first - 1 + index] = command;
   return {
     lines,
     digest,

@@ -5,6 +5,7 @@ import { readEnvFile } from '../../../support/env-file.ts';
 import { usage } from '../../../support/errors.ts';
 import { readText } from '../../../support/read-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
+import { requireReadable } from '../../../support/yaml-limits.ts';
 import type { Position } from '../facts.ts';
 import type { Path } from '../load-compose-files.ts';
 import { fieldsOf, isFields, listOf, textOf } from '../raw.ts';
@@ -70,7 +71,7 @@ export interface WrittenFile {
   readonly tree: ReturnType<typeof readYaml> | undefined;
 }
 
-/** Returns these files, and those that they include or extend, unless a variable is in the path. @throws DrillError `usage` if one of `files` is missing */
+/** Returns these files, and those that they include or extend, unless a variable is in the path. @throws DrillError `usage` if one of `files` is missing, or one is beyond the limits of YAML */
 export async function readWritten(files: readonly string[]): Promise<WrittenFile[]> {
   const all = await Promise.all(files.map(readOne));
   for (const one of all)
@@ -81,6 +82,7 @@ export async function readWritten(files: readonly string[]): Promise<WrittenFile
 
 async function readOne(file: string): Promise<WrittenFile> {
   const text = await readText(file);
+  requireReadable(text, file);
   try {
     return { file, text, tree: readYaml(text, { name: file, hint: '' }) };
   } catch {
