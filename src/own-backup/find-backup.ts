@@ -56,6 +56,8 @@ export async function findBackup(
     requireEntries(origins.missingEntries);
   const broughtAlong = await restorer.readBroughtAlong();
   const unused = await findUnused(stored, read);
+  // A drill whose compose files are in the backup may need no file of this machine.
+  const needed = drill.runbook ? [] : await listNeededFiles(read);
   return {
     stored: stored.map(intoFolder),
     swarm,
@@ -63,9 +65,7 @@ export async function findBackup(
     at,
     broughtAlong,
     unused,
-    findCopies: drill.runbook
-      ? undefined
-      : async () => findCopies(await listNeededFiles(read), { ...read, stored, options }),
+    findCopies: needed.length === 0 ? undefined : () => findCopies(needed, { ...read, stored, options }),
     ...origins,
   };
 }

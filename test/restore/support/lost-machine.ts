@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
-import { postgres, web } from '../../compose/support/projects.ts';
+import { postgres, WEB, web } from '../../compose/support/projects.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { initRestic } from '../../support/restic.ts';
 
@@ -28,7 +28,13 @@ function filesOf(name: string): Record<string, string> {
   const db = { ...postgres, environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: '${DB_PASSWORD}' } };
   const compose = {
     services: {
-      web: { ...web, ports: ['${PORT}:8080'], volumes: ['./media:/media'], secrets: ['key'] },
+      web: {
+        ...web,
+        command: ['python3', '-c', WEB],
+        ports: ['${PORT}:8080'],
+        volumes: ['./media:/media'],
+        secrets: ['key'],
+      },
       ...(hasDatabase && { db }),
     },
     secrets: { key: { file: './key' } },
