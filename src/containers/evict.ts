@@ -48,9 +48,10 @@ export async function freeVolume(volume: Volume, limit: Seconds = LIMIT): Promis
 
 async function evictTasks(volume: Volume, id: string): Promise<Answer<void>> {
   const { swarm, node, name } = volume;
-  const { engine } = await swarm.manager();
+  // The machine of a project is in no swarm, and has no tasks.
+  const manager = id === '' ? undefined : await swarm.manager();
   // Listed first: a task that was just assigned has no container yet.
-  const tasks = await engine.tasks.list({ node: [id], 'desired-state': ['running'] });
+  const tasks = (await manager?.engine.tasks.list({ node: [id], 'desired-state': ['running'] })) ?? [];
   const users = await listVolumeUsers(volume);
   const ofTasks = users.filter(({ Labels }) => Labels['com.docker.swarm.task.id'] !== undefined);
   // Swarm replaces a killed task, and its constraint keeps the new one away from this node.

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { BackupPlan } from '../../src/drill/plan.ts';
 import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
-import { hereOf } from '../../src/own-backup/compose/facts.ts';
+import { hereOf, type StackFacts } from '../../src/own-backup/compose/facts.ts';
 import { askForBackup } from '../../src/store/asked.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { needs } from '../support/needs.ts';
@@ -49,7 +49,8 @@ async function load(files: Record<string, string | object>, fields: object = {})
   return loadDrillFile(join(home, 'drills/shop.drill.yml'));
 }
 
-const read = async (...given: Parameters<typeof load>) => readOf(await load(...given))!.stacks[0]!;
+const read = async (...given: Parameters<typeof load>) =>
+  readOf(await load(...given))?.stacks[0] as StackFacts;
 /** All that the drill has read, or why it has not. */
 const outcome = (...given: Parameters<typeof load>): Promise<string> =>
   read(...given).then((stack) => JSON.stringify(stack), describeError);
@@ -86,7 +87,7 @@ describe('compose files in the backup', needs('root'), () => {
       ports: [{ published: 80 }],
       position: { file: '/opt/shop/compose.yml' },
     });
-    expect(await readFile(hereOf(stack, stack.secrets[0]!.file!), 'utf8')).toBe('the key');
+    expect(await readFile(hereOf(stack, stack.secrets[0]?.file ?? ''), 'utf8')).toBe('the key');
     expect(await readFile(hereOf(stack, '/opt/shop/compose.yml'), 'utf8')).toContain('- /opt/shop/web.env');
   });
 
@@ -186,8 +187,8 @@ describe('compose files in the backup', needs('root'), () => {
         /has COMPOSE_ENV_FILES/,
       ],
     };
-    test.for(Object.keys(WAYS))('%s', async (name) => {
-      const [files, reason] = WAYS[name]!();
+    test.for(Object.entries(WAYS))('%s', async ([, way]) => {
+      const [files, reason] = way();
       const said = await outcome(files);
       expect(said).toMatch(reason);
       expect(said).not.toContain(OF_THIS_MACHINE);

@@ -190,7 +190,7 @@ describe('init on the backup of a machine', needs('root'), () => {
         cwd: join(home, volume),
         env,
       });
-      await labelAsRustic(repository, 'tulip', /snapshot (\w+) saved/.exec(stdout)![1]!, volume);
+      await labelAsRustic(repository, 'tulip', /snapshot (\w+) saved/.exec(stdout)?.[1] ?? '', volume);
     }
     await initDrill([join(home, 'shop/compose.yml')], {
       project: home,
@@ -204,7 +204,11 @@ describe('init on the backup of a machine', needs('root'), () => {
       now: new Date(),
     });
     await mkdir(join(home, 'out'));
-    await fillDirectory(join(home, 'out'), await item.packed(), item.restoreTo!);
+    await fillDirectory(
+      join(home, 'out'),
+      await item.packed(),
+      item.restoreTo as NonNullable<typeof item.restoreTo>,
+    );
     await execa('diff', ['-r', join(home, 'out'), join(home, 'shop_uploads')]);
     await mkdir(join(home, 'untarred'));
     const [program = '', ...words] = unpackCommand(join(home, 'untarred'), await item.packed());

@@ -46,7 +46,7 @@ export async function findProjects(source: StoreSource, open: FindOptions['open'
   };
   const tags = findTellingTags(await (await open(source)).points());
   const tagged: FoundProject[][] = [];
-  for (const tag of tags) tagged.push(await inSource({ ...source, tags: [tag] } as StoreSource));
+  for (const tag of tags) tagged.push(await inSource({ ...source, tags: [tag] }));
   // One job may tag its snapshots `daily` and `weekly`.
   const isSplit = new Set(tagged.map((all) => all.map((one) => one.text).join('\0'))).size > 1;
   const plain = await inSource(source);

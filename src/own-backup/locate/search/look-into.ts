@@ -57,7 +57,7 @@ export async function listMachines(store: Store) {
         lists.push({ point, files: listed });
         for (const file of listed) if (!files.has(file.path)) files.set(file.path, { point, file });
       }
-      return { host: nameOfMachine(ofMachine), files: files as Files, lists };
+      return { host: nameOfMachine(ofMachine), files, lists };
     }),
   );
   return { points, last, machines };
