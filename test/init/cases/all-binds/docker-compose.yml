@@ -1,0 +1,13 @@
+services:
+  gallery:
+    image: python:3.13-slim
+    init: true
+    command: [notes, serve]
+    ports: ['8080:8080']
+    volumes: ['./notes.py:/usr/local/bin/notes:ro', '/docker/gallery/data:/data']
+  notes:
+    image: python:3.13-slim
+    init: true
+    command: [notes, serve]
+    ports: ['8081:8080']
+    volumes: ['./notes.py:/usr/local/bin/notes:ro', '/docker/notes/data:/data']

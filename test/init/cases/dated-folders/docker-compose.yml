@@ -1,0 +1,13 @@
+services:
+  web:
+    image: python:3.13-slim
+    init: true
+    command: [notes, serve]
+    ports: ['8080:8080']
+    volumes: ['./notes.py:/usr/local/bin/notes:ro', './html:/data']
+  db:
+    container_name: blog_db
+    image: mariadb:11.8
+    environment: { MYSQL_ROOT_PASSWORD: only-root, MYSQL_DATABASE: blog, MYSQL_USER: blog, MYSQL_PASSWORD: only-here }
+    volumes: ['db_data:/var/lib/mysql']
+volumes: { db_data: {} }

@@ -1,0 +1,7 @@
+services:
+  db:
+    image: postgres:17
+    environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: only-here, POSTGRES_DB: shop }
+    healthcheck: { test: pg_isready -h 127.0.0.1, interval: 1s, retries: 60 }
+    volumes: ['db:/var/lib/postgresql/data']
+volumes: { db: {} }

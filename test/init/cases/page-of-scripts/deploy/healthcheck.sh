@@ -1,0 +1,2 @@
+#!/usr/bin/env bash
+docker ps --format '{{.Names}}: {{.Status}}'

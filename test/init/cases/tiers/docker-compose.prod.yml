@@ -1,0 +1,4 @@
+services:
+  db:
+    restart: unless-stopped
+    volumes: ['./backups:/backups']
