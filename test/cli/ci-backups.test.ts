@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { CiKind } from '../../src/nights/ci/kinds.ts';
+import { CI, type CiKind } from '../../src/nights/ci/kinds.ts';
 import { MAIN } from '../support/program.ts';
 import { lintWorkflow } from '../support/actionlint.ts';
 
@@ -182,4 +182,20 @@ test('a file that only waits for its first commit is named as that', async () =>
   await write('drills/shop.drill.yml', DRILL.replace('../ops/backup.env', '../new.env'));
   const { next } = await init('github', '.github/workflows/swarm-drill.yml');
   expect(next).toContain('Neither committed nor ignored: new.env.');
+});
+
+test('a job writes files whose names look like YAML or like an option', async () => {
+  await write(
+    'drills/shop.drill.yml',
+    DRILL.replace('../ops/backup.env', '../-n.env').replace('../ops/the token', "'../x: y'"),
+  );
+  for (const name of ['-n.env', 'x: y']) await write(name, 'A=b');
+  const { text } = await init('gitlab', Object.values(CI.gitlab.files)[0] ?? '');
+  const lines = Object.values<{ script?: string[] }>(parse(text)).flatMap(({ script = [] }) => script);
+  const file = join(project, 'x: y');
+  const read = await inClone('sh', lines.filter((line) => line.includes('install -D')).join('\n'), {
+    SWARM_DRILL_FILE_N_ENV: file,
+    SWARM_DRILL_FILE_X_Y: file,
+  });
+  expect([await read('-n.env'), await read('x: y')]).toEqual(['A=b', 'A=b']);
 });

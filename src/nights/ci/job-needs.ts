@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Drill, MachineNeeds } from '../../drill/plan.ts';
 import { findNotIgnored } from '../../support/not-ignored.ts';
-import { commandLine } from '../../support/program/shell.ts';
+import { pathInShell } from '../../support/program/shell.ts';
 import type { CiKind } from './kinds.ts';
 
 /** A file that a job gets from its CI system. */
@@ -47,7 +47,7 @@ export async function findJobNeeds(drills: readonly Drill[], directory: string):
       const isFirst = names.indexOf(name) === index;
       return {
         name: isFirst ? name : `${name}_${index}`,
-        path: commandLine([file]),
+        path: pathInShell(file),
         file,
         isText: endsWithBreak(join(directory, file)),
       };

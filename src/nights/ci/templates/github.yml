@@ -62,7 +62,7 @@ jobs:
   night:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 350
     # No concurrency group: GitHub would cancel a night that waits when the next one comes. Each has a machine of its own.
     permissions:
       contents: write # the ledger is on a branch
@@ -120,7 +120,7 @@ jobs:
             export SWARM_DRILL_SIGNING_KEY_FILE="$RUNNER_TEMP/signing-key.pem"
           fi
           unset SIGNING_KEY
-          timeout --signal=INT --kill-after=10m 220m @COMMAND@ run --tag "$TAG" --pass-with-no-drills --ledger-branch swarm-drill-ledger
+          timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$TAG" --pass-with-no-drills --ledger-branch swarm-drill-ledger
       - name: Remove the signing key
         if: always()
         run: rm -f "$RUNNER_TEMP/signing-key.pem"

@@ -72,7 +72,7 @@ swarm-drill-night:
   extends: .swarm-drill
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $SWARM_DRILL_TAG
-  timeout: 4 hours
+  timeout: 350 minutes
   interruptible: false
   # A second night waits until the first has ended: side by side on one runner, both would be slower than usual.
   resource_group: swarm-drill-night
@@ -84,7 +84,8 @@ swarm-drill-night:
     - git config credential.helper '!f() { echo username=swarm-drill; echo "password=$SWARM_DRILL_LEDGER_TOKEN"; }; f'
     - if [ -f "${SWARM_DRILL_SIGNING_KEY_FILE:-}" ]; then chmod 600 "$SWARM_DRILL_SIGNING_KEY_FILE"; fi
     # Variables of the type File have what opens the backups. # @FILES@
-    - if [ -f "${@NAME@:-}" ] && [ ! -e @PATH@ ]; then install -D -m 600 "$@NAME@" @PATH@; fi # @EACH_FILE@
-    - timeout --signal=INT --kill-after=10m 220m @COMMAND@ run --tag "$SWARM_DRILL_TAG" --pass-with-no-drills --ledger-branch swarm-drill-ledger
+    - | # @FILES@
+      if [ -f "${@NAME@:-}" ] && [ ! -e @PATH@ ]; then install -D -m 600 "$@NAME@" @PATH@; fi # @EACH_FILE@
+    - timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG" --pass-with-no-drills --ledger-branch swarm-drill-ledger
   artifacts:
     expire_in: 400 days
