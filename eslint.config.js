@@ -148,6 +148,8 @@ const GUARDED_LIBRARIES = {
   testcontainers: ['src/swarm/node/container.ts', 'bench/**'],
   dockerode: ['src/lab/engine/**', 'test/**'],
   execa: ['src/support/program/command.ts', 'test/**'],
+  '@clack/prompts': ['src/terminal/ask.ts'],
+  'markdown-it': ['src/own-backup/runbook/read-markdown.ts'],
   mustache: ['src/report/html.ts'],
   '@xmldom/xmldom': ['test/**'],
   pg: ['fixtures/ledger/**'],

@@ -10,7 +10,7 @@ const files = (...patterns) =>
   })
     .split('\0')
     // These keep the habits of the public scripts whose shape they have.
-    .filter((file) => file !== '' && !file.startsWith('test/runbooks/cases/'));
+    .filter((file) => file !== '' && !/^test\/(?:runbooks|init)\/cases\//.test(file));
 
 const ruff = new Workspace(
   {

@@ -31,5 +31,5 @@ export const inServiceCommand = ({ node, service, project }: ServiceTask, line: 
 /** Returns what runs a program in the service. @param service its full name @param project if `docker compose` has started it */
 export const execIn = (service: string, project: string | undefined): string =>
   project === undefined
-    ? `docker exec -i "$(docker ps -q -f label=com.docker.swarm.service.name=${service})"`
-    : `docker compose -p ${project} exec -T ${service.slice(project.length + 1)}`;
+    ? `docker exec -i "$(docker ps -q -f ${commandLine([`label=com.docker.swarm.service.name=${service}`])})"`
+    : commandLine(['docker', 'compose', '-p', project, 'exec', '-T', service.slice(project.length + 1)]);

@@ -48,6 +48,8 @@ export interface EmbeddedDatabase {
   isCalled(path: string): boolean;
   /** Whether it is such a file, by its first bytes. */
   isFile(dump: Dump): boolean;
+  /** Whether its own tool has written these statements. */
+  isDump(dump: Dump): boolean;
   /** @param path relative to the volume */
   openRows(volume: Volume, path: string): RowSource;
 }

@@ -31,6 +31,8 @@ export interface InVolume {
   /** Where a server has its file. Undefined if the entry says that, in `at`. */
   readonly at?: string;
   readonly findBackups?: FindBackups;
+  /** Whether the command of a server says that it reads this one of the files in its volume. */
+  readonly isRead?: (path: string, command: string) => boolean;
   /** @throws DrillError a finding with the database's own reason */
   put(
     volume: ServiceVolume & { readonly path: string },

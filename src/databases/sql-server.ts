@@ -29,7 +29,9 @@ export interface SqlServer {
   /** A file that is in its data directory while it runs; what to call such a server, and the methods that can back it up then. */
   readonly whileRunning: { readonly file: string; readonly name: string; readonly methods: string };
   /** How a backup job counts the rows of each table. */
-  readonly countLine: { readonly sql: string; readonly client: string };
+  readonly countLine: { readonly sql: string; readonly client: (setting: SettingInShell) => string };
+  /** A file by which its data folder is known, relative to that folder. */
+  readonly inDataFolder: string;
 
   /** Returns the user and the database that the image created. @throws DrillError `usage` if it created no database */
   readonly findAccount: (service: NamedService) => Promise<SqlAccount>;
@@ -83,3 +85,6 @@ export interface SqlClient {
   /** Returns the request to print a text on a line of its own. */
   readonly echo: (text: string) => string;
 }
+
+/** Returns a word for the shell of a container: the value of the first of these variables that its service has, also as `…_FILE`. */
+export type SettingInShell = (...names: readonly string[]) => string | undefined;

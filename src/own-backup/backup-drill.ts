@@ -37,6 +37,7 @@ import { areProjects } from './deploy/session.ts';
 import { helpersOf, isInParts } from './drill-file/targets.ts';
 import { ownWordsOf } from './compose/own-words.ts';
 import { filesSurvive } from './checks/files-survive.ts';
+import { checkNumbers } from './drill-file/unclear-numbers.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -85,6 +86,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
         readExternals: (swarm) => readExternals(read, restorer, swarm),
       })),
       ...(await restorer.check()),
+      ...(await checkNumbers(file, drill)),
     ],
     listBackups: ({ at }) => listBackups(read, at),
     find: (context) => findBackup(read, restorer, context),

@@ -1,6 +1,5 @@
 // Checks what a drill of a stored backup needs, before anything starts: compose files, values, the store, the disk.
 import { basename, relative } from 'node:path';
-import { COUNTS, readCounts } from '../contents/counts-file.ts';
 import type { CheckedNeed } from '../drill/plan.ts';
 import type { NamedImage } from '../lab/lab.ts';
 import { parseImageName } from '../lab/named/name.ts';
@@ -33,6 +32,7 @@ import { adviseOnLost, describeCopy, isLost } from './copies/describe.ts';
 import { findCopies } from './copies/find-copies.ts';
 import { listNeededFiles } from './copies/needed-files.ts';
 import { sourcesOf } from './machine-needs.ts';
+import { checkCounts } from './checks/production-counts.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly drill: BackupDrill;
@@ -55,8 +55,6 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   // A runbook sets them itself.
   const variables = drill.runbook ? [] : stacks.flatMap((stack) => stack.variables);
   const unset = variables.filter(({ isSet }) => !isSet);
-  const volumes = targets.flatMap(({ kind, name }) => (kind === 'files' ? name : []));
-  const counts: CheckedNeed[] = [];
   const found: StoredTarget[] = [];
   const stored = targets.filter(isFromBackup).map((target) =>
     observe(`restore.${target.name}`, async () => {
@@ -65,7 +63,6 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
       const { item } = one;
       found.push(one);
       await requireDump(one);
-      counts.push(...(await checkCounts(target.name, item, volumes)));
       return [describeItem(item, options), ...describePartOf(one)].join('; ');
     }),
   );
@@ -90,12 +87,20 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
         : 'has no value: docker stack deploy would leave it empty and say nothing',
       fix: 'Add it to `env:` in the drill.',
     })),
+    ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
     ...needs.flat(),
-    ...counts,
+    ...(await checkCounts(found, request)),
     ...(await checkCopies(found, request)),
     ...checkRoom(found, request, await findRoom()),
   ];
 }
+
+const NO_BACKUP: CheckedNeed = {
+  subject: 'restore',
+  state: 'missing',
+  detail: 'no entry brings anything of a backup',
+  fix: 'Add an entry to `restore`. For a runbook, it says where the backup lies on the manager: { /srv/backup: { files: / } }.',
+};
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
   subject,
@@ -188,21 +193,6 @@ const checkBreaking = ({ name, problems }: StackFacts): CheckedNeed[] =>
       fix: USE_COMPOSE,
       isNotice: true,
     }));
-
-/** Without readable counts the drill is not compared with production. @returns nothing if the backup job writes none */
-async function checkCounts(
-  service: string,
-  item: StoredItem,
-  volumes: readonly string[],
-): Promise<CheckedNeed[]> {
-  const subject = `counts of ${service}`;
-  try {
-    const counts = await readCounts(item, { service, volumes });
-    return counts ? [{ subject, state: 'ok', detail: `${item.path}${COUNTS} can be read` }] : [];
-  } catch (error) {
-    return [{ subject, state: 'missing', detail: reasonOf(error), fix: hintOf(error) }];
-  }
-}
 
 /** Looks at the swarm file, then for what it does not have. */
 async function checkObjects({ drill, options, readExternals }: Needs): Promise<CheckedNeed[]> {

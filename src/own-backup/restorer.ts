@@ -17,7 +17,7 @@ import { onlyNamed } from './runbook/runbook-targets.ts';
 import { serveBackups, type Served } from './runbook/servers/serve.ts';
 import type { OnArtifact } from './locate/find-stored.ts';
 import { checkTyped } from './runbook/check-typed.ts';
-import { commandToStart } from './runbook/start-empty.ts';
+import { commandToStart } from './runbook/start-services.ts';
 
 export interface FoundBackup extends FoundInStores {
   /** What people bring to the manager before they follow the runbook: nothing without one. */
@@ -68,6 +68,7 @@ const byRunbook = (
   return {
     async check() {
       await commandToStart(runbook.fields, options);
+      await commandToStart(runbook.fields, options, 'starts-after');
       return [...checkTyped(runbook), ...(await checkRunbook(runbook, drill, options))];
     },
     needingValues: () => onlyNamed(stacks, drill),
@@ -85,6 +86,7 @@ const byRunbook = (
         onArtifact,
         limit: drill.rto,
         starts: await commandToStart(runbook.fields, options),
+        startsAfter: await commandToStart(runbook.fields, options, 'starts-after'),
         foreign: findForeign(runbook, drill, knownStacks),
         served: servedTo.get(session.swarm),
       });

@@ -19,9 +19,9 @@ import { daysAgo } from '../own-backup/support/shop.ts';
 
 type Tree = Readonly<Record<string, string | Buffer>>;
 
-export const LAST_NIGHT = daysAgo(0.25);
-export const FIRST_NIGHT = daysAgo(2.25);
-const NIGHTS = [FIRST_NIGHT, daysAgo(1.25), LAST_NIGHT];
+export const LAST_NIGHT = daysAgo(0.02);
+export const FIRST_NIGHT = daysAgo(2.02);
+const NIGHTS = [FIRST_NIGHT, daysAgo(1.02), LAST_NIGHT];
 
 /** What three runs of a job leave, the oldest first. */
 export const nightly = (job: (at: Date) => Tree): Tree =>

@@ -196,7 +196,7 @@ describe('the newest row', () => {
     ];
     await write('bk/shop.sql', [...lines, '-- Dump completed'].join('\n'));
     expect(await ageOf()).toEqual({
-      asked: { sql: 'select max(written) from posts', 'not-older-than': '14d' },
+      asked: { sql: 'select max(`written`) from `posts`', 'not-older-than': '14d' },
       said: expect.stringMatching(
         /without --routines and --events.*--routines --triggers --events/,
       ) as string,

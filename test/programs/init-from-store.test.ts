@@ -90,7 +90,7 @@ test('reads a directory, too, and says what it did not find', async () => {
   await write('shop.yml', SHOP.replace('POSTGRES_DB: shop', 'POSTGRES_DB: main'));
   const drill = await init('--from', 'directory:srv', '--force');
   expect(drill).toMatch(
-    /db: .*TODO-dump.*# TODO: .*: one of .*\/dumps\/(wiki|crm)-\*\.sql, .*\/dumps\/(wiki|crm)-\*\.sql/,
+    /db: .*TODO-dump.*# TODO: .*Candidates: \/dumps\/(wiki|crm)-\*\.sql \(7 kB, .*\/dumps\/(wiki|crm)-\*\.sql/,
   );
   expect(drill).toMatch(
     /uploads: .*TODO-path.*# TODO: its path in the backup: .* has no folder of that name/,

@@ -63,6 +63,8 @@ interface Layout {
   readonly volumes?: Readonly<Record<string, Files>>;
   /** Entries of `restore`; for what no drill can read, the message. */
   readonly restore: object | string;
+  /** The candidate to choose, where no name says which one is right. */
+  readonly answer?: string;
 }
 
 const UPLOADS: Files = { '1.jpg': 'x', '2026/2.jpg': 'x' };
@@ -307,8 +309,9 @@ volumes: { db: {}, uploads: {} }
     }),
     restore: {
       db: { postgres: '/default-*.psql.bin.gz' },
-      uploads: { files: '/*.tar.gz' },
+      uploads: { files: '/*.tar.gz/' },
     },
+    answer: '/*.tar.gz',
   },
   {
     tool: 'a script that only compresses, in a folder for each day',

@@ -128,6 +128,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   compose: { when: 'saturday', files: ['compose/*'], workers: 1 },
   // Restore scripts and pages in the shape of public ones, as they are and with a mistake.
   runbooks: { when: 'saturday', files: ['runbooks/*'], workers: 1 },
+  // What `init` asks and writes for runbooks and backup jobs in the shape of public ones, and whether that recovers.
+  init: { when: 'saturday', files: ['init/*'], workers: 1 },
   // An ordinary user with Docker and a registry: messages, pulls, drills, what stays.
   docker: {
     when: 'saturday',

@@ -1,7 +1,7 @@
 // swarm-drill clean --old-runs: removes the files of runs that are older than the retention time.
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { parseDuration } from '../../evidence/format/duration.ts';
+import { DURATION, parseDuration } from '../../evidence/format/duration.ts';
 import { LEDGER_HEAD_FILE } from '../../evidence/format/files.ts';
 import { type Plan, readPlan } from '../../evidence/format/plan.ts';
 import { readSigningKey } from '../../evidence/read-key.ts';
@@ -79,9 +79,6 @@ async function findLastPlan(history: History): Promise<Plan | undefined> {
 }
 
 function parseKeep(text: string): number {
-  try {
-    return parseDuration(text);
-  } catch {
-    throw usage(`expected a time to keep runs, like 400d or 52w, got "${text}"`, 'Pass e.g. --keep 400d.');
-  }
+  if (DURATION.test(text)) return parseDuration(text);
+  throw usage(`expected a time to keep runs, like 400d or 52w, got "${text}"`, 'Pass e.g. --keep 400d.');
 }

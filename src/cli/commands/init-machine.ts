@@ -5,10 +5,17 @@ import { type InitialisedProject, initMachine } from '../../own-backup/init/mach
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { audienceOf } from '../../terminal/audience.ts';
+import { checkWritten } from './init-check.ts';
 
-const HEADINGS: Readonly<Record<InitialisedProject['state'], string>> = {
+interface Checked extends Omit<InitialisedProject, 'state'> {
+  readonly state: InitialisedProject['state'] | 'not in order';
+  readonly findings: readonly string[];
+}
+
+const HEADINGS: Readonly<Record<Checked['state'], string>> = {
   ready: 'Ready',
   'needs an answer': 'Only you know these',
+  'not in order': 'Written, but the check has found something',
   'no data': 'The backup has none of their data',
   'keeps no data': 'No drill, as drills/without-drill.yml says',
   'has a drill': 'Left as they are (--force replaces them)',
@@ -22,7 +29,16 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
       `${options.counts ? '--counts' : '--name'} is for one project`,
       'Name its compose file, too.',
     );
-  const projects = await initMachine(from, options);
+  const projects: Checked[] = [];
+  for (const project of await initMachine(from, options)) {
+    const findings = (project.file && (await checkWritten(project.file))) || [];
+    const isReady = project.state === 'ready';
+    projects.push({
+      ...project,
+      findings,
+      state: isReady && findings.length > 0 ? 'not in order' : project.state,
+    });
+  }
   const lines = Object.entries(HEADINGS).flatMap(([state, heading]) => {
     const own = projects.filter((one) => one.state === state);
     return own.length === 0 ? [] : ['', `${heading}:`, ...own.flatMap(describe)];
@@ -33,8 +49,9 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
   return projects.some(({ todos }) => todos.length > 0);
 }
 
-const describe = ({ name, file = '', todos, notes }: InitialisedProject): string[] => [
+const describe = ({ name, file = '', todos, notes, findings }: Checked): string[] => [
   `  ${name}`,
   ...todos.map(({ line, where, what }) => `    ${relative(process.cwd(), file)}:${line}  ${where}: ${what}`),
   ...notes.map((note) => `    note: ${note}`),
+  ...findings.map((text) => text.replaceAll(/^/gm, '    ')),
 ];

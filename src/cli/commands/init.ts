@@ -1,5 +1,5 @@
 // swarm-drill init: from compose files to a drill of their backup.
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import type { Problem } from '../../own-backup/compose/facts.ts';
 import { initDrill, type InitOptions } from '../../own-backup/init/init.ts';
@@ -8,6 +8,10 @@ import { asReachedHere, DEFAULT_REPORTS, FILES } from '../../support/project.ts'
 import { redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
 import { initFromBackup } from './init-machine.ts';
+import { endChildrenWithThisProcess } from '../../support/program/children.ts';
+import { checkWritten } from './init-check.ts';
+import { countLinesOfDrill } from '../../own-backup/init/of-drill.ts';
+import { findAsk } from '../../terminal/ask.ts';
 
 const examples = `
 Examples:
@@ -40,18 +44,21 @@ export const initSubcommand = new Command('init')
   .addOption(redactOption())
   .addHelpText('after', examples)
   .action(async (files: string[], options: Omit<InitOptions, 'project'>) => {
+    endChildrenWithThisProcess();
+    const ask = options.counts ? undefined : findAsk();
+    const isAsInDrill = options.counts && (options.name ?? options.stack ?? options.compose) === undefined;
+    const ofDrill =
+      isAsInDrill && files[0] !== undefined && (await countLinesOfDrill(resolve(files[0]), FILES));
+    if (ofDrill) return printCounts(ofDrill);
     if (files.length === 0 && options.runbook === undefined && options.from !== undefined) {
-      const hasTodos = await initFromBackup(options.from, { project: FILES, ...options });
+      const hasTodos = await initFromBackup(options.from, { project: FILES, ask, ...options });
       return printNext(undefined, { hasTodos, env: options.env });
     }
     const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
       files,
-      {
-        project: FILES,
-        ...options,
-      },
+      { project: FILES, ask, ...options },
     );
-    if (options.counts) return console.log(counts.join('\n'));
+    if (options.counts) return printCounts(counts);
     const path = relative(process.cwd(), file);
     console.log(`wrote ${path}`);
     if (options.runbook === undefined)
@@ -72,12 +79,29 @@ export const initSubcommand = new Command('init')
       console.log(
         [
           '',
-          'To compare with production, add these lines to the job that writes the dump, after it ($dump is its path):',
+          'To compare with production, add these lines to the job that writes the dump, after it ($dump is its path; $dump_<service> that of a further server):',
           ...counts.map((line) => `  ${line}`),
         ].join('\n'),
       );
+    await printCheck(file);
     await printNext(drill, { hasTodos: todos.length > 0, env: options.env });
   });
+
+function printCounts(lines: readonly string[]): void {
+  if (lines.length > 0) console.log(lines.join('\n'));
+  else console.error('note: counts are kept beside the dump of an SQL server, and nothing here has one');
+}
+
+async function printCheck(file: string): Promise<void> {
+  const findings = await checkWritten(file);
+  if (!findings) return;
+  console.log(
+    findings.length === 0
+      ? '\nChecked the drill and its backup: nothing is missing.'
+      : '\nThe check of the drill has found:',
+  );
+  for (const text of findings) console.log(audienceOf(process.stdout).show(text).replaceAll(/^/gm, '  '));
+}
 
 /** @param drill default: all */
 async function printNext(

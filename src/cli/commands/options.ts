@@ -7,6 +7,7 @@ import { minutes, type Seconds, seconds } from '../../support/clock.ts';
 import type { Shard } from '../../runner/select/shard.ts';
 import { REDACT } from '../../terminal/audience.ts';
 import { OFFLINE } from '../../lab/named/offline.ts';
+import { parseDuration } from '../../support/duration.ts';
 
 /** @param parse returns undefined for a text that it does not expect @returns a parser that throws InvalidArgumentError then */
 const parser =
@@ -28,8 +29,8 @@ const oneOf = <T extends string>(known: readonly T[]) =>
 /** Not a number for an empty text, which `Number` takes for 0. */
 const toNumber = (text: string): number => (text.trim() === '' ? Number.NaN : Number(text));
 
-export const parseSeconds = parser('a number of seconds above 0', (text) => {
-  const value = toNumber(text);
+export const parseSeconds = parser('a number of seconds above 0, or a time like 4h', (text) => {
+  const value = parseDuration(text) ?? toNumber(text);
   return Number.isFinite(value) && value > 0 ? seconds(value) : undefined;
 });
 

@@ -18,6 +18,7 @@ import { startTypeCheck } from '../../runner/types/type-check.ts';
 import { formatFinding } from './doctor.ts';
 import { jsonOption, offlineOption, redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
+import { endChildrenWithThisProcess } from '../../support/program/children.ts';
 
 const exits = `
 Exit codes: 0 nothing is missing, 1 something is missing, 2 the files of some drills are wrong, 64 those of all are, or a usage error.`;
@@ -30,6 +31,7 @@ export const validateSubcommand = new Command('validate')
   .addOption(jsonOption('the results'))
   .addHelpText('after', exits)
   .action(async (names: string[], { json }: { readonly json?: true }) => {
+    endChildrenWithThisProcess();
     const drills = await selectDrills(names);
     using types = startTypeCheck(drills, () => undefined);
     const mistyped = types.passed.then(
@@ -65,7 +67,7 @@ export const validateSubcommand = new Command('validate')
   });
 
 /** A mistake in one drill says nothing about the others: they are checked all the same. */
-async function checkDrill({ name, plan, file, mistake }: Drill, source: ImageSource | undefined) {
+export async function checkDrill({ name, plan, file, mistake }: Drill, source: ImageSource | undefined) {
   const checked: readonly CheckedNeed[] | Error =
     mistake ?? (await checkPlan(plan, file, source).catch((error: unknown) => error as Error));
   if (checked instanceof Error) return { name, needs: [], mistake: checked };
@@ -78,7 +80,7 @@ const withLastTime = (need: CheckedNeed, last: Occurrence | undefined): CheckedN
     ? { ...need, detail: `${need.detail}; last time, it took ${formatSeconds(last.result.total ?? 0)}` }
     : need;
 
-const describeMistake = (mistake: Error): CheckedNeed => ({
+export const describeMistake = (mistake: Error): CheckedNeed => ({
   subject: 'drill',
   state: 'missing',
   detail: [reasonOf(mistake), shownOutput(mistake).replaceAll(/^(?=.)/gm, '            ')]

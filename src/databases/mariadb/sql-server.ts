@@ -4,7 +4,14 @@ import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import { usage } from '../../support/errors.ts';
 import { unescapePrinted } from '../common/row-source.ts';
 import { CATALOG_LIMITS } from '../postgres/compare/not-compared.ts';
-import type { AccountState, NamedService, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
+import type {
+  AccountState,
+  NamedService,
+  SettingInShell,
+  SqlAccount,
+  SqlClient,
+  SqlServer,
+} from '../sql-server.ts';
 import { countMariadb } from './counted.ts';
 import { loadMariadbDump } from './load-dump.ts';
 import { readMariadb, withoutPasswords } from './objects.ts';
@@ -14,8 +21,17 @@ import { clientCommand, findServer, mariadbQuery, query, SCRIPT_OPTIONS } from '
 import { SYSTEM_DATABASES } from './sql.ts';
 import { HOW_TO_LET_IN } from './logins.ts';
 
-const MYSQL_CLIENT =
-  '$(command -v mariadb || command -v mysql) -N --user=root --password="${MARIADB_ROOT_PASSWORD:-${MYSQL_ROOT_PASSWORD:-$(cat "$MARIADB_ROOT_PASSWORD_FILE$MYSQL_ROOT_PASSWORD_FILE")}}" $MARIADB_DATABASE$MYSQL_DATABASE';
+/** The first client writes the statements that the second one runs. */
+function countingClient(setting: SettingInShell): string {
+  const named = (name: string): string | undefined => setting(`MARIADB_${name}`, `MYSQL_${name}`);
+  const isRoot = named('RANDOM_ROOT_PASSWORD') === undefined;
+  const user = named(isRoot ? 'ROOT_USER' : 'USER') ?? 'root';
+  const password = named(isRoot ? 'ROOT_PASSWORD' : 'PASSWORD') ?? '';
+  const client = `$(command -v mariadb || command -v mysql) -Nr --binary-mode --default-character-set=utf8mb4 --user=${user} ${named('DATABASE') ?? ''}`;
+  // At LinuxServer.io, the local root has no password.
+  return `c() { ${client}; }; export MYSQL_PWD=${password}; c </dev/null || MYSQL_PWD=; c | c`;
+}
+
 /** A dump has routines and events only if it is told to. */
 const COUNT_PROGRAMS = Object.entries({ routines: 'routine', triggers: 'trigger', events: 'event' })
   .map(
@@ -34,12 +50,13 @@ export const MARIADB_SERVER: SqlServer = {
   ping: `mariadb-admin ${PING} || mysqladmin ${PING}`,
   howToLetIn: HOW_TO_LET_IN,
   whileRunning: { file: 'ibtmp1', name: 'MariaDB or MySQL', methods: '`mariadbDump`' },
+  inDataFolder: 'ibdata1',
   countLine: {
-    // Writes the statements that count.
+    // Root runs what this writes, so the name of a table has to stay a name.
     sql:
-      "SELECT concat('SELECT count(*), ', quote(table_name), ' FROM \\`', table_name, '\\`;') FROM information_schema.tables WHERE table_schema = database() AND table_type = 'BASE TABLE'" +
+      "SELECT concat('SELECT count(*), ', 'unhex(''', hex(table_name), ''') FROM \\`', replace(table_name, '\\`', '\\`\\`'), '\\`;') FROM information_schema.tables WHERE table_schema = database() AND table_type = 'BASE TABLE'" +
       COUNT_PROGRAMS,
-    client: `${MYSQL_CLIENT} | ${MYSQL_CLIENT}`,
+    client: countingClient,
   },
 
   findAccount,

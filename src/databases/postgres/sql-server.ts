@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { Loaded } from '../dumps.ts';
-import type { ServerRef, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
+import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { readPostgres, withoutPasswords } from './compare/read-contents.ts';
 import { countPostgres } from './counted.ts';
@@ -25,6 +25,17 @@ import { withSnapshot } from './snapshot.ts';
 const COUNT_POSTGRES =
   "SELECT (xpath('//c/text()', query_to_xml(format('SELECT count(*) AS c FROM %I.%I', schemaname, relname), false, true, '')))[1], schemaname || '.' || relname FROM pg_stat_user_tables";
 
+function countingClient(setting: SettingInShell): string {
+  const [user = 'postgres', password, database] = [
+    VARIABLES.user,
+    VARIABLES.password,
+    VARIABLES.database,
+  ].map((names) => setting(...names));
+  return [password && `PGPASSWORD=${password}`, `psql -XAtqF " " -U ${user}`, database && `-d ${database}`]
+    .filter(Boolean)
+    .join(' ');
+}
+
 export const POSTGRES_SERVER: SqlServer = {
   databaseVariables: VARIABLES.database,
   defaultDatabase: (environment) => environment['POSTGRES_USER'] ?? 'postgres',
@@ -39,7 +50,8 @@ export const POSTGRES_SERVER: SqlServer = {
     name: 'Postgres',
     methods: '`postgresBaseBackup` or `postgresDump`',
   },
-  countLine: { sql: COUNT_POSTGRES, client: 'psql -XAtqF " " -U "${POSTGRES_USER:-postgres}" $POSTGRES_DB' },
+  inDataFolder: 'global/pg_control',
+  countLine: { sql: COUNT_POSTGRES, client: countingClient },
 
   findAccount: ({ swarm, service }) => withImageAccount({ swarm, service }),
   query: async (server, sql, limit) => queryPostgres(await signIn(server), sql, limit),

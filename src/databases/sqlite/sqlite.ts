@@ -11,6 +11,7 @@ export const SQLITE = {
   kind: 'sqlite',
   isCalled: (path) => /\.(?:db|sqlite3?)$/i.test(path),
   isFile: ({ kind }) => kind === 'sqlite',
+  isDump: ({ head }) => head.toString('latin1').startsWith('PRAGMA foreign_keys=OFF;'),
   openRows: openSqliteRows,
   dumps: {
     fields: {

@@ -6,6 +6,7 @@ import { called, type FindBackups, foldersWith } from '../find-backups.ts';
 import { fileNamesIn, loadAof, loadRdb, modulesIn } from './load-rdb.ts';
 import type { Count, Database } from '../database.ts';
 import { signInToRedis } from './sign-in.ts';
+import { appendOnlyIn } from './server.ts';
 
 const COUNT_KEYS: Count = {
   // The client ends with 0 after an error of the server, too.
@@ -37,7 +38,12 @@ const DUMPS: Omit<Dumps, 'fields'> = {
   family: 'redis',
   versionIn: (head) => /(?:redis|valkey)-ver.([\d.]+)/s.exec(head.toString('latin1'))?.[1],
   isFolder: (entries) => iterate(entries).some(({ path }) => /^[^/]+\.(?:manifest|aof)$/.test(path)),
-  inVolume: { at: '/data/dump.rdb', findBackups, put },
+  inVolume: {
+    at: '/data/dump.rdb',
+    findBackups,
+    isRead: (path, command) => appendOnlyIn(command) === (path.endsWith('.rdb') ? 'no' : 'yes'),
+    put,
+  },
 };
 
 async function put(

@@ -6,11 +6,13 @@ type Rule = { readonly every: string } & ({ readonly tag: string } | { readonly 
 
 /** A whole number with a unit: minutes, hours, days or weeks. */
 export const DURATION = /^([1-9]\d*)(min|h|d|w)$/;
-const UNITS: Readonly<Record<string, number>> = { min: 60, h: 3600, d: 86_400, w: 604_800 };
+/** Also `90m`, as in a drill file. For how long evidence is kept, `12m` would be meant as months. */
+export const INTERVAL = /^([1-9]\d*)(min|m|h|d|w)$/;
+const UNITS: Readonly<Record<string, number>> = { min: 60, m: 60, h: 3600, d: 86_400, w: 604_800 };
 
 /** Returns the seconds of a duration like `26h`. @throws RangeError for another text */
 export function parseDuration(text: string): number {
-  const [, count, unit] = DURATION.exec(text) ?? [];
+  const [, count, unit] = INTERVAL.exec(text) ?? [];
   const seconds = UNITS[unit ?? ''];
   if (count === undefined || seconds === undefined)
     throw new RangeError(`expected a duration like 26h, 7d or 4w, got "${text}"`);

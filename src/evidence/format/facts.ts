@@ -7,12 +7,13 @@ import { TAGS } from '../../drill/tags.ts';
 import { OBJECT_KINDS } from '../../model/object-kind.ts';
 import { usage } from '../../support/errors.ts';
 import { readTextSync } from '../../support/read-text.ts';
-import { DURATION } from './duration.ts';
+import { DURATION, INTERVAL } from './duration.ts';
 import { parsePublicKey, type PublicKey } from './keys.ts';
 
 const text = z.string().min(1);
 const date = z.iso.date({ error: 'expected a date like 2027-06-01' }).describe('e.g. 2027-06-01');
 const LIKE = 'expected a duration like 26h, 7d or 4w';
+const interval = z.string({ error: LIKE }).regex(INTERVAL, LIKE).describe('e.g. 26h, 7d, 4w');
 const duration = z.string({ error: LIKE }).regex(DURATION, LIKE).describe('e.g. 26h, 7d, 4w');
 
 const Person = z.strictObject({
@@ -31,8 +32,8 @@ const Control = z.strictObject({
 });
 
 const Frequency = z.union([
-  z.strictObject({ tag: z.enum(TAGS), every: duration }),
-  z.strictObject({ drill: text, every: duration }),
+  z.strictObject({ tag: z.enum(TAGS), every: interval }),
+  z.strictObject({ drill: text, every: interval }),
 ]);
 export type Frequency = z.infer<typeof Frequency>;
 

@@ -1,6 +1,5 @@
 // Compares what came back with the backups before, and with production where its backup job wrote down what there was.
 import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
-import { readCounts } from '../../contents/counts-file.ts';
 import { changeOf, findGone, reasonToRemove } from '../../contents/gone.ts';
 import { listChanges, observeChanges } from '../../contents/judge.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../../contents/remembered.ts';
@@ -16,6 +15,7 @@ import type { StoredTarget } from '../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
 import type { RestoredStacks } from './restored.ts';
+import { readCountsOf } from './production-counts.ts';
 
 export interface Memory {
   readonly drillFile: string;
@@ -55,7 +55,7 @@ async function compareAll(
   const accept = (thing: string): string => acceptCommand(drill, thing, reports);
   const known = withoutOtherTops(file === undefined ? {} : await readContents(file), restored.found.stored);
   const accepted = await readAccepted(drillFile);
-  const production = await readProduction(restored.found.stored);
+  const production = await readProduction(restored);
   const observations = new Map<string, Observation>();
   const added: Record<string, readonly Contents[]> = {};
   for (const night of await countNights(restored, known, { accepted, spare })) {
@@ -139,14 +139,20 @@ function withoutRepeats(all: readonly Contents[], now: Contents): Contents[] {
 }
 
 /** Reads what the backup jobs counted, by service and volume, and what is wrong with a file of counts, by the service of its dump. */
-async function readProduction(stored: readonly StoredTarget[]) {
-  const volumes = stored.flatMap(({ target }) => (target.kind === 'files' ? target.name : []));
+async function readProduction({ found, session }: RestoredStacks) {
+  const targets = found.stored.map(({ target }) => target);
   const counted: Record<string, Counted> = {};
   const problems = new Map<string, string>();
-  for (const { target, item } of stored)
-    await readCounts(item, { service: target.name, volumes }).then(
-      (counts) => Object.assign(counted, counts),
-      (error: unknown) => problems.set(target.name, `not compared with production: ${reasonOf(error)}`),
-    );
+  for (const one of found.stored) {
+    const note = (reason: string): unknown =>
+      problems.set(one.target.name, `not compared with production: ${reason}`);
+    try {
+      const counts = await readCountsOf(one, { targets, stacks: session.stacks });
+      Object.assign(counted, counts?.counted);
+      if (counts?.problem !== undefined) note(counts.problem);
+    } catch (error) {
+      note(reasonOf(error));
+    }
+  }
   return { counted, problems };
 }

@@ -8,7 +8,7 @@ const TOOLS = new RegExp(
   String.raw`\b(${programsOfAll('dumpers', 'copiers')}|restic|borg(?:matic)?|rclone|duplicity|kopia|rdiff-backup)\b`,
 );
 const BACKUP_IMAGES =
-  /(?:^|[-_])(?:backups?|dump|restic\w*|rest-server|autorestic|resticker|borg\w*|duplicati|duplicity|kopia)(?:[-_]|$)/;
+  /(?:^|[-_])(?:backups?|dump|restic\w*|rest-server|autorestic|backrest|zerobyte|resticker|borg\w*|duplicati|duplicity|kopia)(?:[-_]|$)/;
 const VARIABLES = /^(?:RESTIC_REPOSITORY|BORG_REPO|BACKUP_CRON|BACKUP_CRON_EXPRESSION)/;
 const SCHEDULERS = /^(?:swarm-cronjob|ofelia|swarm-scheduler)$/;
 

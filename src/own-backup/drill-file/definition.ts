@@ -3,7 +3,8 @@ import { z } from 'zod';
 import type { PartSize } from '../../contents/parts/choose.ts';
 import { type DumpFields, DUMPS, PHYSICAL_TOOLS, type PhysicalFields } from '../../databases/all.ts';
 import { StoreSource } from '../../store/kinds.ts';
-import { type Seconds, seconds } from '../../support/clock.ts';
+import type { Seconds } from '../../support/clock.ts';
+import { parseDuration } from '../../support/duration.ts';
 import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
 import { Headers } from './headers.ts';
@@ -16,19 +17,6 @@ const command = z.union([text, z.array(z.string()).min(1)]);
 
 /** Swarm allows no other characters in the names of services, which begin with that of their stack. */
 export const isStackName = (name: string): boolean => /^[a-z0-9][a-z0-9_-]*$/i.test(name);
-
-const UNITS = { s: 1, m: 60, min: 60, h: 3600, d: 86_400, w: 604_800 } as const;
-const PART = /(\d+(?:\.\d+)?)\s*(min|[smhdw])\s*/gi;
-
-/** Reads `26h`, `90 s` or `1d 12h`; undefined for anything else. */
-export function parseDuration(text: string): Seconds | undefined {
-  const parts = [...text.trim().matchAll(PART)];
-  if (parts.length === 0 || text.trim().replaceAll(PART, '') !== '') return undefined;
-  const sizes = parts.map(
-    ([, number, unit = '']) => Number(number) * UNITS[unit.toLowerCase() as keyof typeof UNITS],
-  );
-  return seconds(sizes.reduce((sum, size) => sum + size, 0));
-}
 
 const Duration = z
   .union([z.number().positive(), text])
@@ -209,6 +197,10 @@ const RunbookEntry = z.strictObject({
     .union([z.boolean(), text])
     .optional()
     .describe('the services run, without data, before the runbook begins; or the command that starts them'),
+  'starts-after': z
+    .union([z.boolean(), text])
+    .optional()
+    .describe('people start the services when the runbook has ended; or the command that starts them'),
   packages: z
     .array(text.regex(/^[a-z0-9][a-z0-9+.-]+$/, 'expected the name of a Debian package'))
     .optional()

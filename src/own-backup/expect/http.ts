@@ -48,10 +48,9 @@ async function runNextTo(
 ): Promise<string> {
   const { node, id } = await swarm.taskContainer(endpoint.service.fullName);
   const network = endpoint.isPublished ? 'host' : (`container:${id}` as const);
-  const address =
-    endpoint.isPublished && endpoint.service.inProject
-      ? addressOfPort(await node.engine.containers.inspect(id), endpoint.port)
-      : LOCAL;
+  const address = endpoint.isPublished
+    ? addressOfPort(await node.engine.containers.inspect(id), endpoint.port)
+    : LOCAL;
   const ended = await outputOf(
     await node.startTool({ argv: ['python3', '-c', ...argv, address], network, input }),
   );
@@ -63,7 +62,7 @@ async function runNextTo(
 
 const LOCAL = '127.0.0.1';
 
-/** On a real machine, a project may publish a port on one address only. */
+/** On a real machine and with a runbook, a project may publish a port on one address only. */
 function addressOfPort({ NetworkSettings }: ContainerInspection, port: number): string {
   const bindings = Object.values(NetworkSettings.Ports ?? {}).flatMap((all) => all ?? []);
   const { HostIp = '' } = bindings.find(({ HostPort }) => Number(HostPort) === port) ?? {};

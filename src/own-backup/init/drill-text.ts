@@ -1,6 +1,8 @@
 // Writes a proposed drill file line by line, with a mark where only the user knows the value.
 import { yamlLine } from '../../support/yaml.ts';
 import { withReadableEntries } from '../compose/own-words.ts';
+import { isFields } from '../compose/raw.ts';
+import { type Choice, type Choices, describeQuestion, type Question } from './choices.ts';
 
 /** A line of the drill file: a field, or an entry of one. */
 export interface Entry {
@@ -8,7 +10,7 @@ export interface Entry {
   readonly name?: string;
   readonly value: unknown;
   /** What only the user knows. The value has a placeholder then, which a drill refuses. */
-  readonly todo?: string | undefined;
+  readonly todo?: string | Question | readonly (string | Question | undefined)[] | undefined;
   /** A line above it. */
   readonly comment?: string | undefined;
   /** Of an entry of `restore`: how many objects its backup lists. */
@@ -22,22 +24,63 @@ export interface Todo {
   readonly what: string;
 }
 
+/** Names in a backup may have line ends, which would end a comment, and the codes of a terminal. */
+export const inOneLine = (text: string): string => text.replaceAll(/[\p{Cc}\u2028\u2029]/gu, '?');
+
+const PLACEHOLDER = /\bTODO-[a-z-]+/g;
+
 export class DrillText {
   readonly todos: Todo[] = [];
+  /** Those that are open, in the order of their lines. */
+  readonly questions: Question[] = [];
   readonly #lines: string[];
+  readonly #choices: Choices;
 
-  constructor(title: string) {
-    this.#lines = [`# ${title}`];
+  constructor(title: string, choices: Choices) {
+    this.#lines = [`# ${inOneLine(title)}`];
+    this.#choices = choices;
   }
 
-  add({ name, value, todo, comment }: Entry, parent?: string): void {
-    if (comment !== undefined) this.#lines.push(`${parent === undefined ? '' : '  '}# ${comment}`);
-    const line = yamlLine(name === undefined ? [value] : { [name]: value });
-    this.#lines.push(
-      `${parent === undefined ? '' : '  '}${line}${todo === undefined ? '' : ` # TODO: ${todo}`}`,
+  add(entry: Entry, parent?: string): void {
+    const indent = parent === undefined ? '' : '  ';
+    const where = [parent, entry.name].filter((one) => one !== undefined).join('.');
+    const { name, value, todo, comment } = this.#withAnswers(entry, where);
+    const open = [todo].flat().filter((one) => one !== undefined);
+    this.questions.push(...open.filter((one) => typeof one !== 'string'));
+    const what = inOneLine(
+      [...new Set(open.map((one) => (typeof one === 'string' ? one : describeQuestion(one))))].join('; '),
     );
-    const where = withReadableEntries([parent, name].filter((one) => one !== undefined).join('.'));
-    if (todo !== undefined) this.todos.push({ line: this.#lines.length, where, what: todo });
+    if (comment !== undefined) this.#lines.push(`${indent}# ${inOneLine(comment)}`);
+    const line = yamlLine(name === undefined ? [value] : { [name]: value });
+    this.#lines.push(`${indent}${line}${what && ` # TODO: ${what}`}`);
+    if (what) this.todos.push({ line: this.#lines.length, where: withReadableEntries(where), what });
+  }
+
+  /** Where `todo` is only a text, each placeholder of the line is a question without candidates. */
+  #withAnswers(entry: Entry, where: string): Entry {
+    const { name, todo: what } = entry;
+    if (typeof what !== 'string') return entry;
+    const asked: Choice[] = [];
+    const fill = (text: string, field: string): string =>
+      text.replaceAll(PLACEHOLDER, (placeholder) => {
+        const about = text === placeholder ? field : `${field} (${placeholder} in ${text})`;
+        const choice = this.#choices.choose({ about, what, placeholder });
+        asked.push(choice);
+        return choice.value;
+      });
+    const fillAll = (value: unknown, field: string): unknown => {
+      if (Array.isArray(value)) return value.map((one, index) => fillAll(one, `${field}.${index + 1}`));
+      if (!isFields(value)) return typeof value === 'string' ? fill(value, field) : value;
+      return Object.fromEntries(
+        Object.entries(value).map(([key, one]) => [fill(key, field), fillAll(one, `${field}.${key}`)]),
+      );
+    };
+    const filled = {
+      ...entry,
+      ...(name !== undefined && { name: fill(name, `the name of ${where}`) }),
+      value: fillAll(entry.value, where),
+    };
+    return asked.length === 0 ? entry : { ...filled, todo: asked.map(({ todo }) => todo) };
   }
 
   /** Adds a line as a comment. */

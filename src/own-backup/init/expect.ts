@@ -1,19 +1,27 @@
 // Proposes expectations: rows, pages and files that only the backup has, and ports that answer.
+import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { addressOf, mostTelling, proposeQuestion, proposeCount } from '../expect/proposal.ts';
 import { fullPath, usersOf } from '../places/lookup.ts';
 import { primariesOf } from '../locate/search/dump-jobs.ts';
-import type { Sources } from '../locate/search/sources.ts';
+import type { FoundDump, Sources } from '../locate/search/sources.ts';
 import { DAY_MS } from '../locate/search/newest-row.ts';
 import { isCountable, runsSql } from '../../databases/recognise.ts';
 import { isForTool } from '../drill-file/load-target.ts';
 import type { RestoreEntry } from '../drill-file/definition.ts';
 import type { Entry } from './drill-text.ts';
+import { comesAndGoes } from '../locate/search/comes-and-goes.ts';
+import type { CountedTable } from '../locate/search/read-dump.ts';
+import type { Choices } from './choices.ts';
+import { filesOfRows, findMissedFiles, findMissedTable } from './missed.ts';
+import { dumpOf } from './restore-entries.ts';
+import { findKept } from '../places/kept.ts';
 
 export function proposeExpectations(
   stack: StackFacts,
   restored: readonly Entry[],
   sources: Sources,
+  choices: Choices,
 ): Entry[] {
   const byTool = stack.services.flatMap((service) => {
     const entry = restored.find(({ name }) => name === service.name || name === service.fullName);
@@ -32,45 +40,73 @@ export function proposeExpectations(
     .filter((service) => !runsSql(service))
     .map((service) => proposeCount(service, 1));
   const servers = primariesOf(stack).filter(
-    (server) => isLoaded(server.name, restored) && !byTool.some(({ service }) => service === server),
+    (server) => isLoaded(server, restored, stack) && !byTool.some(({ service }) => service === server),
   );
   const isOneOfSeveral = servers.length + byTool.filter(({ service }) => runsSql(service)).length > 1;
-  const rows = servers.map((server): Entry => {
-    const { largest, tables = [] } = sources.dumpOf(server) ?? {};
-    const service = isOneOfSeveral && { in: server.name };
-    if (largest) {
-      const { name, rows: count, database } = largest;
-      const other = database !== undefined &&
-        !Object.values(server.environment).includes(database) && { database };
-      return {
-        value: { sql: `select count(*) from ${name}`, ...service, ...other, 'at-least': mostOf(count) },
-      };
-    }
-    const known = tables.length === 0 ? '' : `: ${tables.slice(0, 12).join(', ')}`;
-    return {
-      value: { sql: 'select count(*) from TODO-table', ...service, 'at-least': 1 },
-      todo: `a table, and its minimum number of rows${known}`,
-    };
+  const folders = restored.flatMap(({ name = '', value }) => {
+    const { files: folder } = value as { readonly files?: string };
+    return folder === undefined || serverAt(name, stack) || comesAndGoes(posix.basename(name))
+      ? []
+      : { name, paths: sources.filesIn?.(folder) ?? [] };
   });
-  const folders = restored.flatMap(({ name = '', value }) =>
-    'files' in (value as object) ? [{ name, value }] : [],
-  );
-  const files = folders.flatMap(({ name, value }): Entry[] => {
-    const found = sources.filesIn?.((value as { files: string }).files);
+  const filesOf = filesOfRows(folders.flatMap(({ paths }) => paths));
+  const dumps = servers.map((server) => ({ server, isOneOfSeveral, dump: dumpOf(server, sources, choices) }));
+  const rows = dumps.map((one) => askForRows(one, findMissedTable(one.dump?.tables ?? [], filesOf), choices));
+  const named = new Set(dumps.flatMap(({ dump }) => dump?.tables ?? []).flatMap(filesOf));
+  const files = folders.flatMap(({ name, paths }): Entry[] => {
+    const found = findMissedFiles(paths, named);
     return found ? [{ value: { files: `${name}/${found.pattern}`, 'at-least': mostOf(found.count) } }] : [];
   });
   const ports = new Map(stack.services.flatMap(portOf));
   const asked = rows.length + counts.length + keys.length === 0 ? askForFiles(stack, restored) : [];
-  const ages = servers.flatMap((server) => askForAge(server, sources, isOneOfSeveral));
+  const ages = dumps.flatMap(askForAge);
   return [...rows, ...ages, ...counts, ...keys, ...asked, ...ports.values(), ...files];
+}
+
+interface Loaded {
+  readonly server: ServiceFacts;
+  readonly dump: FoundDump | undefined;
+  readonly isOneOfSeveral: boolean;
+}
+
+/** Returns the fields that say where a statement is asked, as far as they are needed. */
+const whereToAsk = ({ server, isOneOfSeveral }: Loaded, database: string | undefined): object => ({
+  ...(isOneOfSeveral && { in: server.name }),
+  ...(database !== undefined && !Object.values(server.environment).includes(database) && { database }),
+});
+
+function askForRows(loaded: Loaded, missed: CountedTable | undefined, choices: Choices): Entry {
+  const { tables = [] } = loaded.dump ?? {};
+  const { value, todo } = choices.choose(
+    {
+      about: `expect.sql in ${loaded.server.name}`,
+      what: 'a table whose rows people would miss',
+      placeholder: 'TODO-table',
+    },
+    {
+      fitting: (missed ? [missed] : tables.filter(({ name }) => !comesAndGoes(name))).map(({ name }) => ({
+        value: name,
+      })),
+      others: tables.map(({ name }) => ({ value: name })),
+    },
+  );
+  const { database, rows = 0 } = missed ?? tables.find(({ name }) => name === value) ?? {};
+  return {
+    value: {
+      sql: `select count(*) from ${value}`,
+      ...whereToAsk(loaded, database),
+      'at-least': mostOf(rows),
+    },
+    todo,
+  };
 }
 
 /** A long weekend. */
 const QUIET_DAYS = 4;
 
 /** The date of a dump says nothing about its rows: it may be of a replica that has stopped. */
-function askForAge(server: ServiceFacts, sources: Sources, isOneOfSeveral: boolean): Entry[] {
-  const { times = [] } = sources.dumpOf(server) ?? {};
+function askForAge(loaded: Loaded): Entry[] {
+  const { times = [] } = loaded.dump ?? {};
   const [first] = times;
   if (!first) return [];
   const each = times.slice(0, ASKED_TABLES).map(({ table, column }) => `select max(${column}) from ${table}`);
@@ -78,9 +114,7 @@ function askForAge(server: ServiceFacts, sources: Sources, isOneOfSeveral: boole
   const { database, lastDay, pause } = first;
   const days = lastDay === undefined ? 2 * QUIET_DAYS : Math.max(QUIET_DAYS, 2 * pause);
   const age = Math.floor(Date.now() / DAY_MS) - (lastDay ?? Infinity);
-  const other = database !== undefined &&
-    !Object.values(server.environment).includes(database) && { database };
-  const value = { sql, ...(isOneOfSeveral && { in: server.name }), ...other, 'not-older-than': `${days}d` };
+  const value = { sql, ...whereToAsk(loaded, database), 'not-older-than': `${days}d` };
   const todo = `its newest row is ${age} days old: is the dump of a replica that has stopped? If nobody has written since, remove this line`;
   return [{ value, ...(age > days && { todo }) }];
 }
@@ -100,8 +134,17 @@ function askForFiles(stack: StackFacts, restored: readonly Entry[]): Entry[] {
   return service ? [proposeQuestion(service)] : [];
 }
 
-const isLoaded = (server: string, restored: readonly Entry[]): boolean =>
-  restored.some(({ name, value }) => name === server && !('empty' in (value as object)));
+/** Returns the server that has its own files in the place with this name. */
+const serverAt = (name: string, stack: StackFacts): ServiceFacts | undefined =>
+  findKept(stack).find((place) => place.name === fullPath(name, stack))?.server;
+
+/** From a dump, or as a copy of its files. */
+const isLoaded = (server: ServiceFacts, restored: readonly Entry[], stack: StackFacts): boolean =>
+  restored.some(({ name = '', value }) =>
+    'files' in (value as object)
+      ? serverAt(name, stack) === server
+      : name === server.name && !('empty' in (value as object)),
+  );
 
 /** Nine tenths, in round numbers: a shop may lose some from one day to the next. */
 function mostOf(count: number): number {

@@ -5,18 +5,20 @@ import { basename, dirname, join, posix, relative, resolve } from 'node:path';
 import { readText } from '../../support/read-text.ts';
 import { isWithin } from '../places/project.ts';
 import { OF_EACH_HOST } from '../runbook/foreign.ts';
-import { readRunbook, type Runbook, findCommandBlocks } from '../runbook/read-runbook.ts';
+import type { Runbook } from '../runbook/read-runbook.ts';
 import { findStartFolder, foldersUpTo, USUAL_COMPOSE_FILES as USUAL } from '../runbook/start-folder.ts';
-import { findNeedOfRunning, findRestoreSections } from '../runbook/typed.ts';
-import { readScript, type ScriptFacts } from './read-script.ts';
+import type { Choice, Choices, Question } from './choices.ts';
+import { chooseCommands, type Chosen } from './page-entries.ts';
+import { isBackup, readScript, type ScriptFacts } from './read-script.ts';
 import { OWN_FOLDER } from './known-values.ts';
 
-export interface FoundRunbook {
+export interface FoundRunbook extends Chosen {
   /** Absolute path. */
   readonly file: string;
-  readonly runbook: Runbook;
-  /** The part that restores, of a page that has others, too. */
-  readonly section: string | undefined;
+  /** With the scripts of the project that it sources or calls. */
+  readonly whole: Pick<Runbook, 'script'>;
+  /** Set while nobody has said which compose file it works on. */
+  readonly whichFile: Question | undefined;
   readonly script: ScriptFacts;
   /** The first stack that it deploys. */
   readonly stack: string | undefined;
@@ -32,19 +34,21 @@ export interface FoundRunbook {
 export async function findRunbook(
   file: string,
   project: string,
-  given: readonly string[] = [],
+  given: readonly string[],
+  choices: Choices,
 ): Promise<FoundRunbook> {
   const [name, text] = [basename(file), await readText(file)];
-  const section = chooseSection(name, text);
-  const runbook = readRunbook(name, text, { section });
+  const { runbook, entries, questions } = chooseCommands(name, text, choices);
   const files = await listProject(project);
   const start = findStartFolder(runbook.script, foldersUpTo(dirname(file), project)) ?? project;
   const whole = await withSourced(runbook.script, start);
   const read = readScript(whole, posix.join(OWN_FOLDER, relative(dirname(file), start)));
-  const { script, place, composeFiles } = placeBesideScript(read, file, project);
+  const { script, place, composeFiles } = placeBesideScript(read, { file, start }, project);
   const others: string[] = [];
   const ofStacks = Object.values(script.stacks).flat();
   const isPlaced = (path: string): boolean => Object.keys(place).some((one) => isWithin(path, one));
+  const isOfProject = (path: string): boolean =>
+    Object.keys(place).some((one) => isWithin(path, one) && !isBackup(posix.relative(one, path)));
   /** A compose file has its settings beside it. */
   const placeFolder = (path: string, found: string): void => {
     place[posix.dirname(path)] = dirname(found);
@@ -55,7 +59,7 @@ export async function findRunbook(
     if (found !== undefined && !isPlaced(path)) placeFolder(path, found);
   }
   for (const path of script.reads) {
-    if (isOfEachHost(path) || (isPlaced(path) && !isBackup(path))) continue;
+    if (isOfEachHost(path) || isOfProject(path)) continue;
     const found = isBackup(path) ? undefined : findLike(path, files, file);
     const usual = USUAL.map((one) => findLike(`${path}/${one}`, files, file)).find(Boolean);
     if (found !== undefined && /\.ya?ml$/.test(found) && script.composes) placeFolder(path, found);
@@ -65,43 +69,66 @@ export async function findRunbook(
       placeFolder(`${path}/${basename(usual)}`, usual);
     else others.push(path);
   }
-  // A runbook that expects its services to run may name no compose file.
-  const [named] = given;
-  if (named !== undefined && composeFiles.length === 0 && findNeedOfRunning(runbook) !== undefined) {
-    if (!Object.values(place).some((from) => isWithin(named, from)))
-      place[`/opt/${basename(dirname(named))}`] = dirname(named);
-    composeFiles.push(...given);
+  // A runbook that does not start its services may name no compose file.
+  const chosen =
+    composeFiles.length + given.length === 0 ? await chooseComposeFile(files, project, choices) : undefined;
+  const named = chosen && !chosen.todo ? [resolve(project, chosen.value)] : given;
+  if (named[0] !== undefined && composeFiles.length === 0) {
+    const folder = dirname(named[0]);
+    if (!Object.values(place).some((from) => isWithin(folder, from)))
+      place[`/opt/${basename(folder)}`] = folder;
+    composeFiles.push(...named);
   }
   return {
     file,
     runbook,
-    section,
+    entries,
+    questions: chosen?.todo ? [...questions, chosen.todo] : questions,
+    whichFile: chosen?.todo,
+    whole: { script: whole },
     script,
     place,
     composeFiles,
-    stack: Object.keys(script.stacks)[0],
-    others: others.filter((path) => isBackup(path) || !isPlaced(path)),
+    stack:
+      Object.keys(script.stacks)[0] ??
+      /\bservice\s+(?:scale|update)\s.*?(?<=[\s"'])([a-z][a-z\d-]*)_\w/.exec(whole)?.[1],
+    others: others.filter((path) => !isOfProject(path)),
   };
 }
 
-/** Returns the script with the text of each file of the project that it sources. @param depth a file may source itself */
+/** Returns the script with the text of each file of the project that it sources or calls. @param depth a file may source itself */
 async function withSourced(script: string, folder: string, depth = 3): Promise<string> {
+  let here = folder;
   const lines = script.split('\n').map(async (line) => {
-    const [, path] = /^\s*(?:source|\.)\s+["']?([\w.][\w./-]*\.(?:ba)?sh)\b/.exec(line) ?? [];
-    if (path === undefined || depth === 0 || !existsSync(join(folder, path))) return line;
-    return withSourced(await readText(join(folder, path)), folder, depth - 1);
+    here = join(here, /^\s*cd\s+([\w.][\w./-]*)\s*$/.exec(line)?.[1] ?? '');
+    const from = here;
+    const [, path] =
+      /^\s*(?:(?:source|\.|sudo|(?:ba)?sh)\s+)*["']?([\w.][\w./-]*\.(?:ba)?sh)\b/.exec(line) ?? [];
+    if (path === undefined || depth === 0 || !existsSync(join(from, path))) return line;
+    return `${line}\n${await withSourced(await readText(join(from, path)), from, depth - 1)}`;
   });
   return (await Promise.all(lines)).join('\n');
 }
 
-/** In a section, blocks without a language run, too. */
-function chooseSection(name: string, text: string): string | undefined {
-  const { lines, skipped = [] } = readRunbook(name, text);
-  const [first, ...others] = skipped.length > 0 ? findCommandBlocks(name, lines) : [];
-  const ofAll = first?.headings.findLast((heading) =>
-    others.every(({ headings }) => headings.includes(heading)),
+/** @returns undefined if the project has none */
+async function chooseComposeFile(
+  files: readonly string[],
+  project: string,
+  choices: Choices,
+): Promise<Choice | undefined> {
+  const fitting = [];
+  for (const file of files.filter((one) => /(?<!\.override)\.ya?ml$/.test(one)))
+    if (/^services:/m.test(await readText(file).catch(() => '')))
+      fitting.push({ value: relative(project, file) });
+  if (fitting.length === 0) return undefined;
+  return choices.choose(
+    {
+      about: 'compose',
+      what: 'the compose file of the services that the runbook restores: name it after `init`',
+      placeholder: 'TODO-file',
+    },
+    { fitting },
   );
-  return findRestoreSections(name, lines)[0] ?? ofAll;
 }
 
 /** People bring files with settings and passwords to /etc, too. */
@@ -110,11 +137,15 @@ const isOfEachHost = (path: string): boolean =>
   !/^\/etc\/.*(?:\.env$|restic|borg|rclone|backup)/i.test(path);
 
 /** A script that looks beside itself needs its project around it. Returns its facts with the paths that this has on the manager. */
-function placeBesideScript(read: ScriptFacts, file: string, project: string) {
+function placeBesideScript(
+  read: ScriptFacts,
+  { file, start }: Readonly<Record<'file' | 'start', string>>,
+  project: string,
+) {
   const isBeside = (path: string): boolean =>
     path.startsWith(OWN_FOLDER.slice(0, OWN_FOLDER.indexOf('/', 1)));
   const here = (path: string): string => resolve(dirname(file), posix.relative(OWN_FOLDER, path));
-  const beside = [...read.reads, ...read.projects].filter(isBeside).map(here);
+  const beside = [start, ...[...read.reads, ...read.projects.flat()].filter(isBeside).map(here)];
   // The smallest folder that has all of it.
   let folder = dirname(file);
   while (folder !== project && isWithin(folder, project) && !beside.every((path) => isWithin(path, folder)))
@@ -122,13 +153,20 @@ function placeBesideScript(read: ScriptFacts, file: string, project: string) {
   const root = `/opt/${basename(folder)}`;
   const there = (path: string): string =>
     isBeside(path) ? posix.join(root, relative(folder, here(path))) : path;
-  const started = [...read.projects, ...Object.values(read.stacks).flat()].filter(isBeside).map(here);
-  const composeFiles = started.flatMap(
-    (path) =>
-      (/\.ya?ml$/.test(path) ? [path] : USUAL.map((one) => join(path, one))).find((one) => existsSync(one)) ??
-      [],
-  );
-  const isNeeded = composeFiles.length > 0 || read.reads.some(isBeside);
+  const existing = (paths: readonly string[]): string[] =>
+    paths
+      .filter(isBeside)
+      .map(here)
+      .flatMap(
+        (path) =>
+          (/\.ya?ml$/.test(path) ? [path] : USUAL.map((one) => join(path, one))).find((one) =>
+            existsSync(one),
+          ) ?? [],
+      );
+  // The files of two commands are not merged.
+  const composeFiles =
+    [...read.projects, ...Object.values(read.stacks)].map(existing).find(({ length }) => length > 0) ?? [];
+  const isNeeded = composeFiles.length > 0 || start !== dirname(file) || read.reads.some(isBeside);
   const stacks = Object.entries(read.stacks).map(([name, paths]) => [name, paths.map(there)] as const);
   return {
     script: { ...read, reads: read.reads.map(there), stacks: Object.fromEntries(stacks) },
@@ -137,11 +175,6 @@ function placeBesideScript(read: ScriptFacts, file: string, project: string) {
   };
 }
 
-const SETTINGS = /\.(?:env|ya?ml|conf|ini|json|sh|toml)$/i;
-const DATA =
-  /backup|dump|restic|borg|archive|snapshot|\.(?:sql|ldif|rdb|db|tar|tgz|gz|zst|bz2|xz|zip|age|gpg)$/i;
-/** Whether the backup has it, and not the project. */
-export const isBackup = (path: string): boolean => DATA.test(path) && !SETTINGS.test(path);
 /** Returns the file whose path ends most like this one; of several, the one nearest to the runbook. */
 function findLike(path: string, files: readonly string[], runbook: string): string | undefined {
   const words = path.split('/').toReversed();

@@ -12,6 +12,7 @@ import { proposeRunbookDrill } from './runbook.ts';
 import { findSource } from './source.ts';
 import { lookInto } from '../locate/search/look-into.ts';
 import { readSubject } from './read-subject.ts';
+import { type Ask, Choices } from './choices.ts';
 
 export interface InitOptions {
   /** The project's directory: the drill is written to its `drills/`. */
@@ -31,6 +32,8 @@ export interface InitOptions {
   readonly env?: string | undefined;
   /** The script or page that people follow: the drill does the same. */
   readonly runbook?: string | undefined;
+  /** Default: each question becomes a TODO. */
+  readonly ask?: Ask | undefined;
 }
 
 /** @throws DrillError `usage` for a file that can't be read, and for a drill that exists */
@@ -39,8 +42,12 @@ export async function initDrill(
   { project, name, force = false, counts: countsOnly = false, from, env, ...options }: InitOptions,
 ) {
   const given = files.map((file) => resolve(file));
+  const choices = new Choices(options.ask);
+  const { runbook: followed } = options;
   const runbook =
-    options.runbook === undefined ? undefined : await findRunbook(resolve(options.runbook), project, given);
+    followed === undefined
+      ? undefined
+      : await choices.settle(() => findRunbook(resolve(followed), project, given, choices));
   const paths = given.length > 0 ? given : (runbook?.composeFiles ?? []);
   const [first = runbook?.file ?? ''] = paths;
   if (paths.length === 0 && !runbook)
@@ -53,7 +60,7 @@ export async function initDrill(
     throw usage(`--name ${guessed}: no name of a stack`, 'Use letters, digits, - and _.');
   const isProject =
     options.compose === true || (runbook?.script.composes === true && runbook.stack === undefined);
-  const isStack = options.stack === true || runbook !== undefined;
+  const isStack = options.stack === true || runbook?.stack !== undefined || paths.length === 0;
   const kind = isProject && paths.length > 0 ? 'project' : isStack ? 'stack' : undefined;
   const { stack, variables, envFile, objection } = await readSubject(paths, {
     kind,
@@ -73,23 +80,36 @@ export async function initDrill(
   const fromDrill = (path: string): string => relative(dirname(file), path);
   const source = from === undefined ? undefined : findSource(from, env, dirname(file));
   const stored = source && (await lookInto(source, dirname(file), stack));
-  const { text, todos, restored, counts, ...proposed } = runbook
-    ? await proposeRunbookDrill(runbook, stack, {
-        // `docker compose` gives its projects other names: the drill asks what runs.
-        files: runbook.script.composes ? [] : paths.map(fromDrill),
-        envFile: envFile && fromDrill(envFile),
-        variables,
-        stored,
-        base: dirname(file),
-      })
-    : await proposeDrill(stack, {
-        files: paths.map(fromDrill),
-        envFile: envFile && fromDrill(envFile),
-        variables,
-        stored,
-        isNamed: name !== undefined,
-        mayBeProject: kind === undefined,
-      });
+  const { text, todos, restored, counts, notes } = runbook
+    ? await choices.settle(() =>
+        proposeRunbookDrill(
+          runbook,
+          stack,
+          {
+            // `docker compose` gives its projects other names: the drill asks what runs.
+            files: runbook.script.composes ? [] : paths.map(fromDrill),
+            envFile: envFile && fromDrill(envFile),
+            variables,
+            stored,
+            base: dirname(file),
+          },
+          choices,
+        ),
+      )
+    : await choices.settle(() =>
+        proposeDrill(
+          stack,
+          {
+            files: paths.map(fromDrill),
+            envFile: envFile && fromDrill(envFile),
+            variables,
+            stored,
+            isNamed: name !== undefined,
+            mayBeProject: kind === undefined,
+          },
+          choices,
+        ),
+      );
   if (!countsOnly) {
     await mkdir(dirname(file), { recursive: true });
     await writeAtomically(file, text);
@@ -106,7 +126,7 @@ export async function initDrill(
     /** The stack has no data to restore. */
     isEmpty: restored === 0,
     counts,
-    notes: 'notes' in proposed ? (proposed.notes as readonly string[]) : [],
+    notes,
   };
 }
 

@@ -18,16 +18,16 @@ const ASSIGNMENT =
 
 /** @param commands one for each line */
 export function withKnownValues(commands: readonly string[]): string[] {
-  const values = new Map<string, string>();
+  const values = new Map([['HOME', '/root']]);
   return commands.map((command) => {
     const filled = command
       .replaceAll(DIRNAME, OWN_FOLDER)
+      .replaceAll(/(?<=^|[\s=<])~(?=\/)/g, '/root')
       .replaceAll(
         /\$\{(\w+)(?::?[-=]"?([^{}"]*)"?|:?\?[^{}]*)?\}|\$(\w+)/g,
         (all, braced?: string, fallback?: string, bare?: string) => {
           const name = braced ?? bare ?? '';
-          // An argument is what people type.
-          return values.get(name) ?? (fallback && !/^\d/.test(name) ? fallback : all);
+          return values.get(name) ?? (fallback || all);
         },
       )
       .replaceAll(PARENT, '$1/..')

@@ -10,6 +10,8 @@ import { proposeExpectations } from './expect.ts';
 import { proposeRestore } from './restore-entries.ts';
 import { noteGaps } from './gaps.ts';
 import { proposeAllow } from './allow-entries.ts';
+import { findData } from '../places/data.ts';
+import { Choices } from './choices.ts';
 
 const OTHER_STACK = 'TODO-stack';
 const OTHER_VOLUME = 'TODO-volume';
@@ -31,17 +33,17 @@ interface ProposeOptions {
   readonly folder?: string | undefined;
 }
 
-export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
+export async function proposeDrill(stack: StackFacts, options: ProposeOptions, choices = new Choices()) {
   const { files, envFile, variables = stack.variables, stored } = options;
-  const text = new DrillText(`Would the last backup bring ${stack.name} back?`);
-  const { todos } = text;
+  const text = new DrillText(`Would the last backup bring ${stack.name} back?`, choices);
+  const { todos, questions } = text;
   const add = (entry: Entry): void => text.add(entry);
   const addAll = (parent: string, entries: readonly Entry[]): void => text.addAll(parent, entries);
 
   const archive = readArchive(stack);
   const sources = stored ?? archive;
-  const found = proposeRestore(stack, sources, await findMissingEntries(stack, stored));
-  const expected = proposeExpectations(stack, found, sources);
+  const found = proposeRestore(stack, sources, await findMissingEntries(stack, stored), choices);
+  const expected = proposeExpectations(stack, found, sources, choices);
   const restore = found.map((entry) => withOwnArchive(entry, sources));
   const [elsewhere] = findElsewhere(stack);
   /** How many entries of `restore` are about data of this stack. */
@@ -121,17 +123,21 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions) {
   add({ name: 'rto', value: '4h' });
   add({ name: 'rpo', value: '26h' });
   const withData = restore.filter(({ value, todo }) => !('empty' in (value as object)) || todo !== undefined);
-  const volumes = restore.flatMap(({ name = '', value }) => ('files' in (value as object) ? name : []));
   return {
     text: text.toString(),
     todos,
+    questions,
     restored,
     keepsData: withData.length > 0,
     /** Whether the backup has any of that. */
-    isInBackup: withData.some(
-      ({ value }) => !('empty' in (value as object)) && !JSON.stringify(value).includes('TODO-'),
+    isInBackup:
+      withData.some(
+        ({ value }) => !('empty' in (value as object)) && !JSON.stringify(value).includes('TODO-'),
+      ) || findData(stack).some((place) => sources.foldersFor?.(place).fitting[0]),
+    counts: countLines(
+      stack,
+      Object.fromEntries(restore.map(({ name = '', value }) => [name, value as object])),
     ),
-    counts: countLines(stack, volumes),
     notes: noteGaps(stack, found, sources),
   };
 }
@@ -144,9 +150,6 @@ function withOwnArchive(entry: Entry, sources: Sources): Entry {
   return {
     ...entry,
     ...(own && { value: { ...value, [kind]: own.path, ...(own.from && { from: own.from }) } }),
-    ...(path === sources.guess && {
-      todo: 'check that these are its files: the name of the tar doesn’t say so',
-    }),
   };
 }
 

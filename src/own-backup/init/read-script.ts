@@ -1,14 +1,15 @@
 // Reads a runbook as far as `init` needs it: what it expects on the manager, what it starts, and what it asks.
 import { posix } from 'node:path';
 import { OWN_FOLDER, withKnownValues } from './known-values.ts';
+import { COMPOSES } from '../runbook/start-folder.ts';
 
 export interface ScriptFacts {
   /** Absolute paths of the manager that it reads before a line writes them, in this order. They may begin at `OWN_FOLDER`. */
   readonly reads: readonly string[];
   /** Files of `docker stack deploy`, by the name of the stack. */
   readonly stacks: Readonly<Record<string, readonly string[]>>;
-  /** The files that `docker compose` is given, or the folders that it runs in. */
-  readonly projects: readonly string[];
+  /** For each `docker compose`, the files that it is given, or the folder that it runs in. */
+  readonly projects: readonly (readonly string[])[];
   /** Whether it uses `docker compose`. */
   readonly composes: boolean;
   /** Of `docker run`, `create` and `pull`. */
@@ -29,6 +30,21 @@ const WRITES = new RegExp(
   'g',
 );
 
+/** The last word of a copy, and the folder that tar unpacks into. The backup must not lie there before. */
+const FILLS = new RegExp(
+  String.raw`(?:\b(?:cp|rsync|mv)\s[^|;&]*\s(?=\S+\s*(?:$|[|;&]))|\btar\s+-?\w*x[^|;&]*\s-C\s*)["']?(?<path>${PATH})`,
+  'g',
+);
+const WORKING_FOLDER = /("?)(?:\$\(pwd\)|`pwd`|\$PWD\b|\$\{PWD\})\1/g;
+/** A word with a slash or an ending. */
+const RELATIVE = /(?<=[\s<>]["']?)(?![-/])[\w.-]*[/.][\w./-]+(?![\w./-]*[:@])/g;
+
+const SETTINGS = /\.(?:env|ya?ml|conf|ini|json|sh|toml|log|py)$/i;
+const DATA =
+  /backup|dump|restic|borg|archive|snapshot|\.(?:sql|ldif|rdb|db|sqlite3?|tar|tgz|gz|zst|bz2|xz|zip|age|gpg)$/i;
+/** Whether the backup has it, and not the project. */
+export const isBackup = (path: string): boolean => DATA.test(path) && !SETTINGS.test(path);
+
 /** @param script as bash runs it: see `readRunbook` @param start the folder that it runs in */
 export function readScript(script: string, start = OWN_FOLDER): ScriptFacts {
   // A command may be on several lines.
@@ -43,16 +59,26 @@ export function readScript(script: string, start = OWN_FOLDER): ScriptFacts {
   const images: string[] = [];
   const stacks: Record<string, string[]> = {};
   const typed: (string | undefined)[] = [];
-  const projects: string[] = [];
+  const projects: string[][] = [];
+  let endOfText: string | undefined;
   let folder = start;
-  for (const [index, command] of commands.entries()) {
-    const [, to] = /^\s*cd\s+["']?(\/[^\s"';&]+)/.exec(command) ?? [];
-    if (to !== undefined) folder = to;
-    const [, file] = /\bdocker[ -]compose\b.*?\s(?:-f|--file)[\s=]+["']?([^\s"'$]+)/.exec(command) ?? [];
-    if (/\bdocker[ -]compose\b/.test(command)) projects.push(posix.resolve(folder, file ?? ''));
+  for (const [index, line] of commands.entries()) {
+    const [, to] = /^\s*cd\s+["']?([\w./][^\s"';&]*)/.exec(line) ?? [];
+    if (to !== undefined) folder = posix.resolve(folder, to);
+    const command = line.replaceAll(WORKING_FOLDER, () => folder);
+    if (COMPOSES.test(command))
+      projects.push(filesOfCompose(command).map((file) => posix.resolve(folder, file)));
+    // A text for people may name an example.
+    const hasPaths = to === undefined && endOfText === undefined;
+    if (endOfText === undefined) endOfText = /(?<!<)<<-?\s*["']?([a-z]\w*)/i.exec(line)?.[1];
+    else if (line.trim() === endOfText) endOfText = undefined;
+    const inFull = (text: string): string =>
+      text.replaceAll(RELATIVE, (path) => (hasPaths && isBackup(path) ? posix.join(folder, path) : path));
     // What a line empties, it fills again.
-    const own = [...command.matchAll(WRITES)].flatMap(({ groups }) => groups?.['path'] ?? []);
-    const onManager = withoutContainers(command, images).replaceAll(TEXTS, '');
+    const own = [WRITES, FILLS]
+      .flatMap((pattern) => [...inFull(command).matchAll(pattern)])
+      .flatMap(({ groups }) => groups?.['path'] ?? []);
+    const onManager = inFull(withoutContainers(command, images).replaceAll(TEXTS, ''));
     const named = [...onManager.matchAll(new RegExp(String.raw`(?<![\w.:/$})*@-]|[\w})]["'])${PATH}`, 'g'))];
     reads.push(
       ...named.flatMap(({ 0: path, index }) => {
@@ -80,12 +106,19 @@ export function readScript(script: string, start = OWN_FOLDER): ScriptFacts {
   }
   return {
     reads: [...new Set(reads)],
-    projects: [...new Set(projects)],
+    projects,
     stacks,
-    composes: /\bdocker[ -]compose\b/.test(commands.join('\n')),
+    composes: projects.length > 0,
     images: [...new Set(images)],
     typed,
   };
+}
+
+function filesOfCompose(command: string): string[] {
+  const files = [...command.matchAll(/\s(?:-f|--file)[\s=]+["']?([^\s"'$]+\.ya?ml)/g)].map(
+    ([, file = '']) => file,
+  );
+  return files.length > 0 ? files : ['.'];
 }
 
 /** A name goes on there with a pattern or a variable. After a path, a question mark may also end a sentence. */
@@ -115,6 +148,12 @@ function withoutContainers(command: string, images: string[]): string {
   for (; words[at]?.startsWith('-'); at += 1) {
     const word = words[at] ?? '';
     const value = /^--[\w-]+=/.test(word) ? word.replace(/^[^=]+=/, '') : words[at + 1];
+    const [source = '', target] = (value ?? '').replaceAll(/["']/g, '').split(':');
+    // What the container reads in a mounted folder is on the manager.
+    if (/^(?:-v$|--volume\b)/.test(word) && /^[./]/.test(source) && target !== undefined)
+      for (const path of inside.split(/[\s"'<;=]/))
+        if (path.startsWith(`${target}/`) && isBackup(posix.basename(path)))
+          mounted.push(source + path.slice(target.length));
     if (/^(?:-v|--volume|--mount|--env-file)/.test(word))
       mounted.push((value ?? '').replace(/^.*?\bso?u?rce?=([^,]+).*/, '$1').replace(/:.*/, ''));
     if (!FLAGS.test(word) && !word.includes('=')) at += 1;

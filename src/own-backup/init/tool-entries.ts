@@ -6,41 +6,69 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import type { DataStore } from '../../databases/data-store.ts';
 import type { Sources } from '../locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
+import type { Candidates } from '../locate/search/candidates.ts';
+import type { Choice, Choices } from './choices.ts';
 
 type Proposed = Omit<Entry, 'name'>;
 
 /** The files of a server that runs are no backup: its own tool writes one, and restores it. */
-export function proposeTool(service: ServiceFacts, store: DataStore, sources: Sources): Proposed {
-  const { path, into, number } = sources.backupOf?.(service, store.findBackups) ?? {};
-  const load = path ?? 'TODO-backup';
+export function proposeTool(
+  service: ServiceFacts,
+  store: DataStore,
+  sources: Sources,
+  choices: Choices,
+): Proposed {
+  const backups = sources.backupsOf?.(service, store.findBackups);
+  const { value: load, todo } = chooseBackup(service, store.writtenBy, backups, choices);
+  const { into, number } = backups?.others.find(({ value }) => value === load) ?? {};
   const untried = store.tool?.(service)
     ? undefined
-    : askForCommand(store.name, load, store.manual?.(service, path));
-  const todos = [
-    ...(path === undefined ? [`path of the backup that ${store.writtenBy} wrote`] : []),
-    ...(into?.startsWith('TODO-') ? ['the name of the bucket'] : []),
-    ...(untried ? [untried.todo] : []),
-  ];
+    : askForCommand(store.name, load, store.manual?.(service, todo ? undefined : load));
+  const others =
+    [into?.startsWith('TODO-') ? 'the name of the bucket' : [], untried?.todo ?? []].flat().join('; ') ||
+    undefined;
   return {
     value: { load, ...(into !== undefined && { into }) },
     ...untried,
-    todo: todos.length === 0 ? undefined : todos.join('; '),
+    todo: todo ? [todo, others] : others,
     number,
   };
 }
 
+export const chooseBackup = (
+  { name }: ServiceFacts,
+  tool: string,
+  backups: Candidates | undefined,
+  choices: Choices,
+): Choice =>
+  choices.choose(
+    { about: `restore.${name}`, what: `path of the backup that ${tool} wrote`, placeholder: 'TODO-backup' },
+    backups,
+  );
+
 /** Returns undefined if the store has no physical backup of such a server. */
-export function proposePhysical(server: ServiceFacts, sources: Sources): Proposed | undefined {
+export function proposePhysical(
+  server: ServiceFacts,
+  sources: Sources,
+  choices: Choices,
+): Proposed | undefined {
   for (const kind of databaseOfKind(server.database)?.physical ?? []) {
-    const { path } = sources.backupOf?.(server, kind.findBackups) ?? {};
-    if (path === undefined) continue;
-    return 'field' in kind ? { value: { [kind.field]: path } } : askForCommand(kind.name, path, kind.manual);
+    const backups = sources.backupsOf?.(server, kind.findBackups);
+    if (!backups?.fitting[0]) continue;
+    const { value: path, todo } = chooseBackup(server, kind.name, backups, choices);
+    if ('field' in kind) return { value: { [kind.field]: path }, todo };
+    const untried = askForCommand(kind.name, path, kind.manual);
+    return todo ? { ...untried, todo: [todo, untried.todo] } : untried;
   }
   return undefined;
 }
 
 /** A line from a manual is no promise: somebody has to choose it. */
-const askForCommand = (name: string, load: string, manual: ToolLine | undefined): Proposed => ({
+const askForCommand = (
+  name: string,
+  load: string,
+  manual: ToolLine | undefined,
+): Proposed & { todo: string } => ({
   value: { load, with: 'TODO-command', ...(manual?.stopped && { stopped: true }) },
   todo: `the command that restores the backup of ${name}`,
   comment: manual && `not tried, from the manual of ${name}: ${yamlLine({ with: manual.with })}`,

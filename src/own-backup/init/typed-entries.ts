@@ -1,54 +1,115 @@
-// Proposes the fields of `runbook` for what people choose and type when they follow it.
+// Proposes the fields of `runbook` for what people type when they follow it.
 import { posix } from 'node:path';
-import { findArguments, findNeedOfRunning, findPlaceholders } from '../runbook/typed.ts';
+import type { StackFacts } from '../compose/facts.ts';
+import type { Candidate } from '../locate/search/candidates.ts';
 import type { Sources } from '../locate/search/sources.ts';
+import type { Runbook } from '../runbook/read-runbook.ts';
+import { endsStopped, findArguments, findNeedOfRunning, startsAll } from '../runbook/typed.ts';
+import { filesOf } from './backup-entries.ts';
+import type { Choice, Choices } from './choices.ts';
 import type { Entry } from './drill-text.ts';
 import type { FoundRunbook } from './find-runbook.ts';
 
-const FOLDER = '/srv/backup/';
-const OF_BACKUP = /dump|backup|archive|sql|file/i;
+/** Where the manager gets what an argument names. */
+const FOLDER = '/srv/backup';
+const OF_FILE = /dump|archive|sql|file/i;
+const NONE = 'none';
 
-/** @returns `restore`: the backup that an argument names */
-export function proposeTyped(
-  { runbook, section, composeFiles }: FoundRunbook,
-  { dumps }: Sources,
-): { readonly runbook: Entry[]; readonly restore: Entry[] } {
-  const wanted = findArguments(runbook).filter(({ isOptional }) => !isOptional);
-  const [dump, other] = dumps;
-  const [first] = wanted;
-  const isDump =
-    dump !== undefined && other === undefined && OF_BACKUP.test(runbook.lines[(first?.line ?? 0) - 1] ?? '');
-  const typed = wanted.map((one) =>
-    isDump && one === first ? FOLDER + posix.basename(dump) : 'TODO-argument',
-  );
-  const open = wanted
-    .filter((_, index) => typed[index] === 'TODO-argument')
-    .map(({ text, line }) => `${text} (line ${line})`);
-  const placeholders = findPlaceholders(runbook);
-  const needsRunning = findNeedOfRunning(runbook) !== undefined;
-  const entries: (Entry | false)[] = [
-    section !== undefined && { name: 'section', value: section },
-    wanted.length > 0 && {
-      name: 'arguments',
-      value: typed,
-      todo: open.length > 0 ? `what people type for ${open.join(', ')}` : undefined,
-    },
-    placeholders.length > 0 && {
-      name: 'values',
-      value: Object.fromEntries(placeholders.map(({ text }) => [text, 'TODO-value'])),
-      todo: 'what people type in their place',
-    },
-    needsRunning && {
-      name: 'starts-empty',
-      value: composeFiles.length > 0 || 'TODO-command',
-      todo:
-        composeFiles.length > 0
-          ? undefined
-          : 'the command that starts the services on the manager, without their data',
-    },
-  ];
+/** @returns `paths`: what the arguments name on the manager */
+export function proposeArguments(
+  runbook: Runbook,
+  sources: Sources,
+  choices: Choices,
+): { entries: Entry[]; paths: string[] } {
+  const onManager = (parts: readonly Candidate[]): Candidate[] =>
+    parts.map((one) => ({ ...one, value: posix.resolve(FOLDER, posix.basename(one.value)) }));
+  const others = onManager(sources.parts?.() ?? []);
+  const all = findArguments(runbook);
+  const chosen = all
+    .filter(({ isOptional }) => !isOptional)
+    .map(({ text, line }, _, { length }) =>
+      choices.choose(
+        {
+          about: `runbook.arguments.${text}`,
+          what: `what people type for ${text} (line ${line})`,
+          placeholder: 'TODO-argument',
+        },
+        {
+          fitting:
+            length === 1 && OF_FILE.test(runbook.lines[line - 1] ?? '') ? onManager(filesOf(sources)) : [],
+          others,
+        },
+      ),
+    );
+  const hasOptions = runbook.steps.length === 0 && /\bgetopts\b|\bcase\s+"?\$\{?1/.test(runbook.script);
+  const options =
+    hasOptions && chosen.length === 0
+      ? choices.choose(
+          {
+            about: 'runbook.arguments',
+            what: 'the options and words that people type behind the script',
+            placeholder: 'TODO-argument',
+            otherwise: [{ value: NONE }],
+          },
+          { fitting: [], others },
+        )
+      : undefined;
+  const words = options ? wordsOf(options) : chosen.map(({ value }) => value);
+  const todo = [options, ...chosen].map((one) => one?.todo);
   return {
-    runbook: entries.filter((one) => one !== false),
-    restore: isDump ? [{ name: FOLDER, value: { files: dump } }] : [],
+    entries: options || chosen.length > 0 ? [{ name: 'arguments', value: words, todo }] : [],
+    paths: words.flatMap((word) => /^(?:[\w-]+=)?(\/.*)/.exec(word)?.[1] ?? []),
   };
+}
+
+const wordsOf = ({ value }: Choice): string[] =>
+  value === NONE
+    ? []
+    : (value.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replaceAll(/(["'])(.*?)\1/g, '$2'));
+
+/** Proposes `starts-empty` and `starts-after`. */
+export function proposeStarts(
+  { whole, composeFiles }: FoundRunbook,
+  { volumes, networks }: StackFacts,
+  choices: Choices,
+): Entry[] {
+  const lacking = [...volumes, ...networks]
+    .filter(
+      ({ isExternal, fullName }) =>
+        isExternal &&
+        !whole.script.split('\n').some((line) => /\screate\s/.test(line) && line.includes(fullName)),
+    )
+    .map(({ fullName }) => fullName);
+  const propose = (name: string, what: string, isKnown: boolean): Entry => {
+    const { value, todo } = choices.choose(
+      {
+        about: `runbook.${name}`,
+        what,
+        placeholder: 'TODO-command',
+        otherwise: [{ value: 'false', note: 'none' }],
+      },
+      { fitting: isKnown ? [{ value: 'true' }] : [] },
+    );
+    return { name, value: /^(?:true|false)$/.test(value) ? value === 'true' : value, todo };
+  };
+  const needsRunning = findNeedOfRunning(whole) !== undefined;
+  const before = [
+    ...(lacking.length > 0 ? [`creates ${lacking.join(', ')}`] : []),
+    ...(needsRunning ? ['starts the services on the manager, without their data'] : []),
+  ];
+  const hasFiles = composeFiles.length > 0;
+  return [
+    ...(before.length > 0
+      ? [
+          propose(
+            'starts-empty',
+            `the command that ${before.join(', and ')}`,
+            hasFiles && lacking.length === 0,
+          ),
+        ]
+      : []),
+    ...(endsStopped(whole) || !(needsRunning || startsAll(whole))
+      ? [propose('starts-after', 'the command that starts the services when the runbook has ended', hasFiles)]
+      : []),
+  ];
 }

@@ -50,7 +50,7 @@ export async function findUnused(stored: readonly StoredTarget[], read: Drill): 
   const beside = [
     ...dumps.map((one) => dumpsBeside(one, dumps, read)),
     ...stored.flatMap(({ target, item }) =>
-      target.kind === 'files' ? volumesBeside(target, item, read) : [],
+      target.kind === 'files' ? [volumesBeside(target, item, read), foldersBeside(target, item, read)] : [],
     ),
   ];
   const found = (await Promise.all(beside.map((one) => one.catch(() => [])))).flat();
@@ -169,4 +169,41 @@ async function volumesBeside(
     found.push({ path: path + inner, pattern, what, advice, isNeeded: false });
   }
   return found;
+}
+
+/** Finds what an entry misses if it names a folder in its data, and not the folder above: Gitea has `gitea/gitea` beside `gitea/git`. */
+async function foldersBeside(
+  { source }: FilesTarget,
+  item: StoredItem,
+  { stacks, targets }: Drill,
+): Promise<Beside[]> {
+  const volume = stacks.flatMap(({ volumes }) => volumes).find(({ fullName }) => fullName === source);
+  const names = [posix.basename(source), volume?.name];
+  const { dir: above, base: own } = posix.parse(item.path);
+  const isInEngine = above.endsWith(`/${source}/_data`);
+  if (item.kind !== 'directory' || !(isInEngine || names.includes(posix.basename(above)))) return [];
+  const others = ((await item.near?.('*')) ?? []).filter(({ path }) => path !== item.path);
+  const ofProject = stacks
+    .flatMap(({ files, services }) => [
+      ...files,
+      ...services.flatMap(({ mounts }) => mounts.map((one) => one.source)),
+    ])
+    .map((path) => posix.basename(path));
+  const isOfProject = ({ path }: StoredFile): boolean =>
+    ofProject.includes(posix.basename(path)) ||
+    targets.filter(isFromBackup).some((one) => overlaps(one.path, path));
+  // The folder above is that of the whole project, which may be called like its data.
+  if (others.some(isOfProject)) return [];
+  return others
+    .filter(({ type }) => type === 'directory')
+    .map(({ path }) => {
+      const [pattern = path] = seriesOf([path]);
+      return {
+        path,
+        pattern,
+        what: `a folder beside ${own}`,
+        advice: `restore the folder above both: \`${yamlLine({ files: posix.dirname(pattern) })}\``,
+        isNeeded: isInEngine || names.includes(own),
+      };
+    });
 }

@@ -4,7 +4,7 @@ import { datePoints, newestOfSeries } from '../../store/match.ts';
 import type { StoreSource } from '../../store/kinds.ts';
 import type { KeptPlace } from '../places/kept.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
-import { findPlace } from '../locate/search/folders.ts';
+import { findPlace, theOnly } from '../locate/search/folders.ts';
 import { listNight } from '../locate/search/look-into.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { PlaceWithoutEntry } from './sort.ts';
@@ -67,7 +67,8 @@ export async function findInBackup(
       for (const { name, place } of night ? own : []) {
         const beside = likelyPaths(name, targets).find((path) => night?.files.has(path));
         const path =
-          beside ?? (night && findPlace(night.files, place ?? { kind: 'bind', name }, stack)?.pattern);
+          beside ??
+          (night && theOnly(findPlace(night.files, place ?? { kind: 'bind', name }, stack))?.pattern);
         if (path !== undefined && !found.has(name)) found.set(name, path);
       }
     }

@@ -85,7 +85,7 @@ async function listSecrets(files: readonly HostFile[], values: readonly Buffer[]
     .toSorted((a, b) => b.length - a.length);
 }
 
-/** Leaves live data out: what services write to, but for the files that git has there. */
+/** Leaves live data out: what services write to, but for the files that git has there, and those that Docker reads with the compose file. */
 async function listPlaced(
   path: string,
   real: string,
@@ -110,6 +110,14 @@ async function listPlaced(
       live.push(to);
       if (mounted.clone && mounted.clone.files.length > 0)
         committed.push(...(await listFiles({ ...mounted, path: to, except: [] })));
+    }
+    for (const file of [
+      ...stack.envFiles,
+      ...[...stack.secrets, ...stack.configs].flatMap((one) => one.file ?? []),
+    ]) {
+      const from = await realpath(file).catch(() => undefined);
+      if (from !== undefined && written.some((source) => isWithin(file, source)) && isWithin(from, real))
+        committed.push({ path: asPlaced(from), from, mode: (await stat(from)).mode & 0o777 });
     }
   }
   const all = await listFiles({

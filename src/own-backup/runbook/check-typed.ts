@@ -2,7 +2,14 @@
 import type { CheckedNeed } from '../../drill/plan.ts';
 import { yamlLine } from '../../support/yaml.ts';
 import type { PlannedRunbook } from './plan.ts';
-import { findArguments, findNeedOfRunning, findPlaceholders, findRestoreSections } from './typed.ts';
+import {
+  endsStopped,
+  findArguments,
+  findNeedOfRunning,
+  findPlaceholders,
+  findRestoreSections,
+} from './typed.ts';
+import type { Skipped } from './read-runbook.ts';
 
 export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
   const { name, fields, lines, skipped = [] } = runbook;
@@ -25,21 +32,21 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       )
       // An empty list says that people type none.
       .filter(() => fields.arguments?.length !== 0)
-      .map(({ line, text }) =>
-        need(
+      .map(({ line, text }): CheckedNeed => ({
+        ...need(
           line,
           `reads the argument ${text}, and the drill has none for it`,
           'Write what people type behind its name into `arguments` in `runbook`, or `[]` for nothing.',
         ),
-      ),
+        state: 'missing',
+      })),
     ...findPlaceholders(runbook)
       .filter(({ text }) => !typed.some((value) => value.includes(text)))
-      .map(({ line, text }) =>
+      .map(({ line, text, instead }) =>
         need(
           line,
-
-          `has the placeholder ${text}`,
-          add({ values: { [text]: '<what people type>' } }),
+          instead === undefined ? `has the placeholder ${text}` : 'waits for a person',
+          add({ values: { [text]: instead ?? '<what people type>' } }),
         ),
       ),
     ...(section === undefined
@@ -60,23 +67,33 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
             `${add({ 'starts-empty': true })} With \`false\`, this is not said again.`,
           ),
         ]),
-    ...skipped
-      .filter(({ because }) => because === 'no command')
-      .map(({ line }) =>
-        need(
-          line,
-          'this block has only output or comments, and does not run',
-          'Begin each command with `$ `, or the block with ```sh.',
-        ),
-      ),
-    ...skipped
-      .filter(({ because }) => because === 'no language')
-      .map(({ line }) =>
-        need(
-          line,
-          'this block names no language, and does not run',
-          'Begin it with ```sh, or name the `section` that it is in.',
-        ),
-      ),
+    ...(fields['starts-after'] === undefined && endsStopped(runbook)
+      ? [
+          need(
+            undefined,
+            'leaves the services stopped',
+            `${add({ 'starts-after': true })} With \`false\`, this is not said again.`,
+          ),
+        ]
+      : []),
+    ...skipped.flatMap(({ line, because }) =>
+      because === 'another section' ? [] : need(line, ...SKIPPED[because]),
+    ),
   ];
 }
+
+/** What is wrong, and what helps. */
+const SKIPPED: Readonly<Record<Exclude<Skipped['because'], 'another section'>, readonly [string, string]>> = {
+  'no command': [
+    'this block has only output or comments, and does not run',
+    'Begin each command with `$ `, or the block with ```sh.',
+  ],
+  'no language': [
+    'this block names no language, and does not run',
+    'Begin it with ```sh, or name the `section` that it is in.',
+  ],
+  'another language': [
+    'this block is not for a shell, and does not run',
+    'If the restore needs it, write the command that runs it, in a block that begins with ```sh.',
+  ],
+};

@@ -173,7 +173,27 @@ def adapt_container(spec, settings, head):
     add(spec, "Env", variables)
     if own:
         spec["HostConfig"] = own
-    return []
+    return adapt_ports(own)
+
+
+def adapt_ports(host_config):
+    """The node lacks the addresses of production's machine."""
+    differences = []
+    for port, bindings in (host_config.get("PortBindings") or {}).items():
+        for binding in bindings or []:
+            if not is_own_address(binding.get("HostIp") or ""):
+                binding["HostIp"] = "127.0.0.1"
+                differences.append(f"port {port} is open on 127.0.0.1, and not on an address of production")
+    return differences
+
+
+def is_own_address(address):
+    try:
+        with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET) as trial:
+            trial.bind((address, 0))
+        return True
+    except OSError:
+        return False
 
 
 def ways_to_servers(reach, mounting, container):

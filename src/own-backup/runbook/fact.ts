@@ -9,6 +9,7 @@ import { shownRunbook } from './shown-line.ts';
 
 const SKIPPED: Readonly<Record<string, string>> = {
   'another section': 'this block did not run: it is in another section',
+  'another language': 'this block did not run: it is not for a shell',
   'no command': 'this block did not run: no line of it has a command',
   'no language': 'this block did not run: it names no language',
 };

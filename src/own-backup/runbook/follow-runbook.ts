@@ -18,7 +18,7 @@ import type { PlannedRunbook } from './plan.ts';
 import { type Ended, runOnManager } from './run.ts';
 import { withoutPlaced } from './said.ts';
 import { NOTHING_SERVED, type Served } from './servers/serve.ts';
-import { startEmpty } from './start-empty.ts';
+import { startServices } from './start-services.ts';
 
 export interface FollowedRunbook {
   readonly runbook: PlannedRunbook;
@@ -35,6 +35,7 @@ const LONGEST_SILENCE = minutes(10);
  * 1. Puts the backup where the runbook looks for it, and what people bring to the manager.
  * 2. Starts the services, if it expects them to run.
  * 3. Runs it.
+ * 4. Starts the services, if it leaves that to people.
  * @param options.limit RTO of the drill, if it has one
  * @throws DrillError `runbook-stopped`: a finding, unless the lab can't do what a line wants
  */
@@ -48,6 +49,7 @@ export async function followRunbook(
     limit,
     onArtifact,
     starts,
+    startsAfter,
     served = NOTHING_SERVED,
   }: {
     readonly runbook: PlannedRunbook;
@@ -57,6 +59,7 @@ export async function followRunbook(
     readonly onArtifact: OnArtifact;
     /** As `commandToStart` returns it. */
     readonly starts: string | undefined;
+    readonly startsAfter?: string | undefined;
     readonly served?: Served | undefined;
   },
 ): Promise<FollowedRunbook> {
@@ -77,7 +80,9 @@ export async function followRunbook(
   const follow = async (script = runbook): Promise<Ended> =>
     withoutSaid(await runOnManager(session, script, { paths, limits, reach: served.reach }), broughtAlong);
   if (starts !== undefined)
-    await step('start the services without data', () => startEmpty(session, runbook, starts, follow));
+    await step('start the services without data', () =>
+      startServices(session, runbook, { field: 'starts-empty', command: starts }, follow),
+    );
   const ended = await step(`follow ${runbook.name}`, () => follow());
   const trouble = findTrouble(runbook, ended);
   reportFact({ event: 'runbook', ...factOf(runbook, ended, trouble, foreign) });
@@ -91,6 +96,10 @@ export async function followRunbook(
     const remark = (await worksAgain()) ? WORKS_AGAIN : missing;
     throw stoppedError(trouble, remark);
   }
+  if (startsAfter !== undefined)
+    await step('start the services', () =>
+      startServices(session, runbook, { field: 'starts-after', command: startsAfter }, follow),
+    );
   const data = { entries, differences: [...served.differences, ...ended.differences] };
   return { runbook, broughtAlong, trouble, worksAgain, data };
 }

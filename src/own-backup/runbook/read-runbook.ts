@@ -2,7 +2,7 @@
 import { usage } from '../../support/errors.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { type Block, findBlocks } from './read-page.ts';
-import { hasPrompt, isCommand, typedIn } from './read-session.ts';
+import { BECOMES_ROOT, hasPrompt, isCommand, typedIn } from './read-session.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 
 export interface Runbook {
@@ -12,7 +12,7 @@ export interface Runbook {
   readonly script: string;
   /** The blocks of a page; none in a script. */
   readonly steps: readonly Step[];
-  /** Blocks of a page that may have commands, and don't run. */
+  /** Blocks of a page that don't run. */
   readonly skipped?: readonly Skipped[];
   /** Of the file: says which procedure was rehearsed. */
   readonly digest: string;
@@ -31,7 +31,7 @@ export interface Step {
 export interface Skipped {
   /** Its first line. */
   readonly line: number;
-  readonly because: 'another section' | 'no language' | 'no command';
+  readonly because: 'another section' | 'no language' | 'no command' | 'another language';
 }
 
 /** What people choose and type. */
@@ -41,7 +41,7 @@ interface Chosen {
 }
 
 const SHELLS = /^(?:sh|bash|shell)$/;
-const SESSIONS = /^(?:console|shell-session|shellsession)$/;
+const SESSIONS = /^(?:console|(?:bash|shell)-?session)$/;
 /** These may have commands. */
 const PLAIN = /^(?:|text|txt|plain|plaintext|none|zsh|shell-script|shellscript|sh-session|terminal)$/;
 
@@ -75,10 +75,12 @@ export function readRunbook(name: string, text: string, { section, values = {} }
   const blocks = all.filter(runs);
   if (blocks.length === 0)
     throw usage(`${name}: has no block of commands`, 'Begin each with ```sh, ```bash or ```console.');
+  const runnable = new Set(all);
   const commands = lines.map(() => '');
   for (const block of blocks)
     for (const [index, command] of commandsIn(block, lines).entries())
-      commands[block.first - 1 + index] = command;
+      // A runbook runs as root, and another shell would wait for its own input.
+      commands[block.first - 1 + index] = command.replace(BECOMES_ROOT, '');
   return {
     lines,
     digest,
@@ -91,7 +93,7 @@ export function readRunbook(name: string, text: string, { section, values = {} }
     })),
     skipped: [...all.filter((block) => !runs(block)), ...unclear]
       .map((block): Skipped => {
-        const inSection = PLAIN.test(block.language) ? 'no language' : 'no command';
+        const inSection = runnable.has(block) ? 'no language' : whyUnclear(block, lines);
         return { line: block.first, because: isChosen(block) ? inSection : 'another section' };
       })
       .sort((a, b) => a.line - b.line),
@@ -102,19 +104,25 @@ export function readRunbook(name: string, text: string, { section, values = {} }
 export const findCommandBlocks = (name: string, lines: readonly string[]): Block[] =>
   sortBlocks(name, lines).runnable;
 
-/** @returns `unclear`: blocks with something like a command that can't be told from output or a comment */
+const isForShell = ({ language }: Block): boolean =>
+  [PLAIN, SHELLS, SESSIONS].some((one) => one.test(language));
+
+function whyUnclear(block: Block, lines: readonly string[]): Skipped['because'] {
+  if (!isForShell(block)) return 'another language';
+  const hasCommand = lines
+    .slice(block.first - 1, block.last)
+    .some((line) => isCommand(line.replace(/^[\s#>]*/, '')));
+  return PLAIN.test(block.language) && hasCommand ? 'no language' : 'no command';
+}
+
+/** @returns `unclear`: all other blocks */
 function sortBlocks(name: string, lines: readonly string[]): Record<'runnable' | 'unclear', Block[]> {
   const [runnable, unclear]: [Block[], Block[]] = [[], []];
   for (const block of findBlocks(lines, !/\.rst$/i.test(name))) {
     const isPlain = PLAIN.test(block.language);
-    if (!isPlain && !SHELLS.test(block.language) && !SESSIONS.test(block.language)) continue;
     const first = commandsIn(block, lines).find((line) => /^\s*[^\s#]/.test(line));
-    if (first !== undefined && (!isPlain || isCommand(first))) runnable.push(block);
-    else if (
-      !isPlain ||
-      lines.slice(block.first - 1, block.last).some((line) => isCommand(line.replace(/^[\s#>]*/, '')))
-    )
-      unclear.push(block);
+    const hasCommands = isForShell(block) && first !== undefined && (!isPlain || isCommand(first));
+    (hasCommands ? runnable : unclear).push(block);
   }
   return { runnable, unclear };
 }

@@ -7,6 +7,8 @@ const PROMPT =
 /** Root's, or a comment. */
 const BARE_HASH = /^\s*# (.*)$/;
 
+export const BECOMES_ROOT = /^\s*(?:sudo +(?:-[is]|bash)|(?:sudo +)?su(?: +-l?)?(?: +root)?)\s*(?:#.*)?$/;
+
 export const hasPrompt = (line: string): boolean => PROMPT.test(line);
 
 export function isCommand(line: string): boolean {
@@ -16,7 +18,7 @@ export function isCommand(line: string): boolean {
 
 /** Returns a line for each of the block: what was typed there, or nothing. */
 export function typedIn(lines: readonly string[]): string[] {
-  const isOfRoot = !lines.some(hasPrompt);
+  let isOfRoot = !lines.some(hasPrompt);
   // Some pages call each block a session.
   if (
     isOfRoot &&
@@ -35,6 +37,7 @@ export function typedIn(lines: readonly string[]): string[] {
     const prompted =
       PROMPT.exec(line)?.[1] ?? (isOfRoot && isRootCommand(line) ? BARE_HASH.exec(line)?.[1] : undefined);
     const typed = prompted ?? (goesOn || depth > 0 ? further : '');
+    isOfRoot ||= BECOMES_ROOT.test(typed);
     const bare = typed.replaceAll(/'[^']*'|"(?:[^"\\]|\\.)*"/g, "''");
     depth = Math.max(0, depth + (bare.match(OPENS)?.length ?? 0) - (bare.match(CLOSES)?.length ?? 0));
     goesOn = /(?:\\|\||&&)\s*$/.test(bare);

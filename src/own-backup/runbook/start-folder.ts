@@ -11,6 +11,9 @@ export const USUAL_COMPOSE_FILES = [
   'docker-compose.yaml',
 ];
 
+/** The program, and no file or folder that is called like it. */
+export const COMPOSES = /\bdocker[ -]compose(?![\w./-])/;
+
 /** It has a slash or an ending, and no variable, option or path is in front of it. */
 const RELATIVE = /(?<=^|[\s"'=<(])(?:\.\.(?=[\s"']|$)|(?!-)[\w.-]*[/.][\w./-]*\w)/gm;
 
@@ -24,10 +27,12 @@ export const foldersUpTo = (folder: string, top: string): string[] =>
  */
 export function findStartFolder(script: string, folders: readonly string[]): string | undefined {
   const code = script.replaceAll(/(?:^|\s)#.*|^\s*(?:echo|printf)\s[^|>\n]*$/gm, '');
-  const named = [...new Set(code.match(RELATIVE))];
+  // Paths behind `cd deploy` begin in that folder.
+  const down = /^cd +(\w[\w./-]*) *$/m.exec(code);
+  const named = [...new Set(code.slice(0, down?.index).match(RELATIVE)), ...(down?.slice(1) ?? [])];
   // Who goes up from there is not at the top.
   if (named.some((path) => path.startsWith('..'))) return folders[0];
-  const composes = /\bdocker[ -]compose\b/.test(code);
+  const composes = COMPOSES.test(code);
   const scores = folders.map((folder) => {
     const has = (path: string): boolean => existsSync(join(folder, path));
     return named.filter(has).length + Number(composes && USUAL_COMPOSE_FILES.some(has));

@@ -5,6 +5,8 @@ export interface Wanted {
   readonly line: number;
   /** As the runbook has it: `$1`, `<container>`. */
   readonly text: string;
+  /** Of a command that waits for a person: what could run in its place. */
+  readonly instead?: string;
 }
 
 /** Without comments, and without what single quotes keep from the shell. */
@@ -22,13 +24,15 @@ export function findArguments({
   // Functions have arguments of their own, unless they get those of the script.
   const passedOn = [...script.matchAll(/^([\w-]+) +"\$\{?@\}?" *$/gm)].map(([, name]) => name);
   const found = new Map<string, Wanted & { readonly isOptional: boolean }>();
+  const ofOptions = new Set<string>();
   let inFunction: string | undefined;
   let inText: string | undefined;
   // A quoted program of awk may have several lines.
   const lines = script
     .replaceAll(/\bawk\b[^'\n]*'[^']*'/g, (text) => text.replaceAll(/[^\n]/g, ' '))
     .split('\n');
-  let readsOptions = false;
+  /** The indentation of the loop that reads options, while it lasts. */
+  let loop: string | undefined;
   for (const [index, line] of lines.entries()) {
     if (inText !== undefined) {
       if (line.trim() === inText) inText = undefined;
@@ -38,7 +42,10 @@ export function findArguments({
     const [, named, other = named] = /^(?:function\s+([\w-]+)|([\w-]+)\s*\(\))/.exec(line) ?? [];
     inFunction = other ?? inFunction;
     const isOwn = inFunction === undefined || passedOn.includes(inFunction);
-    readsOptions ||= isOwn && /\bwhile\b.*\$#/.test(line);
+    loop ??= /^(\s*)(?:while|until)\b.*(?:\$#|\$\{?1|getopts)/.exec(line)?.[1];
+    const readsOptions = loop !== undefined;
+    if (line.startsWith(`${loop}done`) || (/^\s*(?:while|until)\b/.test(line) && /;\s*done\b/.test(line)))
+      loop = undefined;
     if (/^\}/.test(line) || (other !== undefined && /\}\s*$/.test(line))) inFunction = undefined;
     for (const [, number, fallback] of isOwn
       ? codeOf(line).matchAll(/(?<!\\)\$\{?([1-9])(:?[-=][^}])?/g)
@@ -48,10 +55,12 @@ export function findArguments({
         fallback !== undefined ||
         (number !== '1' && /\$\{?1\}?"? ==? .*&&/.test(line)) ||
         /^\s*case\b/.test(line) ||
-        /^while\b.*\$#|\bgetopts\b/m.test(script) ||
         readsOptions;
-      if (!found.has(`$${number}`))
-        found.set(`$${number}`, { line: index + 1, text: `$${number}`, isOptional });
+      const text = `$${number}`;
+      // Behind the loop, the same number is another argument.
+      if (found.has(text) && (readsOptions || !ofOptions.delete(text))) continue;
+      if (readsOptions) ofOptions.add(text);
+      found.set(text, { line: index + 1, text, isOptional });
     }
   }
   return [...found.values()].sort((a, b) => a.text.localeCompare(b.text));
@@ -80,7 +89,14 @@ function findInMakefile(script: string): { readonly line: number }[] | undefined
 
 /** `<container>` and `[your file]` would be read as something else. The backup of a certain day is an example. */
 const PLACEHOLDER =
-  /(?<!<)<[a-z][\w -]*\w(?<! \d)>|\{\{ ?[a-z][\w -]*\}\}|\/path\/to\/[\w./-]*|\b(?:your|YOUR)[-_][\w-]+|\b(?:YYYY|yyyy)[-_]?(?:MM|mm)[-_]?(?:DD|dd)\b|[\w.-]*20\d\d[-_]?[01]\d[-_]?[0-3]\d[\w-]*\.(?:sql|dump|tar|tgz|gz|zip)[\w.]*|\b(?:CHANGE_?ME|changeme)\b/gi;
+  /(?<!<)<[a-z][\w -]*\w(?<! \d)>|\{\{ ?[a-z][\w -]*\}\}|\/path\/to\/[\w./-]*|\b(?:your|YOUR)[-_][\w-]+|\b(?:YYYY|yyyy)[-_]?(?:MM|mm)[-_]?(?:DD|dd)\b|[\w.-]*20\d\d[-_]?[01]\d[-_]?[0-3]\d[\w-]*\.(?:sql|dump|tar|tgz|gz|zip)[\w.]*|\b20\d\d-?[01]\d-?[0-3]\d[-_]\d{4,6}\b|\b(?:CHANGE_?ME|changeme)\b/gi;
+
+/** People end these commands themselves. */
+const WAITS: readonly (readonly [RegExp, instead: string])[] = [
+  [/\blogs +(?:-f|--follow)\b(?!.*[|&])/, 'logs'],
+  [/(?<=^\s*)watch +(?:-n *\d+)?/, 'eval '],
+  [/(?<=^\s*)(?:ssh +\S+|(?:nano|vim?) +\S+)(?=\s*$)/, 'true'],
+];
 
 /** Returns each where it comes first. In a script, only what stands alone as the value of a variable is one. */
 export function findPlaceholders({ script, steps }: Pick<Runbook, 'script' | 'steps'>): Wanted[] {
@@ -92,25 +108,35 @@ export function findPlaceholders({ script, steps }: Pick<Runbook, 'script' | 'st
     for (const [text] of code.matchAll(PLACEHOLDER))
       if (!found.has(text) && !code.includes(`</${text.slice(1)}`))
         found.set(text, { line: index + 1, text });
+    for (const [pattern, instead] of WAITS) {
+      const [text] = pattern.exec(code) ?? [];
+      if (text !== undefined && !found.has(text)) found.set(text, { line: index + 1, text, instead });
+    }
   }
   return [...found.values()];
 }
 
 const RESTORES = /restor|recover|import|wiederherstell/i;
-const OTHERS = /back(?:ing)?[ -]?up|dump|export|upgrad|updat|migrat|install|sicherung/i;
+const OTHERS = /back(?:ing|s)?[ -]?up|dump|export|upgrad|updat|migrat|install|sicherung/i;
 
-/** Returns the headings of the part that restores, if the page has other procedures, too. The first is the best. */
+/** "Backup and restore" has both below it. */
+export const restores = (heading: string): boolean =>
+  RESTORES.test(heading) && !/back(?:ing)?[ -]?ups?\s*(?:and|&|\/|,)|(?:and|&|\/)\s*back/i.test(heading);
+
+/** Returns the headings of the parts that restore, if the page has other procedures, too. */
 export function findRestoreSections(name: string, lines: readonly string[]): string[] {
   const paths = isPage(name) ? findCommandBlocks(name, lines).map(({ headings }) => headings) : [];
-  // "Backup and restore" has both below it.
-  const restores = (one: string): boolean =>
-    RESTORES.test(one) && !/back(?:ing)?[ -]?ups?\s*(?:and|&|\/)|(?:and|&|\/)\s*back/i.test(one);
-  // So has any heading above a part that is only called "Backup".
-  const mixed = paths.filter((headings) => /^back ?up$/i.test(headings.at(-1) ?? '')).flat();
+  // A heading above a part that is only called "Backup" has both procedures.
+  const mixed = paths
+    .filter(
+      (headings) => headings.some((one) => /^back ?ups?$/i.test(one)) && !restores(headings.at(-1) ?? ''),
+    )
+    .flat();
   const sectionOf = (headings: readonly string[]): string | undefined =>
     headings.find((one) => restores(one) && !mixed.includes(one));
   const hasOthers = paths.some(
-    (headings) => sectionOf(headings) === undefined && OTHERS.test(headings.at(-1) ?? ''),
+    (headings) =>
+      sectionOf(headings) === undefined && headings.some((one) => OTHERS.test(one) && !RESTORES.test(one)),
   );
   return hasOthers ? [...new Set(paths.flatMap((headings) => sectionOf(headings) ?? []))] : [];
 }
@@ -119,7 +145,9 @@ const DOCKER = String.raw`(?:\bdocker(?:-compose)?\b|\$\{?(?:DC|\w*COMPOSE\w*)\}
 /** Python has its words in quotes, often one on each line. */
 const IN_PYTHON = /^(?!#!.*sh\b)[^]*\bsubprocess\b[^]*["']docker/;
 const STARTS = new RegExp(String.raw`${DOCKER}(?:up|deploy|create|run\s(?![^|;&\n]*--rm)[^|;&\n]*--name)\b`);
-const NEEDS_RUNNING = new RegExp(String.raw`${DOCKER}(?:exec|cp|start|restart|service\s+(?:scale|update))\s`);
+const NEEDS_RUNNING = new RegExp(
+  String.raw`${DOCKER}(?:exec|cp|--volumes-from|start|restart|service\s+(?:scale|update))\s`,
+);
 
 /** Returns the first line that needs a service, if no line before it has started one. In a function, nobody knows what comes first. */
 export function findNeedOfRunning({ script }: Pick<Runbook, 'script'>): number | undefined {
@@ -127,9 +155,7 @@ export function findNeedOfRunning({ script }: Pick<Runbook, 'script'>): number |
     const needs = script.search(/["'](?:exec|cp|scale)["']/);
     return needs < 0 || /["'](?:up|deploy)["']/.test(script) ? undefined : lineAt(script, needs);
   }
-  const lines = script
-    .split('\n')
-    .map((line) => (/^\s*(?:echo|printf)\b[^|]*$/.test(line) ? '' : codeOf(line)));
+  const lines = commandsOf(script);
   const [starts, needs] = [STARTS, NEEDS_RUNNING].map((pattern) =>
     lines.findIndex((line) => pattern.test(line)),
   ) as [number, number];
@@ -137,3 +163,23 @@ export function findNeedOfRunning({ script }: Pick<Runbook, 'script'>): number |
   const isInFunction = hasFunctions && /^\s/.test(lines[needs] ?? '');
   return needs >= 0 && (starts < 0 || (needs < starts && !isInFunction)) ? needs + 1 : undefined;
 }
+
+const commandsOf = (script: string): string[] =>
+  script.split('\n').map((line) => (/^\s*(?:echo|printf)\b[^|]*$/.test(line) ? '' : codeOf(line)));
+
+const STOPS = new RegExp(String.raw`${DOCKER}(?:down|stop)\b`);
+const STARTS_AGAIN = new RegExp(String.raw`${DOCKER}(?:up|deploy|start|restart)\b`);
+
+/** Whether the last command that starts or stops services stops them. */
+export function endsStopped({ script }: Pick<Runbook, 'script'>): boolean {
+  const lines = commandsOf(script);
+  // A trap may start them at the end, wherever it stands.
+  if (/^\s*trap\s/m.test(script) && STARTS_AGAIN.test(script)) return false;
+  return (
+    lines.findLastIndex((line) => STOPS.test(line)) > lines.findLastIndex((line) => STARTS_AGAIN.test(line))
+  );
+}
+
+/** Whether a command starts all services of a stack or project, and not only those that it names. */
+export const startsAll = ({ script }: Pick<Runbook, 'script'>): boolean =>
+  commandsOf(script).some((line) => STARTS.test(line) && !/\bup(?:\s+-\S+)*\s+["$a-z]/i.test(line));

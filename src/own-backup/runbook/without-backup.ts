@@ -7,7 +7,7 @@ import { emptyVolume } from '../../containers/empty-volume.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { isOfHost } from '../places/data.ts';
-import { isOfSwarm } from '../deploy/containers.ts';
+import { isOfSwarm, listOwn } from '../deploy/containers.ts';
 import { copyFiles } from '../deploy/host-files.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BroughtAlong } from './brought-along.ts';
@@ -27,7 +27,8 @@ export async function startWithoutData(
   await Promise.all(
     swarm.nodes.map(async (node) => {
       await removeData(swarm, node);
-      for (const path of folders) await node.exec(['sh', '-c', EMPTY, path]);
+      for (const path of new Set([...folders, ...(await foldersOfContainers(node))]))
+        await node.exec(['sh', '-c', EMPTY, path]);
     }),
   );
   // A service may write to the folder of its settings.
@@ -45,6 +46,14 @@ const writtenFolders = ({ TaskTemplate }: ServiceSpec): string[] =>
   (TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(({ Type, Source = '', ReadOnly }) =>
     Type === 'bind' && ReadOnly !== true && !isOfHost(Source) ? Source : [],
   );
+
+/** Returns what the containers of `docker compose` and `docker run` may write to. */
+async function foldersOfContainers({ engine }: Node): Promise<string[]> {
+  const all = await Promise.all((await listOwn(engine)).map(({ Id }) => engine.containers.inspect(Id)));
+  return all
+    .flatMap(({ Mounts }) => Mounts)
+    .flatMap(({ Type, Source, RW }) => (Type === 'bind' && RW && !isOfHost(Source) ? Source : []));
+}
 
 /** Removes the containers of services and all volumes. Other containers, as `docker compose` starts them, keep theirs, without anything in it. */
 const removeData = async (swarm: Swarm, node: Node): Promise<void> => {

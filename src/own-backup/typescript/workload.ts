@@ -48,7 +48,7 @@ import { followRunbook } from '../runbook/follow-runbook.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { listStarted } from '../deploy/containers.ts';
 import { composeImage } from '../../lab/image/recipes.ts';
-import { commandToStart } from '../runbook/start-empty.ts';
+import { commandToStart } from '../runbook/start-services.ts';
 import {
   type ChecksOptions,
   type LeaveOut,
@@ -264,6 +264,11 @@ export class StackWorkload {
         onArtifact: () => undefined,
         broughtAlong,
         starts: await commandToStart(runbook.fields, { base: this.#base, stacks, env: session.env }),
+        startsAfter: await commandToStart(
+          runbook.fields,
+          { base: this.#base, stacks, env: session.env },
+          'starts-after',
+        ),
         foreign: findForeign(runbook, { restore: {}, runbook: runbook.fields }, stacks),
       },
     );

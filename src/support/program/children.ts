@@ -28,3 +28,15 @@ export function noteChild(child: Pick<ChildProcess, 'pid' | 'once'>): void {
     tell();
   });
 }
+
+/** Kills the group of a detached program when this process ends: `docker` passes no signal on to a Compose that is busy. */
+export function endGroupWithThisProcess(leader: Pick<ChildProcess, 'pid' | 'once'>): void {
+  if (leader.pid === undefined) return;
+  const { stdin } = spawn('/bin/sh', ['-c', 'read -r _ || kill -s KILL -- "-$0"', String(leader.pid)], {
+    cwd: '/',
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  stdin.on('error', () => undefined);
+  leader.once('exit', () => stdin.end('\n'));
+}

@@ -6,7 +6,7 @@ import { knowNames } from '../redaction/names.ts';
 import { adviceIn, commandName, commandReason } from './command-reason.ts';
 import { hasRefused } from './machine-failure.ts';
 import { DrillError } from '../errors.ts';
-import { noteChild } from './children.ts';
+import { endGroupWithThisProcess, noteChild } from './children.ts';
 import { giveWay } from './background.ts';
 
 export interface CommandOptions extends Pick<
@@ -14,6 +14,8 @@ export interface CommandOptions extends Pick<
   'cwd' | 'env' | 'extendEnv' | 'input' | 'timeout' | 'cancelSignal' | 'detached'
 > {
   readonly hint?: string;
+  /** Whether it starts programs that would outlive it. They are killed when this process ends, and have no terminal. */
+  readonly hasChildren?: boolean;
   /** Gets what a program that succeeds prints as errors. */
   readonly onWarnings?: (text: string) => void;
   /** Gets what the program prints as errors, as it comes. It is ended once this returns true. */
@@ -29,15 +31,17 @@ export async function runProgram(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<string> {
-  const { hint, onWarnings, isHopeless, ...rest } = options;
+  const { hint, onWarnings, isHopeless, hasChildren = false, ...rest } = options;
   try {
     const running = execa(file, args, {
       stdin: 'ignore',
+      detached: hasChildren,
       ...rest,
       ...(rest.input === undefined ? {} : { stdin: 'pipe' }),
     });
     endIf(running, isHopeless);
-    if (rest.detached !== true) noteChild(running);
+    if (hasChildren) endGroupWithThisProcess(running);
+    else if (rest.detached !== true) noteChild(running);
     const { stdout, stderr } = await running;
     if (typeof stderr === 'string') onWarnings?.(stderr);
     return typeof stdout === 'string' ? stdout : '';
@@ -53,7 +57,7 @@ function endIf(
   if (isHopeless) running.stderr?.on('data', (text) => isHopeless(String(text)) && running.kill());
 }
 
-interface StreamOptions extends Omit<CommandOptions, 'input' | 'onWarnings'> {
+interface StreamOptions extends Omit<CommandOptions, 'input' | 'onWarnings' | 'hasChildren'> {
   readonly input?: Readable;
   readonly translate?: (error: unknown) => unknown;
 }

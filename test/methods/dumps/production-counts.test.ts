@@ -12,25 +12,40 @@ import type { ServiceFacts, StackFacts } from '../../../src/own-backup/compose/f
 import { countLines } from '../../../src/own-backup/init/count-lines.ts';
 import type { Swarm } from '../../../src/swarm/swarm.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
+import { textsOf } from '../../../src/own-backup/compose/raw.ts';
 
 const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());
 
-const linesFor = (name: string, database: DatabaseKind, volumes: readonly string[] = []): string[] => {
+const linesFor = (
+  name: string,
+  database: DatabaseKind,
+  volumes: readonly string[] = [],
+  environment = {},
+): string[] => {
   const stack = {
     name,
     files: [],
-    services: [{ name: 'db', fullName: `${name}_db`, database } as ServiceFacts],
+    services: [{ name: 'db', fullName: `${name}_db`, database, environment } as ServiceFacts],
     volumes: [],
   };
-  return countLines(stack as Partial<StackFacts> as StackFacts, volumes);
+  return countLines(stack as Partial<StackFacts> as StackFacts, {
+    db: {},
+    ...Object.fromEntries(volumes.map((one) => [one, { files: '/' }])),
+  });
 };
 const file = '/run/shop.dump.counts';
 
 async function count(swarm: Swarm, name: string, database: DatabaseKind) {
   const node = await swarm.manager();
-  await node.exec(['sh', '-ec', ['dump=/run/shop.dump', ...linesFor(name, database)].join('\n')]);
-  return parseCounts(await node.exec(['cat', file]), { file, service: 'db', volumes: [] });
+  const { Spec } = await node.engine.services.inspect(`${name}_db`);
+  const environment = textsOf(Spec.TaskTemplate.ContainerSpec?.Env);
+  await node.exec([
+    'sh',
+    '-ec',
+    ['dump=/run/shop.dump', ...linesFor(name, database, [], environment)].join('\n'),
+  ]);
+  return parseCounts(await node.exec(['cat', file]), { file, service: 'db', volumes: [] }).counted;
 }
 
 test('of folders, on the host', async () => {
@@ -42,7 +57,7 @@ test('of folders, on the host', async () => {
   undo.defer(() => rm(`${folder}.counts`));
   await execa('sh', ['-ec', `dump='${folder}'\n${line}`]);
   const text = await readFile(`${folder}.counts`, 'utf8');
-  expect(parseCounts(text, { file, service: 'db', volumes: [folder] })).toEqual({
+  expect(parseCounts(text, { file, service: 'db', volumes: [folder] }).counted).toEqual({
     [folder]: { amounts: { folders: { '.': 1, 2026: 2 } }, flaws: {} },
   });
 });

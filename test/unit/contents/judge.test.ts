@@ -66,7 +66,7 @@ test('what is wrong by itself needs no earlier backup, and somebody may accept i
 
 describe('with the counts of production', () => {
   const counts = (text: string) =>
-    parseCounts(text, { file: 'shop.dump.counts', service: 'db', volumes: ['uploads'] });
+    parseCounts(text, { file: 'shop.dump.counts', service: 'db', volumes: ['uploads'] }).counted;
 
   test('a volume that the drill does not restore is no table', () => {
     expect(counts('931 pgdata/base\n3 pgdata\n7 /srv/app/cache\n12 public.orders\n')).toEqual({

@@ -51,7 +51,7 @@ test('folders are compared together where the drill counted them so', () => {
 
 test('routines that production has, and no dump ever had, are a loss, however few they are', () => {
   const counts = '5 orders\n2 (routines)\n1 (triggers)\n0 (events)\n';
-  const { db } = parseCounts(counts, { file: 'dump.counts', service: 'db', volumes: [] });
+  const { db } = parseCounts(counts, { file: 'dump.counts', service: 'db', volumes: [] }).counted;
   const missingWith = (...names: string[]) =>
     compareWithProduction(db ?? { amounts: {}, flaws: {} }, {
       takenAt: '2026-12-20T02:00:00.000Z',

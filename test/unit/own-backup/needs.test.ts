@@ -58,7 +58,7 @@ test('right names are no mistake, also where only one of two databases runs', as
 
 test('says nothing of external values where there are none', async () => {
   const subjects = (await check({ expect: [{ tcp: 'db:5432' }] })).map(({ subject }) => subject);
-  expect(subjects).toEqual(['stack shop', 'disk', 'time']);
+  expect(subjects).toEqual(['stack shop', 'restore', 'disk', 'time']);
 });
 
 test('what leaves a drill inconclusive is said before it runs', async () => {
@@ -74,7 +74,9 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
     'restore: none for uploads (web): the drill would be inconclusive',
     'expect: none: the drill would be inconclusive',
   ]);
-  expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([]);
+  expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([
+    'restore: no entry brings anything of a backup',
+  ]);
 });
 
 const hasDocker = await execa('docker', ['stack', 'config', '--help']).then(
@@ -116,7 +118,7 @@ test('a backup that is older than the RPO is found before a drill fails because 
 });
 
 test.for([
-  ['12 orders\n', 'ok', '/shop.dump.counts can be read'],
+  ['12 orders\n', 'ok', '/shop.dump.counts: 1 table and 0 folders will be compared'],
   ['', 'missing', '/shop.dump.counts is empty: the backup job could not count'],
   ['orders: 12', 'missing', '/shop.dump.counts, line 1: expected a number and a name'],
 ] as const)('looks at the counts beside a dump: %j', async ([counts, state, detail]) => {

@@ -51,7 +51,7 @@ test('what people type stays as it is written', () => {
 });
 
 const counts = (text: string) =>
-  parseCounts(text, { file: 'shop.dump.counts', service: 'db', volumes: ['uploads'] });
+  parseCounts(text, { file: 'shop.dump.counts', service: 'db', volumes: ['uploads'] }).counted;
 
 test.for([
   ['psql -t', ' 20001 | orders\n\n     3 | uploads/2026\n'],

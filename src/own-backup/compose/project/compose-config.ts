@@ -69,6 +69,7 @@ async function runConfig(files: ProjectFiles, { name, env }: ConfigOptions) {
     [...words, ...optionsOf(files, name), 'config', '--format', 'json'],
     {
       cwd: files.folder,
+      hasChildren: true,
       extendEnv: false,
       env: environmentIn(files.folder, env),
       onWarnings: (text) => (warnings = text),

@@ -16,6 +16,7 @@ import { findSource } from '../source.ts';
 import { findProjects } from './find-projects.ts';
 import { ownFilesOf } from './own-files.ts';
 import { readFound, type ReadProject } from './read-found.ts';
+import { Choices } from '../choices.ts';
 
 export interface InitialisedProject {
   /** Of its drill, or else the path of its compose file in the backup. */
@@ -60,25 +61,31 @@ export async function initMachine(from: string, options: InitOptions): Promise<I
         (other) => other.files === one.files && other.stack.files.includes(one.stack.files[0] ?? '', 1),
       ),
   );
-  await mkdir(base, { recursive: true });
-  const written: InitialisedProject[] = [];
+  const proposed: Proposed[] = [];
   for (const project of projects) {
     const twins = projects.filter(({ stack }) => stack.name === project.stack.name);
     const name = [project.stack.name, ...(twins[0] === project ? [] : [twins.indexOf(project) + 1])].join(
       '-',
     );
     const others = projects.filter((one) => one !== project && one.files === project.files);
-    written.push(await writeDrill(name, project, others, { base, open, force: options.force === true }));
+    proposed.push(await proposeFor(name, project, others, { ...options, base, open }));
   }
-  return [...written, ...unreadable];
+  // Only after the last answer: Ctrl-C leaves nothing.
+  await mkdir(base, { recursive: true });
+  for (const { write } of proposed) await write?.();
+  return [...proposed, ...unreadable];
 }
 
-async function writeDrill(
+interface Proposed extends InitialisedProject {
+  readonly write?: () => Promise<void>;
+}
+
+async function proposeFor(
   name: string,
   project: ReadProject,
   others: readonly ReadProject[],
-  { base, open, force }: Pick<FindOptions, 'base' | 'open'> & { readonly force: boolean },
-): Promise<InitialisedProject> {
+  { base, open, force, ask }: Pick<FindOptions, 'base' | 'open'> & InitOptions,
+): Promise<Proposed> {
   const { stack, source, pattern, variables, envFile, isNamed, folder } = project;
   const file = join(base, `${name}.drill.yml`);
   const key = keyOfProject(pattern, source);
@@ -90,20 +97,18 @@ async function writeDrill(
     others.map((one) => one.stack),
   );
   const stored = await lookInto(source, base, stack, { open, isOwn });
-  const { text, todos, notes, keepsData, isInBackup } = await proposeDrill(stack, {
-    files: [inBackup(pattern)],
-    envFile,
-    variables,
-    stored,
-    isNamed,
-    folder,
-  });
-  if (!keepsData) {
-    if (excuse === undefined)
-      await appendFile(join(base, WITHOUT_DRILL), `${yamlLine({ [key]: 'no service keeps data' })}\n`);
-    return { name, state: 'keeps no data', todos: [], notes: [] };
+  const choices = new Choices(
+    ask && ((question) => ask({ ...question, about: `${name}: ${question.about}` })),
+  );
+  const options = { files: [inBackup(pattern)], envFile, variables, stored, isNamed, folder };
+  if (!(await proposeDrill(stack, options)).keepsData) {
+    const write = (): Promise<void> =>
+      appendFile(join(base, WITHOUT_DRILL), `${yamlLine({ [key]: 'no service keeps data' })}\n`);
+    return { name, state: 'keeps no data', todos: [], notes: [], ...(excuse === undefined && { write }) };
   }
-  await writeAtomically(file, text);
+  const { text, todos, notes, isInBackup } = await choices.settle(() =>
+    proposeDrill(stack, options, choices),
+  );
   const state = !isInBackup ? 'no data' : todos.length > 0 ? 'needs an answer' : 'ready';
-  return { name, state, file, todos, notes };
+  return { name, state, file, todos, notes, write: () => writeAtomically(file, text) };
 }

@@ -1,5 +1,6 @@
 // Paths of a backup with `*` in place of what changes from night to night: tomorrow's has another date.
 import { type DatedName, readNames } from '../../../support/dates-in-names.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
 
 const MONTH =
   '(?:0?[1-9]|1[0-2]|jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)';
@@ -8,13 +9,28 @@ const FOLDERS = new RegExp(String.raw`(?<=/)20\d\d/${MONTH}(?:/(?:0?[1-9]|[12]\d
 /** Docker names a container anew with each deploy, and some jobs write that name into those of their files. */
 const CONTAINER = /(?<![\da-z])(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{12}(?![\da-z])/g;
 
+const WEEKDAY = /(?<![a-z])(?:mon|tues|wednes|thurs|fri|satur|sun)day(?![a-z])/i;
+const SHORT_WEEKDAY = /(?<![a-z])(?:mon|tue|wed|thu|fri|sat|sun)(?![a-z])/i;
+
+/** `sun` and `mon` are other words, too: they are days where paths differ in nothing else. @returns these paths, with `*` */
+const findRotated = (paths: readonly string[]): Set<string> =>
+  new Set(
+    [...groupBy(new Set(paths), (path) => path.replace(SHORT_WEEKDAY, '*'))].flatMap(([pattern, all]) =>
+      all.length > 1 ? pattern : [],
+    ),
+  );
+
 /** As `readNames`, for paths. */
 export function readPaths(paths: readonly string[]): DatedName[] {
   const dated = readNames(paths.map((path) => ({ name: path.replace(FOLDERS, dashed) })));
   const named = readNames(paths.map((path) => ({ name: path.replace(FOLDERS, starred) })));
+  const rotated = findRotated(paths);
   return named.map(({ series }, index) => ({
     date: dated[index]?.date,
-    series: series.replaceAll(CONTAINER, '*').replaceAll(/\*(?:[-_.]\*)+/g, '*'),
+    series: (rotated.has(series.replace(SHORT_WEEKDAY, '*')) ? series.replace(SHORT_WEEKDAY, '*') : series)
+      .replace(WEEKDAY, '*')
+      .replaceAll(CONTAINER, '*')
+      .replaceAll(/\*(?:[-_.]\*)+/g, '*'),
   }));
 }
 

@@ -1,9 +1,14 @@
 // Reads the columns of tables and the times in their rows from the lines of a dump in SQL.
 import { newestColumn, type TableRef, TableTimes, type TimeColumn } from './newest-row.ts';
 
-const CREATE = /CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?(?:public\.)?`?([^\s`(]+)`? \($/;
-const COLUMN = /^ +(?:`([^`]+)`|((?!CONSTRAINT |PRIMARY |UNIQUE |KEY |FULLTEXT |SPATIAL )\S+)) (.*)/;
-const ROWS = /^(?:COPY|INSERT INTO) (?:public\.)?`?([^\s`]+)`? (?:\(([^)]*)\) )?(?:FROM stdin|VALUES)/;
+/** A name keeps the quotes that the dump has given it: `order` is no table without them. */
+const NAME = '(?:"[^"]*"|`[^`]*`|[^\\s"`(),;])+';
+/** Captures the name of a table. */
+export const TABLE = String.raw`(?:public\.)?(${NAME})`;
+
+const CREATE = new RegExp(String.raw`CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?${TABLE} \($`);
+const COLUMN = new RegExp(`^ +(?!CONSTRAINT |PRIMARY |UNIQUE |KEY |FULLTEXT |SPATIAL )(${NAME}) (.*)`);
+const ROWS = new RegExp(String.raw`^(?:COPY|INSERT INTO) ${TABLE} (?:\(([^)]*)\) )?(?:FROM stdin|VALUES)`);
 
 const keyOf = ({ database, name }: TableRef): string => `${database}.${name}`;
 
@@ -18,7 +23,7 @@ export class DumpTimes {
   take(line: string, database: string | undefined): void {
     if (line.startsWith('(')) return this.#insert(line);
     const column = this.#declaring && COLUMN.exec(line);
-    if (column) return void this.#declaring?.push([column[1] ?? column[2] ?? '', column[3] ?? '']);
+    if (column) return void this.#declaring?.push([column[1] ?? '', column[2] ?? '']);
     const [start = '', name, listed] = ROWS.exec(line) ?? [];
     const created = name === undefined ? CREATE.exec(line.trimEnd())?.[1] : undefined;
     this.#declaring = created === undefined ? undefined : [];
@@ -26,7 +31,7 @@ export class DumpTimes {
     if (name === undefined) return void (this.#current = undefined);
     const key = keyOf({ name, database });
     const columns =
-      listed?.replaceAll('`', '').split(/, ?/) ?? this.#declared.get(key)?.map(([one]) => one) ?? [];
+      listed?.match(new RegExp(NAME, 'g')) ?? this.#declared.get(key)?.map(([one]) => one) ?? [];
     this.#current = this.#tables.get(key) ?? new TableTimes({ name, database }, columns);
     this.#tables.set(key, this.#current);
     if (start.startsWith('INSERT')) this.#insert(line.slice(start.length));
@@ -38,6 +43,10 @@ export class DumpTimes {
 
   #insert(rows: string): void {
     for (const values of this.#current?.isOpen ? valuesOf(rows) : []) this.#current?.add(values);
+  }
+
+  sampleOf(table: TableRef): readonly string[] {
+    return this.#tables.get(keyOf(table))?.sample ?? [];
   }
 
   /** @param tables the largest first */

@@ -5,28 +5,41 @@ import { type DataPlace, isPerTask } from '../../places/data.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { isWithin } from '../../places/project.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
-import { readPaths } from './dated-paths.ts';
+import { newestOfEach } from './candidates.ts';
 import { bareNameOf, type Stored } from './tars.ts';
 
 /** All of a backup, by path. */
 export type Files = ReadonlyMap<string, Stored>;
 
-/** Returns the path of the place in the backup, with `*` for a date: that of its host, or the only one that is called like it. */
-export function findPlace(files: Files, place: Pick<DataPlace, 'kind' | 'name'>, stack: StackFacts) {
+export interface FoundFolder {
+  /** What a drill names, with `*` for the date. */
+  readonly pattern: string;
+  /** The same of the newest one. */
+  readonly path: string;
+}
+
+export const theOnly = <T>(all: readonly T[]): T | undefined => (all.length === 1 ? all[0] : undefined);
+
+/** Returns the folders that the best evidence speaks for: the path of its host, that in its project, or its name. */
+export function findPlace(
+  files: Files,
+  place: Pick<DataPlace, 'kind' | 'name'>,
+  stack: StackFacts,
+): readonly FoundFolder[] {
   const types: readonly StoredFile['type'][] = place.kind === 'bind' ? ['directory', 'file'] : ['directory'];
   const { backedUp } = stack;
   if (backedUp && place.kind === 'bind' && isWithin(place.name, backedUp.folder)) {
     const below = posix.relative(backedUp.folder, place.name);
     const found = files.get(posix.join(backedUp.path, below))?.file;
     if (found && types.includes(found.type))
-      return { pattern: posix.join(backedUp.pattern, below), path: found.path };
+      return [{ pattern: posix.join(backedUp.pattern, below), path: found.path }];
   }
   for (const path of [hostPathOf(place, stack), ...pathsInCompanions(place, stack)]) {
     const found = path === undefined ? undefined : files.get(path)?.file;
-    if (found && types.includes(found.type)) return { pattern: found.path, path: found.path };
+    if (found && types.includes(found.type)) return [{ pattern: found.path, path: found.path }];
   }
   const { fullName = place.name } = stack.volumes.find(({ name }) => name === place.name) ?? {};
-  if (place.kind === 'anonymous') return undefined;
+  if (place.kind === 'anonymous') return [];
   // The project is elsewhere in the backup than on this machine: `/opt/ghost/data/ghost` for `./data/ghost`.
   const folder = posix.dirname(stack.files[0] ?? '/');
   const inProject =
@@ -34,52 +47,49 @@ export function findPlace(files: Files, place: Pick<DataPlace, 'kind' | 'name'>,
       ? posix.relative(posix.dirname(folder), place.name)
       : undefined;
   const below = inProject?.split('/').slice(1).join('/');
-  const ends = [inProject, below?.includes('/') ? below : undefined].filter((end) => end !== undefined);
-  return [
-    ...ends.map((end) => findEnding(files, `/${end}`, types)),
-    findFolder(files, fullName, isOnlyKey(place.name, fullName, stack) ? fullName : place.name, types),
-  ].find(Boolean);
+  // In a project that is called like its folder, `gitea/gitea` may as well be a folder in that one.
+  const ends = [
+    below === posix.basename(folder) ? undefined : inProject,
+    below?.includes('/') ? below : undefined,
+  ];
+  const found =
+    [
+      ...ends.map((end) => (end === undefined ? [] : findEnding(files, `/${end}`, types))),
+      findFolder(files, fullName, isOnlyKey(place.name, fullName, stack) ? fullName : place.name, types),
+    ].find(({ length }) => length > 0) ?? [];
+  const composeFile = posix.basename(stack.files[0] ?? '');
+  const beside = found.filter(({ path }) => below && files.has(path.slice(0, -below.length) + composeFile));
+  return beside.length > 0 ? beside : found;
 }
 
 /** Whether only the compose file calls the volume so: `data`, if it has the `name` captain--blog-wp-data. No backup tool knows that key. */
 const isOnlyKey = (key: string, fullName: string, { name }: StackFacts): boolean =>
   ![key, `${name}_${key}`, `${name}-${key}`].includes(fullName);
 
-function findEnding(files: Files, end: string, types: readonly StoredFile['type'][]) {
-  const named = [...files.values()].flatMap(({ file }) =>
-    types.includes(file.type) && file.path.endsWith(end) ? file.path : [],
-  );
-  return newestOfOne(seriesOf(named));
-}
+const findEnding = (files: Files, end: string, types: readonly StoredFile['type'][]): FoundFolder[] =>
+  newestOfEach(ofTypes(files, types).filter(({ path }) => path.endsWith(end)));
 
-/** Returns the paths with `*` for their date, the newest first. */
-const seriesOf = (paths: readonly string[]) =>
-  readPaths(paths)
-    .map(({ series: pattern, date }, index) => ({ pattern, path: paths[index] ?? '', at: date?.at ?? 0 }))
-    .toSorted((one, other) => other.at - one.at);
+const ofTypes = (files: Files, types: readonly StoredFile['type'][]): StoredFile[] =>
+  [...files.values()].flatMap(({ file }) => (types.includes(file.type) ? file : []));
 
-/** Undefined if they are of several series. */
-const newestOfOne = (found: ReturnType<typeof seriesOf>) =>
-  found.every(({ pattern }) => pattern === found[0]?.pattern) ? found[0] : undefined;
-
-/**
- * Returns the only folder that is called like the volume: as the engine does, else as the program that copied it did. There may be one for
- * each night: then it has `*` for the date.
- */
+/** Returns the folders that are called like the volume: as the engine does, else as the program that copied it did. */
 export function findFolder(
   files: Files,
   fullName: string,
   name: string,
   types: readonly StoredFile['type'][] = ['directory'],
-): { readonly pattern: string; readonly path: string } | undefined {
-  const folders = [...files.values()].flatMap(({ file }) => (types.includes(file.type) ? file.path : []));
+): FoundFolder[] {
+  const folders = ofTypes(files, types);
   // Each task has a volume of its own, and a drill restores one.
   if (isPerTask(fullName)) {
     const start = fullName.split(/\{\{[^}]*\}\}/).map((part) => part.replaceAll(/\W/g, '\\$&'));
     const isOfTask = new RegExp(`/${start.join('[^/]+')}(?:/_data)?$`);
-    const own = folders.filter((path) => isOfTask.test(path)).sort();
+    const own = folders
+      .map(({ path }) => path)
+      .filter((path) => isOfTask.test(path))
+      .sort();
     const path = own.find((one) => one.endsWith('/_data')) ?? own[0];
-    return path === undefined ? undefined : { pattern: path, path };
+    return path === undefined ? [] : [{ pattern: path, path }];
   }
   // What is in a volume, or in the folder of another application, is not this volume.
   const isOwn = (path: string): boolean => {
@@ -95,11 +105,17 @@ export function findFolder(
     [bare, OF_NIGHT],
   ];
   for (const [end, without] of steps) {
-    const named = folders.filter((path) => (without ? path.replace(without, '') : path).endsWith(end));
-    const found = seriesOf(named).filter(({ pattern }) => end !== bare || isOwn(pattern));
-    if (found[0]) return newestOfOne(found);
+    const named = newestOfEach(
+      folders.filter(({ path }) => (without ? path.replace(without, '') : path).endsWith(end)),
+    );
+    const own = named.filter(({ pattern }) => end !== bare || isOwn(pattern));
+    // Of folders with one name that lie in each other, each may be the right one.
+    if (own.length > 0)
+      return named
+        .filter(({ path }) => own.some((one) => isWithin(path, one.path) || isWithin(one.path, path)))
+        .sort((a, b) => a.path.length - b.path.length);
   }
-  return undefined;
+  return [];
 }
 
 /** `nextcloud-dirbkp_20261220`: the folder itself has the date. */

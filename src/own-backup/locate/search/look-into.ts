@@ -1,7 +1,5 @@
 // Looks into a store for `init`: what the newest backup has of each database and volume of a stack.
 import { posix } from 'node:path';
-import { EMBEDDED_DATABASES } from '../../../databases/all.ts';
-import { openDump } from '../../../databases/common/dump-format.ts';
 import { namesFiles } from '../../../store/archives/archives.ts';
 import { machinesOf, nameOfMachine } from '../../../store/machines.ts';
 import { datePoints, newestOfSeries } from '../../../store/match.ts';
@@ -12,19 +10,23 @@ import { noBackupIn } from '../../../store/unreadable.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { databaseOfKind, dataStoreOf } from '../../../databases/recognise.ts';
 import { isWithin } from '../../places/project.ts';
-import { groupBy, iterate } from '../../../support/backports/backports.ts';
+import { iterate } from '../../../support/backports/backports.ts';
 import { pickBackup } from './pick-backup.ts';
-import { type Files, findFolder, findPlace } from './folders.ts';
+import { type Files, findFolder, findPlace, type FoundFolder, theOnly } from './folders.ts';
 import { findInstead } from './instead.ts';
 import { findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
-import type { EmbeddedFile, Sources } from './sources.ts';
-import { dumpFor } from './stored-dumps.ts';
+import type { Sources } from './sources.ts';
+import { dumpFor, dumpsToOffer } from './stored-dumps.ts';
 import type { Stored } from './tars.ts';
 import { findDumpsOfServer } from './dumps-of-server.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
 import { listUnused } from './left-over.ts';
 import { readStarts } from './starts.ts';
+import { type DataPlace, findData } from '../../places/data.ts';
+import { outermost, sizeFolders, toCandidate } from './candidates.ts';
+import { findEmbedded } from './embedded.ts';
+import { listOtherFolders } from './place-candidates.ts';
 
 /** What was backed up within this time belongs to one night: dumps and volumes may have a snapshot each. */
 const ONE_NIGHT_MS = 20 * 3_600_000;
@@ -69,7 +71,7 @@ export async function listNight(store: Store, stack: StackFacts, named?: string)
   const rankOf = ({ host, files }: (typeof machines)[number]): number =>
     named !== undefined && host === named
       ? Number.MAX_SAFE_INTEGER
-      : stack.volumes.filter(({ fullName, name }) => findFolder(files, fullName, name)).length;
+      : stack.volumes.filter(({ fullName, name }) => findFolder(files, fullName, name).length > 0).length;
   const nothing = { host: undefined, files: new Map() as Files, lists: [] };
   const [{ host, files, lists } = nothing] = machines.toSorted((a, b) => rankOf(b) - rankOf(a));
   return { points, last, files, lists, host: machines.length > 1 ? host : undefined };
@@ -93,18 +95,27 @@ export async function lookInto(
   const listed = isOwn ? new Map(iterate(ofAll).filter(([path]) => isOwn(path))) : ofAll;
   const archives = findOwnArchives(source, lists).filter(({ name }) => isOwn?.(`/${name}`) ?? true);
   const instead = findInstead(store, listed);
-  const { files, dumps, tars, guess } = await search(listed, archives, stack);
-  const embedded = await findEmbedded([...listed.values()]);
+  const { files, dumps, tars } = await search(listed, archives, stack);
   const starts = await readStarts(stack.services.some(dataStoreOf) ? files.values() : []);
   const ofRoles = dumps.flatMap(({ isRoles, pattern }) => (isRoles ? pattern : []));
   const roles =
     ofRoles.find((pattern) => pattern.includes(stack.name)) ?? (dumps.length > 2 ? undefined : ofRoles[0]);
   const inTars = [...tars.values()].flatMap((tar) => tar.files);
-  const all = [...files.values(), ...inTars].map(({ file }) => file);
+  const stored = [...files.values(), ...inTars.filter(({ file }) => !files.has(file.path))];
+  const all = stored.map(({ file }) => file);
+  // Where each archive has a volume, their files are not those of one tree.
+  const ofArchives =
+    archives.length > 1 ? (await Promise.all(archives.map(({ list }) => list()))).flat() : undefined;
+  const fittingFor = (place: Pick<DataPlace, 'kind' | 'name'>): readonly FoundFolder[] =>
+    tars.get(place.name)?.folders ?? findPlace(files, place, stack);
   // By pattern, the newest folder that it matches.
   const newest = new Map<string, string>();
+  const remember = <T extends FoundFolder>(folders: readonly T[]): readonly T[] => {
+    for (const { pattern, path } of folders) if (pattern !== path) newest.set(pattern, path);
+    return folders;
+  };
   const inNewest = (path: string): string => {
-    const [pattern = '', folder = ''] = iterate(newest).find(([one]) => path.startsWith(one)) ?? [];
+    const [pattern = '', folder = ''] = iterate(newest).find(([one]) => isWithin(path, one)) ?? [];
     return folder + path.slice(pattern.length);
   };
   return {
@@ -119,26 +130,49 @@ export async function lookInto(
         : `${last.name} has ${instead ?? 'no folder of that name'}`,
     instead: instead && `${last.name} has ${instead}`,
     dumps: dumps.filter(({ isRoles }) => !isRoles).map(({ pattern }) => pattern),
-    folderOf(place) {
-      const found = tars.get(place.name) ?? findPlace(files, place, stack);
-      if (found) newest.set(found.pattern, found.path);
-      return found?.pattern;
+    embedded: await findEmbedded(
+      archives.some(({ path }) => inTars[0]?.file.path.startsWith(`${path}/`)) ? inTars : stored,
+    ),
+    folderOf: (place) => theOnly(remember(fittingFor(place)))?.pattern,
+    foldersFor(place) {
+      const sizes = sizeFolders(all);
+      const taken = findData(stack).flatMap((one) => theOnly(fittingFor(one))?.path ?? []);
+      const fitting = remember(fittingFor(place)).map(({ pattern, path }) =>
+        toCandidate({ ...sizes.get(path), pattern }),
+      );
+      if (fitting.length > 0) return { fitting };
+      return {
+        fitting,
+        others: remember(listOtherFolders(ofArchives?.map(({ file }) => file) ?? all, place.name, taken)).map(
+          toCandidate,
+        ),
+      };
     },
-    dumpOf(server) {
-      const first = dumpFor(server, stack, dumps);
+    parts() {
+      const own = [...listed.values()].map(({ file }) => file).filter(({ type }) => type === 'file');
+      return outermost([...sizeFolders(own).values(), ...own]).map((one) => ({
+        ...toCandidate(one),
+        isFolder: one.files !== undefined,
+      }));
+    },
+    dumpsFor: (server) => dumpsToOffer(server, dumps).map(toCandidate),
+    dumpOf(server, chosen) {
+      const first =
+        chosen === undefined
+          ? dumpFor(server, stack, dumps)
+          : dumpsToOffer(server, dumps).find(({ pattern }) => pattern === chosen);
       const dump = findDumpsOfServer(server, stack, dumps, first) ?? first;
       if (!dump || dump.hasRoles || !databaseOfKind(server.database)?.dumps?.hasRolesApart) return dump;
       const [own, other] = ofRoles.filter((path) => posix.dirname(path) === posix.dirname(dump.pattern));
       return { ...dump, roles: other === undefined && own !== undefined ? own : roles };
     },
-    backupOf: (service, find) =>
+    backupsOf: (service, find) =>
       pickBackup(
         service,
         find,
-        [...files.values()].map(({ file }) => ({ ...file, start: starts.get(file.path) })),
+        all.map((file) => ({ ...file, start: starts.get(file.path) })),
         stack,
       ),
-    guess,
     inOwnArchive: (path) => inOwnArchive(path, archives),
     linkTo(place) {
       const paths = [hostPathOf(place, stack) ?? [], pathsInCompanions(place, stack)].flat();
@@ -153,15 +187,11 @@ export async function lookInto(
       const start = inNewest(path);
       return all.some((one) => one.path.startsWith(start));
     },
-    databaseIn(folder) {
-      const start = inNewest(`${folder}/`);
-      const [own, other] = embedded.filter(({ path }) => path.startsWith(start));
-      return own && !other ? { kind: own.kind, path: own.path.slice(start.length) } : undefined;
-    },
     filesIn(folder) {
-      const start = inNewest(`${folder}/`);
-      const own = all.filter(({ type, path }) => type === 'file' && path.startsWith(start));
-      return countEndings(own.map(({ path }) => path));
+      const start = inNewest(posix.join(folder, '/'));
+      return all.flatMap(({ type, path }) =>
+        type === 'file' && path.startsWith(start) ? path.slice(start.length) : [],
+      );
     },
   };
 }
@@ -174,28 +204,4 @@ function onlyOwn(source: StoreSource, points: readonly RecoveryPoint[]): { archi
   // The job may begin to encrypt them: what follows the name stays open.
   const names = series.endsWith('*') ? series : `${series}.*`;
   return namesFiles(archives) ? {} : { archives: `${archives.replace(/\/$/, '')}/${names}` };
-}
-
-/** Returns the files of databases without a server. Other programs call their files `.db`, too. */
-async function findEmbedded(files: readonly Stored[]): Promise<EmbeddedFile[]> {
-  const named = files.filter(({ file }) => file.bytes > 0 && /\.(?:sqlite3?|db3?)$/i.test(file.path));
-  const looked = named.slice(0, 20).map(async ({ point, file }) => {
-    const dump = await openDump(await point.open(file), file.path);
-    dump.stream.destroy();
-    return EMBEDDED_DATABASES.filter((one) => one.isFile(dump)).map(({ kind }) => ({
-      kind,
-      path: file.path,
-    }));
-  });
-  return (await Promise.all(looked.map((one) => one.catch(() => [])))).flat();
-}
-
-/** Images bring such files, too: they don't show that the data is back. */
-const OF_PROGRAMS = /^\.(?:php|js|mjs|css|html?|py|rb|so|json|ya?ml|xml|map|svg|md|txt|lock|log|tmp)$/i;
-
-function countEndings(paths: readonly string[]): ReturnType<NonNullable<Sources['filesIn']>> {
-  const [most] = [...groupBy(paths, (path) => posix.extname(path))]
-    .filter(([ending]) => /^\.\w{2,5}$/.test(ending) && !OF_PROGRAMS.test(ending))
-    .sort(([, a], [, b]) => b.length - a.length);
-  return most && { pattern: `**/*${most[0]}`, count: most[1].length };
 }

@@ -23,7 +23,7 @@ const USUAL_DAYS = 30;
 /** Times that say nothing about the last write. */
 const OTHER_TIMES = /expir|until|due|valid|birth|born|delet|next|sched|publish|release|taken|start|end/i;
 /** Numbers are times only in a column that is called so. */
-const OF_WRITING = /creat|updat|modif|insert|changed|(?:^|_)(?:at|ts|[mc]?time|timestamp)"?$/i;
+const OF_WRITING = /creat|updat|modif|insert|changed|(?:^`?|_)(?:at|ts|[mc]?time|timestamp)["`]?$/i;
 
 /** Returns the day of a time in ISO form, or of seconds or milliseconds since 1970. */
 function dayOf(value: string, column: string): string | number | undefined {
@@ -43,6 +43,11 @@ function usualPause(days: readonly number[]): number {
 /** A column that has had no time in so many rows has none. */
 const PATIENCE = 1000;
 
+const SAMPLED_ROWS = 50;
+
+/** A part of a text keeps all of it in memory, and a line of a dump may have megabytes. */
+const detached = (value: string): string => Buffer.from(value).toString();
+
 /** Takes the rows of one table. */
 export class TableTimes {
   readonly #table: TableRef;
@@ -50,22 +55,24 @@ export class TableTimes {
   /** By the number of a column, the days that it has; only of those that may still be times. */
   readonly #days: Map<number, Set<string | number>>;
   #rows = 0;
+  /** Values of its first rows that are short enough to name a file. */
+  readonly sample: string[] = [];
 
   constructor(table: TableRef, columns: readonly string[]) {
     this.#table = table;
     this.#columns = columns;
-    const usable = [...columns.entries()].filter(
-      ([, name]) => /^[\w"]+$/.test(name) && !OTHER_TIMES.test(name),
-    );
+    const usable = [...columns.entries()].filter(([, name]) => !OTHER_TIMES.test(name));
     this.#days = new Map(usable.map(([index]) => [index, new Set()]));
   }
 
   /** Whether further rows can tell anything. */
   get isOpen(): boolean {
-    return this.#days.size > 0;
+    return this.#days.size > 0 || this.#rows < SAMPLED_ROWS;
   }
 
   add(values: readonly string[]): void {
+    if (this.#rows < SAMPLED_ROWS)
+      this.sample.push(...values.filter(({ length }) => length < 500).map(detached));
     const isDecided = ++this.#rows === PATIENCE;
     for (const [index, days] of this.#days) {
       const day = dayOf(values[index] ?? '', this.#columns[index] ?? '');

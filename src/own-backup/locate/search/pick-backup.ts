@@ -1,29 +1,29 @@
-// Which of the backups that a tool has written is the newest of one service.
+// Which of the backups that a tool has written may be those of one service.
 import type { BackupInStore, FindBackups, ListedFile } from '../../../databases/find-backups.ts';
 import type { StoredFile } from '../../../store/store.ts';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { databaseOf } from '../../../databases/recognise.ts';
-import { readPaths } from './dated-paths.ts';
+import { type Candidate, newestOfEach } from './candidates.ts';
 
-/** Returns it with `*` for its date. Of several services of one kind, each needs its name in the path. */
+export type ToolBackups = Readonly<
+  Record<'fitting' | 'others', readonly (Candidate & Omit<BackupInStore, 'path'>)[]>
+>;
+
+/** Returns the newest of each series. Of several services of one kind, each needs its name in the path. */
 export function pickBackup(
   service: ServiceFacts,
   find: FindBackups,
   files: readonly (StoredFile & ListedFile)[],
   stack: StackFacts,
-): BackupInStore | undefined {
-  const backups = find(files, stack.services);
-  const names = readPaths(backups.map(({ path }) => path));
-  const times = new Map(files.map(({ path, changedAt }) => [path, changedAt]));
-  const all = backups
-    .map((one, index) => ({
-      backup: { ...one, path: names[index]?.series ?? one.path },
-      at: names[index]?.date?.at ?? times.get(one.path) ?? 0,
-    }))
-    .sort((a, b) => b.at - a.at)
-    .map(({ backup }) => backup);
-  const named = (name: string): BackupInStore | undefined =>
-    all.find(({ path }) =>
+): ToolBackups {
+  const listed = new Map(files.map((file) => [file.path, file]));
+  const backups = find(files, stack.services).map((one) => {
+    const { changedAt = 0, bytes, type } = listed.get(one.path) ?? {};
+    return { ...one, changedAt, bytes: type === 'file' ? bytes : undefined };
+  });
+  const all = newestOfEach(backups).map((one) => ({ ...one, value: one.pattern }));
+  const named = (name: string): typeof all =>
+    all.filter(({ path }) =>
       new RegExp(`(?<![a-z0-9])${name.replaceAll(/\W/g, '.')}(?![a-z0-9])`, 'i').test(path),
     );
   const hasTwin = stack.services.some(
@@ -33,5 +33,6 @@ export function pickBackup(
       databaseOf(other) === databaseOf(service) &&
       other.mounts.some(({ readOnly }) => !readOnly),
   );
-  return hasTwin ? named(service.name) : (named(stack.name) ?? all[0]);
+  const ofStack = named(stack.name).length > 0 ? named(stack.name) : all;
+  return { fitting: hasTwin ? named(service.name) : ofStack, others: all };
 }

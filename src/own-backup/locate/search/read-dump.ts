@@ -4,7 +4,8 @@ import { DUMPS, SQL_SERVERS } from '../../../databases/all.ts';
 import { openPackedDump } from '../../../databases/common/dump-in-tar.ts';
 import type { Dumps } from '../../../databases/dumps.ts';
 import { linesOf } from '../../../store/tool.ts';
-import { DumpTimes } from './dump-times.ts';
+import { comesAndGoes } from './comes-and-goes.ts';
+import { DumpTimes, TABLE } from './dump-times.ts';
 import type { TimeColumn } from './newest-row.ts';
 
 export interface ReadDump {
@@ -12,9 +13,8 @@ export interface ReadDump {
   /** It has nothing but the roles of a cluster. */
   readonly isRoles: boolean;
   readonly hasRoles: boolean;
-  /** The table with the most rows among those that an application keeps; undefined for an archive of pg_dump, whose rows are packed. */
-  readonly largest: CountedTable | undefined;
-  readonly tables: readonly string[];
+  /** Those of the application, the largest first. In an archive of pg_dump, rows are packed, and none is counted. */
+  readonly tables: readonly CountedTable[];
   /** The column that was written to last. Of an archive, those that are called so: its rows are packed. */
   readonly times: readonly TimeColumn[];
   /** Whether it names its databases itself, as a dump of a whole server does. */
@@ -29,14 +29,21 @@ export interface CountedTable {
   readonly database: string | undefined;
   /** At least. */
   readonly rows: number;
+  /** Whether a foreign key leads to it, or from it. */
+  readonly isLinked: boolean;
+  /** Values of its first rows. */
+  readonly sample: readonly string[];
 }
 
 /** Enough for the first screen of a shop; more would keep a person waiting. */
 const MOST_BYTES = 256 * 2 ** 20;
 /** The statements that load each table are in the table of contents of an archive. */
 const MOST_BYTES_OF_CONTENTS = 2 ** 20;
-/** Their rows come and go. */
-const FLUCTUATES = /session|cache|log|queue|job|token|migration|lock|temp|tmp|statistic/i;
+
+const COPY = new RegExp(String.raw`^([^]*)COPY ${TABLE} \(.*FROM stdin;`);
+const INSERT = new RegExp(String.raw`^INSERT INTO ${TABLE} (?:.*VALUES\s*$)?`);
+const DEFINES = new RegExp(`^(?:CREATE|ALTER) TABLE (?:ONLY |IF NOT EXISTS )?${TABLE}`);
+const REFERS = new RegExp(`^ +(?:ADD )?CONSTRAINT .* REFERENCES ${TABLE}`);
 
 /** @returns undefined for what is no dump of a server */
 export async function readDump(open: () => Promise<Readable>, name: string): Promise<ReadDump | undefined> {
@@ -48,7 +55,9 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     stream.destroy();
     return undefined;
   }
-  const found = new Map<string, CountedTable>();
+  const found = new Map<string, Pick<CountedTable, 'name' | 'database' | 'rows'>>();
+  const linked = new Set<string | undefined>();
+  let defined: string | undefined;
   let hasRoles = false;
   let database: string | undefined;
   let copied: string | undefined;
@@ -60,7 +69,7 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
   const times = new DumpTimes();
   const sections = new Set<string>();
   let bytes = 0;
-  for await (const line of linesOf(stream, 'latin1')) {
+  for await (const line of linesOf(stream, 'utf8')) {
     if ((bytes += line.length) > (isArchive ? MOST_BYTES_OF_CONTENTS : MOST_BYTES)) break;
     if (copied !== undefined) {
       if (/^\\\.\r?$/.test(line)) copied = undefined;
@@ -72,13 +81,16 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     }
     times.take(line, database);
     sections.add(/^-- (?:Dumping (\w+) for |Dump (completed))/.exec(line)?.slice(1).join('') ?? '');
-    const [, before, table] = /^([^]*)COPY (?:public\.)?(\S+) \(.*FROM stdin;/.exec(line) ?? [];
+    defined = DEFINES.exec(line)?.[1] ?? defined;
+    const [, referred] = REFERS.exec(line) ?? [];
+    if (referred !== undefined) linked.add(referred).add(defined);
+    const [, before, table] = COPY.exec(line) ?? [];
     if (table !== undefined && (isArchive || before === '')) {
       add(table, 0);
       if (!isArchive) copied = table;
     }
     // Several rows are one statement, and a comma may be part of a text: half of them is certain enough.
-    const [start = '', into] = /^INSERT INTO (?:public\.)?`?([\w$]+)`? (?:.*VALUES\s*$)?/.exec(line) ?? [];
+    const [start = '', into] = INSERT.exec(line) ?? [];
     if (into) add(into, start.length >= line.length ? 0 : Math.ceil(line.split('),(').length / 2));
     // Newer versions of mariadb-dump write each row on a line of its own.
     inserted = into ?? (line.startsWith('(') ? inserted : undefined);
@@ -89,19 +101,17 @@ export async function readDump(open: () => Promise<Readable>, name: string): Pro
     database =
       /^(?:\\connect (?:-reuse-previous=on )?"?(?:dbname=')?|USE `)([\w-]+)/.exec(line)?.[1] ?? database;
   }
-  const tables = [...found.values()];
-  const kept = tables
-    .filter((one) => !FLUCTUATES.test(one.name))
+  const tables = [...found.values()]
+    .map((one) => ({ ...one, isLinked: linked.has(one.name), sample: times.sampleOf(one) }))
     .filter((one) => !SQL_SERVERS.some(({ systemDatabases }) => systemDatabases.includes(one.database ?? '')))
     .sort((a, b) => b.rows - a.rows);
-  const largest = kept.find(({ rows }) => rows > 0);
+  const kept = tables.filter((one) => !comesAndGoes(one.name));
   const isCommented = sections.has('data') && sections.has('completed');
   return {
     family: writer.family,
-    isRoles: hasRoles && tables.length === 0,
+    isRoles: hasRoles && found.size === 0,
     hasRoles,
-    largest,
-    tables: tables.map((one) => one.name),
+    tables,
     times: isArchive ? times.declaredIn(kept) : times.newestIn(kept),
     hasDatabases: database !== undefined,
     lacksOptions: isCommented

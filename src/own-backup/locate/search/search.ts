@@ -4,17 +4,8 @@ import { runsSql } from '../../../databases/recognise.ts';
 import { findKept, type KeptPlace } from '../../places/kept.ts';
 import { primariesOf } from './dump-jobs.ts';
 import { type Files, findPlace } from './folders.ts';
-import { dumpFor, findDumps, isNamedAsDump, type StoredDump } from './stored-dumps.ts';
-import {
-  bareNameOf,
-  findTars,
-  type FoundTar,
-  lookInside,
-  type Stored,
-  type Tar,
-  tarsAmong,
-  wordsOf,
-} from './tars.ts';
+import { dumpFor, findDumps, type StoredDump } from './stored-dumps.ts';
+import { findTars, type FoundTar, type Tar, tarsAmong } from './tars.ts';
 
 export interface SearchResult {
   /** Also what is in tars that no place is called like. */
@@ -22,8 +13,6 @@ export interface SearchResult {
   readonly dumps: readonly StoredDump[];
   /** Those of one place each, by its name. */
   readonly tars: ReadonlyMap<string, FoundTar>;
-  /** Among these, the one whose name does not say what it has. */
-  readonly guess?: string;
 }
 
 interface SearchContext {
@@ -46,7 +35,7 @@ export async function search(
   const named = await findNamed(files, context);
   const hasPlace = (server: ServiceFacts): boolean => places.some((place) => place.server === server);
   if (neededIn(named, context).length === 0 && undumpedIn(named, stack).every(hasPlace)) return named;
-  return guessLast(await openOthers(named, context), context);
+  return openOthers(named, context);
 }
 
 async function findNamed(files: Files, context: SearchContext): Promise<SearchResult> {
@@ -63,39 +52,22 @@ const MOST_TARS = 5;
 
 /** Adds what is in tars that no place is called like. */
 async function openOthers(found: SearchResult, { stack, tars }: SearchContext): Promise<SearchResult> {
-  const used = [...found.tars.values()].map(({ pattern }) => pattern);
-  const others = tars.filter(({ series }) => !used.some((pattern) => pattern.startsWith(series)));
+  const used = [...found.tars.values()].flatMap(({ folders }) => folders);
+  const others = tars.filter(({ series }) => !used.some(({ pattern }) => pattern.startsWith(series)));
   const lists = others.slice(0, MOST_TARS).map(({ list }) => list().catch(() => []));
-  const inside = (await Promise.all(lists)).flat();
+  // A tar that is called like a volume may have the dump beside its folder.
+  const ofPlaces = [...found.tars.values()].flatMap((tar) => (tar.folders.length > 1 ? tar.files : []));
+  const inside = [...(await Promise.all(lists)).flat(), ...ofPlaces];
   const files = new Map([...found.files, ...inside.map((one) => [one.file.path, one] as const)]);
   // They may have the same dumps again.
   if (undumpedIn(found, stack).length === 0) return { ...found, files };
   return { ...found, files, dumps: [...found.dumps, ...(await findDumps(inside, stack))] };
 }
 
-/** Where one place is left, and one tar that may be of any place, it probably is that of this one. */
-async function guessLast(found: SearchResult, context: SearchContext): Promise<SearchResult> {
-  const { stack, places, archives, tars } = context;
-  const [last, another] = neededIn(found, context);
-  if (!last || another) return found;
-  const used = [
-    ...[...found.dumps, ...found.tars.values()].map(({ pattern }) => pattern),
-    ...places.flatMap((place) => findPlace(found.files, place, stack)?.pattern ?? []),
-  ];
-  // An archive of the store that has something else, too, is no copy of one volume.
-  const free = [...(used.length === 0 ? archives : []), ...tars].filter(
-    ({ series }) => !used.some((pattern) => pattern.startsWith(series)),
-  );
-  const guess = await guessTar(last, free, stack);
-  return guess
-    ? { ...found, tars: new Map([...found.tars, [last.name, guess]]), guess: guess.pattern }
-    : found;
-}
-
 const leftIn = ({ files, dumps, tars }: SearchResult, { places, stack }: SearchContext): KeptPlace[] =>
   places.filter(
     (place) =>
-      !tars.has(place.name) && !isDumped(place, dumps, stack) && findPlace(files, place, stack) === undefined,
+      !tars.has(place.name) && !isDumped(place, dumps, stack) && findPlace(files, place, stack).length === 0,
   );
 
 /** Without those that probably are made again, such as caches. */
@@ -107,27 +79,3 @@ const isDumped = ({ server }: KeptPlace, dumps: readonly StoredDump[], stack: St
 
 const undumpedIn = ({ dumps }: SearchResult, stack: StackFacts): ServiceFacts[] =>
   primariesOf(stack).filter((server) => !dumpFor(server, stack, dumps));
-
-/** Words that don't say whose files a tar has. */
-const SAYS_NOTHING =
-  /^(?:\d+|backups?|bkp|archives?|full|data|files|media|uploads?|volumes?|docker|hourly|daily|weekly|monthly|latest)$/;
-
-async function guessTar(
-  place: KeptPlace,
-  tars: readonly Tar[],
-  stack: StackFacts,
-): Promise<FoundTar | undefined> {
-  const [tar, another] = tars.filter(({ name }) =>
-    wordsOf(name).every((word) => SAYS_NOTHING.test(word) || word === stack.name),
-  );
-  // The files of a database are copied on purpose, and their tar is called so.
-  if (!tar || another || place.server) return undefined;
-  const found = await lookInside(tar, [place.name, place.path].map(bareNameOf));
-  // All in a folder with another name, beside dumps or in folders of a host, they are the files of something else.
-  const isOther = ({ file }: Stored): boolean =>
-    isNamedAsDump(file.path) || OF_HOST.test(file.path.slice(tar.path.length));
-  if (found?.pattern !== tar.series) return found;
-  return found.top !== '' || found.files.some(isOther) ? undefined : found;
-}
-
-const OF_HOST = /^\/(?:backups?|etc|home|mnt|opt|root|srv|usr|var|volumes)\//;

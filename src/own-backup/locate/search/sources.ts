@@ -1,8 +1,11 @@
 // What a store has for a whole stack: what every way to look into it returns.
-import type { BackupInStore, FindBackups } from '../../../databases/find-backups.ts';
+import type { FindBackups } from '../../../databases/find-backups.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import type { DataPlace } from '../../places/data.ts';
 import type { ReadDump } from './read-dump.ts';
+import type { Candidate, Candidates } from './candidates.ts';
+import type { EmbeddedFile } from './embedded.ts';
+import type { ToolBackups } from './pick-backup.ts';
 
 /** Where the backup has the data of a stack: as its store shows, or else the services that write to it. */
 export interface Sources {
@@ -17,10 +20,14 @@ export interface Sources {
   readonly ofAnother?: string;
   /** Paths of all dumps, with `*` for the date. */
   readonly dumps: readonly string[];
-  dumpOf(server: ServiceFacts): FoundDump | undefined;
+  /** Returns the only dump that fits, or the one that a person has chosen. */
+  dumpOf(server: ServiceFacts, chosen?: string): FoundDump | undefined;
+  dumpsFor?(server: ServiceFacts): readonly Candidate[];
+  /** Returns the only folder that fits. */
   folderOf(place: Pick<DataPlace, 'kind' | 'name'>): string | undefined;
-  /** The path of a tar that only may have the files of its place. */
-  readonly guess?: string | undefined;
+  foldersFor?(place: Pick<DataPlace, 'kind' | 'name'>): Candidates;
+  /** Returns the files and folders of the store, from its top down: a runbook may want any of them. */
+  parts?(): readonly (Candidate & { readonly isFolder: boolean })[];
   /** Of a path in an archive that has one volume: how an entry names it, with a `from` of its own if there are others. */
   inOwnArchive?(path: string): { readonly path: string; readonly from?: object | undefined } | undefined;
   /** Returns the symbolic link that the backup has in the place of this path of the host, or above it. */
@@ -28,15 +35,13 @@ export interface Sources {
   /** Returns the dumps and the volumes of the stack that none of these patterns matches. */
   unusedBy?(patterns: readonly string[]): string[];
   has?(path: string): boolean;
-  /** Returns the newest of what this finds for the service, with `*` for its date. */
-  backupOf?(service: ServiceFacts, find: FindBackups): BackupInStore | undefined;
-  /** Returns the path in the folder of the only SQLite database there. */
-  databaseIn?(folder: string): EmbeddedFile | undefined;
-  /** Returns what most files of a folder are, as `**` and their ending, and how many there are. */
-  filesIn?(folder: string): { readonly pattern: string; readonly count: number } | undefined;
+  backupsOf?(service: ServiceFacts, find: FindBackups): ToolBackups;
+  readonly embedded?: readonly EmbeddedFile[];
+  /** Returns the paths of the files in a folder, relative to it. */
+  filesIn?(folder: string): readonly string[];
 }
 
-export interface FoundDump extends Partial<Pick<ReadDump, 'largest' | 'tables' | 'times' | 'lacksOptions'>> {
+export interface FoundDump extends Partial<Pick<ReadDump, 'tables' | 'times' | 'lacksOptions'>> {
   readonly pattern: string;
   readonly roles?: string | undefined;
   /** Why the newest one can't be read. */
@@ -47,10 +52,4 @@ export interface FoundDump extends Partial<Pick<ReadDump, 'largest' | 'tables' |
   readonly undumped?: readonly string[] | undefined;
   /** Where it is, if not in `from`. */
   readonly from?: object;
-}
-
-export interface EmbeddedFile {
-  /** Of its database. */
-  readonly kind: string;
-  readonly path: string;
 }

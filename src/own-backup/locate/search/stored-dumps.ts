@@ -17,6 +17,9 @@ export interface StoredDump extends Omit<ReadDump, 'family'> {
   readonly damage?: string;
   /** Its path, with `*` for the date. */
   readonly pattern: string;
+  /** Of the newest one. */
+  readonly bytes: number;
+  readonly changedAt: number;
 }
 
 export const COMPRESSED = /\.(?:gz|zst|bz2|xz|lz4)$/i;
@@ -35,6 +38,7 @@ export const isNamedAsDump = (path: string): boolean =>
 function mayBeDump(path: string, stack: string): boolean {
   const isCalled = WORDS.test(path);
   if (posix.extname(path) === '') return isCalled;
+  if (/sql(?!ite)|dump|^\.pg(?!p)/i.test(posix.extname(path))) return true;
   const isOfStack = posix.basename(path).includes(stack);
   return COMPRESSED.test(path) && !/\.tar\.\w+$/i.test(path) && (isCalled || isOfStack);
 }
@@ -70,7 +74,7 @@ export async function findDumps(
     const dump =
       open &&
       (await readDump(open, newest.file.path).catch((error: unknown) => asDamaged(newest.file.path, error)));
-    return dump ? [{ ...dump, pattern }] : [];
+    return dump ? [{ ...dump, pattern, bytes: newest.file.bytes, changedAt: newest.file.changedAt }] : [];
   });
   return (await Promise.all(read)).flat();
 }
@@ -83,7 +87,10 @@ async function newestOf(dumps: readonly Stored[], databases: readonly string[]):
 }
 
 /** A drill of it says what is wrong. Without it, `init` would say that there is no dump. */
-function asDamaged(path: string, error: unknown): Omit<StoredDump, 'pattern'> | undefined {
+function asDamaged(
+  path: string,
+  error: unknown,
+): Omit<StoredDump, 'pattern' | 'bytes' | 'changedAt'> | undefined {
   const isDamaged =
     error instanceof DrillError && ['damaged-dump', 'empty-dump', 'dump-is-message'].includes(error.code);
   if (!isDamaged || !isNamedAsDump(path)) return undefined;
@@ -93,7 +100,6 @@ function asDamaged(path: string, error: unknown): Omit<StoredDump, 'pattern'> | 
     isRoles: false,
     hasRoles: false,
     hasDatabases: false,
-    largest: undefined,
     tables: [],
     times: [],
     lacksOptions: [],
@@ -142,6 +148,18 @@ export function dumpFor(
     if (found) return found;
   }
   return undefined;
+}
+
+/** Returns the dumps that a person can choose for the server. Numbers in their names may be days, so one pattern stands for all of these. */
+export function dumpsToOffer({ database }: ServiceFacts, dumps: readonly StoredDump[]): StoredDump[] {
+  const own = dumps
+    .filter(({ isRoles, family }) => !isRoles && database && [undefined, familyOf(database)].includes(family))
+    .sort((a, b) => b.changedAt - a.changedAt);
+  const numbered = [...groupBy(own, ({ pattern }) => pattern.replaceAll(/(?<![a-z\d])\d+/gi, '*'))];
+  return [
+    ...numbered.flatMap(([pattern, [newest, other]]) => (newest && other ? { ...newest, pattern } : [])),
+    ...own,
+  ];
 }
 
 /** Where jobs keep copies of one dump, the newest first. */

@@ -25,12 +25,8 @@ export interface Tar {
 
 /** The newest tar of a volume. */
 export interface FoundTar {
-  /** What a drill names, with `*` for the date. */
-  readonly pattern: string;
-  /** The same of the newest one. */
-  readonly path: string;
-  /** The folder that has all of its files; empty if there is none. */
-  readonly top: string;
+  /** Where in it the top of the volume may be: each with `*` for the date, and as the newest tar has it. */
+  readonly folders: readonly Readonly<Record<'pattern' | 'path', string>>[];
   readonly files: readonly Stored[];
 }
 
@@ -69,7 +65,7 @@ export const filesIn = (point: RecoveryPoint, listed: Iterable<StoredFile>, path
   Array.from(listed, (one) => ({ point, file: { ...one, path: path + one.path } }));
 
 /** `shop_uploads`, `shop-uploads-*` and `Uploads` may be one volume. */
-export const wordsOf = (name: string): string[] => name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+const wordsOf = (name: string): string[] => name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 const joined = (name: string): string => wordsOf(name).join('-');
 /** Only says that it is a volume, or a backup: `backup_vmail` has that of `vmail-vol-1`. */
 const SAYS_NOTHING = /^(?:vol|volumes?|backups?|data|\d)$/;
@@ -96,7 +92,7 @@ export async function findTars(
     const steps = [calledLike([fullName], joined), calledLike(names, joined), calledLike(names, coreOf)];
     const [one, other] = steps.find(({ length }) => length > 0) ?? [];
     if (!one || other) continue;
-    const tar = await lookInside(one, [...names, posix.basename(place.path), ...names.map(coreOf)]);
+    const tar = await lookInside(one, names, [posix.basename(place.path), ...names.map(coreOf)]);
     if (tar) found.set(place.name, tar);
   }
   return found;
@@ -112,18 +108,27 @@ function namesOf({ name, service, path }: DataPlace, { volumes }: StackFacts): s
 }
 
 /** A damaged or encrypted tar is no reason for `init` to fail: the drill says what is wrong with it. */
-export async function lookInside(
+async function lookInside(
   { series, path, list }: Tar,
   names: readonly string[],
+  otherNames: readonly string[],
 ): Promise<FoundTar | undefined> {
   const files = await list().catch(() => undefined);
   if (!files) return undefined;
   let folders: readonly string[] | undefined;
   for (const { file } of files)
     if (file.type !== 'directory') folders = commonFolders(folders, file.path.slice(path.length + 1));
-  const own = [...names, bareNameOf(path)].map((name) => name.toLowerCase());
+  const own = [...names, ...otherNames, bareNameOf(path)].map((name) => name.toLowerCase());
   const top = (folders ?? []).join('/');
   const folder = folderOfPlace(top, [...own, ...OF_TOOLS]);
-  const inside = folder === undefined ? '' : `/${folder}`;
-  return { pattern: series + inside, path: path + inside, top, files };
+  const at = (inside: string): FoundTar['folders'][number] => ({
+    pattern: series + inside,
+    path: path + inside,
+  });
+  if (folder !== undefined) return { folders: [at(`/${folder}`)], files };
+  // The job may have packed the volume's folder beside other things, or under another name. A year is no such name.
+  const inner = [...new Set([...names, ...(/^\D/.test(top) ? [top] : [])])].filter((name) =>
+    files.some(({ file }) => file.path.startsWith(`${path}/${name}/`)),
+  );
+  return { folders: [...inner.map((name) => at(`/${name}`)), at('')], files };
 }

@@ -1,6 +1,6 @@
 // What an answer of a database or a service means for an expectation.
 import { expect, test } from 'vitest';
-import { parseDuration } from '../../../../src/own-backup/drill-file/definition.ts';
+import { parseDuration } from '../../../../src/support/duration.ts';
 import { allowsZero, compareValue, describeBounds } from '../../../../src/own-backup/expect/question.ts';
 import { formatAge } from '../../../../src/support/clock.ts';
 import { seconds } from '../../../../src/support/clock.ts';

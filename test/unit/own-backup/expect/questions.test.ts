@@ -75,7 +75,8 @@ test('a proxy whose service does not answer yet is no answer, unless it is the o
       stderr: () => '',
       exitCode: async () => 0,
     });
-    const taskContainer = async () => ({ node: { name: 'manager-1', startTool }, id: 'web' });
+    const engine = { containers: { inspect: async () => ({ NetworkSettings: {} }) } };
+    const taskContainer = async () => ({ node: { name: 'manager-1', startTool, engine }, id: 'web' });
     return { ...session, swarm: { ...swarm, taskContainer } } as unknown as Session;
   };
   const measured = { backupAt: new Date() };

@@ -8,7 +8,7 @@ import { parseCounts } from '../../../../src/contents/counts-file.ts';
 import type { ServiceFacts, StackFacts } from '../../../../src/own-backup/compose/facts.ts';
 import { countLines } from '../../../../src/own-backup/init/count-lines.ts';
 
-const db = { name: 'db', fullName: 'shop_db', database: 'postgres' } as ServiceFacts;
+const db = { name: 'db', fullName: 'shop_db', database: 'postgres', environment: {} } as ServiceFacts;
 const stack = { name: 'shop', files: [], services: [db], volumes: [] } as Partial<StackFacts> as StackFacts;
 
 test.for(["it's $(touch MARK) Ann's", 'say "hi"', '" system("touch MARK") "', 'back\\slash `touch MARK`'])(
@@ -20,12 +20,22 @@ test.for(["it's $(touch MARK) Ann's", 'say "hi"', '" system("touch MARK") "', 'b
     await mkdir(join(folder, '2026'), { recursive: true });
     for (const file of ['top', '2026/one', '2026/two\nlines']) await writeFile(join(folder, file), 'x');
 
-    const [, line = ''] = countLines(stack, [folder]);
+    const [, line = ''] = countLines(stack, { db: {}, [folder]: { files: '/' } });
     await execa('sh', ['-ec', line], { cwd: home, env: { dump: 'shop' } });
 
     const text = await readFile(join(home, 'shop.counts'), 'utf8');
-    const counted = parseCounts(text, { file: 'shop.counts', service: 'db', volumes: [folder] });
+    const { counted } = parseCounts(text, { file: 'shop.counts', service: 'db', volumes: [folder] });
     expect(counted[folder]?.amounts).toEqual({ folders: { '.': 1, '2026': 2 } });
     expect(existsSync(join(home, 'MARK'))).toBe(false);
   },
 );
+
+test.for([
+  ['today', '1200\tuploads\n3 uploads/\n5 uploads/2026\n'],
+  ['release 0.1.0', '1200\tuploads\n      3 uploads\n      5 uploads/2026\n'],
+] as const)('tells a table from a volume of the same name in the lines of %s', ([, text]) => {
+  expect(parseCounts(text, { file: 'shop.counts', service: 'db', volumes: ['uploads'] }).counted).toEqual({
+    db: { amounts: { tables: { uploads: 1200 } }, flaws: {} },
+    uploads: { amounts: { folders: { '.': 3, '2026': 5 } }, flaws: {} },
+  });
+});

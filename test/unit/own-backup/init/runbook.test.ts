@@ -38,7 +38,13 @@ docker run --rm -v /srv/uploads:/data -v shop:/shop busybox:1.36 sh -c 'tar -xf 
 docker exec -i $(docker ps -q -f name=db) pg_restore -d shop /dumps/x <"/srv/backup/shop.dump"
 docker compose exec -T db psql -f /in/container`;
   expect(readScript(script)).toMatchObject({
-    reads: ['/opt/shop', '/srv/backup/shop.tar', '/srv/uploads', '/srv/backup/shop.dump'],
+    reads: [
+      '/opt/shop',
+      '/srv/backup/shop.tar',
+      '/srv/uploads/x.tar',
+      '/srv/uploads',
+      '/srv/backup/shop.dump',
+    ],
     images: ['busybox:1.36'],
     composes: true,
   });
@@ -52,6 +58,8 @@ test.for([
   ['cat /srv/dumps/*.sql | psql', '/srv/dumps'],
   ['read -p "Replace /srv/uploads? "', '/srv/uploads'],
   ['cp /shop-*.sql .', undefined],
+  ['rsync -a "$1/" /srv/uploads/', undefined],
+  ['tar -xf "$1" -C /srv/uploads', undefined],
   ['sed "s/SELECT a/b/g" x | sed -n \'/^COPY/p\'; echo "see /docs"', undefined],
   ['BACKUPS=${BACKUPS:-/srv/dumps}\ncat "$BACKUPS/shop.sql"', '/srv/dumps/shop.sql'],
   ['cat "$(mktemp -d)/shop.sql" "$WORK"/a.sql', undefined],
@@ -155,7 +163,7 @@ test('a page with several procedures gets its section, and its placeholders', as
   const { file } = await initDrill([], { project: home, runbook: join(home, 'ops/page.md') });
   const drill = parseYaml(BackupDrill, await readFile(file, 'utf8'), { name: file, hint: '' });
   expect(drill.runbook).toMatchObject({ section: 'Restore', values: { '<name>': 'TODO-value' } });
-  expect(drill.restore).toEqual({});
+  expect(drill.restore).toEqual({ 'TODO-folder': { files: 'TODO-path' } });
 });
 
 test('a page with blocks that name no language gets the section in which they run', async () => {
@@ -195,7 +203,7 @@ test('a script that only scales services gets the compose file that people name'
   const { file } = await initDrill([join(home, 'deploy/shop.yml')], options);
   const drill = parseYaml(BackupDrill, await readFile(file, 'utf8'), { name: file, hint: '' });
   expect(drill.runbook).toMatchObject({ place: { '/opt/deploy': '../deploy' }, 'starts-empty': true });
-  expect(drill.restore).toEqual({});
+  expect(drill.restore).toEqual({ 'TODO-folder': { files: 'TODO-path' } });
 });
 
 test('what a script uses of an answer is left to fill in', () => {

@@ -120,14 +120,14 @@ test('a section has the blocks below its heading, also those without a language,
     'docker compose up -d',
   ]);
   expect(readRunbook('a.md', THREE, chosen).skipped).toEqual(
-    [6, 34].map((line) => ({ line, because: 'another section' })),
+    [6, 24, 34].map((line) => ({ line, because: line === 24 ? 'no command' : 'another section' })),
   );
 });
 
 test('without a section, blocks that name no language are named, and do not run', () => {
   expect(commandsOf('a.md', THREE)).toHaveLength(3);
   expect(readRunbook('a.md', THREE).skipped).toEqual(
-    [12, 29].map((line) => ({ line, because: 'no language' })),
+    [12, 24, 29].map((line) => ({ line, because: line === 24 ? 'no command' : 'no language' })),
   );
 });
 
@@ -161,6 +161,7 @@ test('validate says what the page leaves to people', () => {
     'a.md: has other procedures beside the restore, and all of them would run',
     'a.md, line 18: needs a service that no line before it starts',
     'a.md, line 12: this block names no language, and does not run',
+    'a.md, line 24: this block has only output or comments, and does not run',
     'a.md, line 29: this block names no language, and does not run',
   ]);
 });

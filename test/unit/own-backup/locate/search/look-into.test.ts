@@ -13,6 +13,7 @@ import { findMissingEntries } from '../../../../../src/own-backup/init/propose.t
 import { proposeRestore } from '../../../../../src/own-backup/init/restore-entries.ts';
 import { lookInto } from '../../../../../src/own-backup/locate/search/look-into.ts';
 import { readFiles, withFiles } from '../../compose/files.ts';
+import { Choices } from '../../../../../src/own-backup/init/choices.ts';
 
 const DUMP = '--\n-- PostgreSQL database dump\n--\nCOPY public.orders (id) FROM stdin;\n1\n\\.\n';
 
@@ -32,7 +33,7 @@ test.for([
     [dump + more, 'items'],
   ])
     expect(await readDump(async () => Readable.from([Buffer.from(text ?? '')]), 'shop.sql')).toMatchObject({
-      largest: { name, rows: name === 'items' ? 2 : 1 },
+      tables: { 0: { name, rows: name === 'items' ? 2 : 1 } },
     });
 });
 
@@ -115,8 +116,8 @@ test('knows the database of a volume that is a file, and no other that is called
     const create = `import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute('CREATE TABLE pages (id INTEGER)')`;
     execFileSync('python3', ['-c', create, file]);
     const found = await lookInto({ directory }, directory, stack);
-    const restore = proposeRestore(stack, found, await findMissingEntries(stack, found));
-    expect(restore).toEqual([
+    const restore = proposeRestore(stack, found, await findMissingEntries(stack, found), new Choices());
+    expect(restore).toMatchObject([
       { name: 'data', value: { files: '/shop_data/_data' } },
       { name: 'wiki', value: { sqlite: '/shop_data/_data/wiki.db', at: '/data/wiki.db' } },
     ]);
@@ -128,14 +129,14 @@ test('knows folders, and what is in them', async () => {
   await look(paths, (found, stack) => {
     const [place] = findData(stack);
     expect(place && found.folderOf(place)).toBe('/shop_themes/_data');
-    expect(found.filesIn?.('/shop_themes/_data')).toEqual({ pattern: '**/*.zip', count: 1 });
+    expect(found.filesIn?.('/shop_themes/_data')).toEqual(['a.zip', 'repo.git/x']);
     expect(['/empty/', '/shop_themes/'].map((path) => found.has?.(path))).toEqual([false, true]);
   });
   const nights = ['2026-12-19/themes/a.zip', '2026-12-19/themes/b.zip', '2026-12-20/themes/c.jpg'];
   await look(nights, (found, stack) => {
     const [place] = findData(stack);
     expect(place && found.folderOf(place)).toBe('/*/themes');
-    expect(found.filesIn?.('/*/themes')).toEqual({ pattern: '**/*.jpg', count: 1 });
+    expect(found.filesIn?.('/*/themes')).toEqual(['c.jpg']);
     expect(['/*/themes/', '/*/themes/a'].map((path) => found.has?.(path))).toEqual([true, false]);
   });
   for (const [path, folder] of Object.entries({
@@ -162,7 +163,7 @@ volumes: { slots: { name: "slots-{{.Task.Slot}}" } }`,
     for (const slot of ['slots-2', 'slots-1', 'other-slots-1'])
       await mkdir(join(directory, slot, '_data'), { recursive: true });
     const found = await lookInto({ directory }, directory, stack);
-    expect(proposeRestore(stack, found, await findMissingEntries(stack, found))).toEqual([
+    expect(proposeRestore(stack, found, await findMissingEntries(stack, found), new Choices())).toEqual([
       { name: 'slots', value: { files: '/slots-1/_data' } },
       // A file that is mounted alone.
       { name: './users.db', value: { files: '/users.db' } },
@@ -187,9 +188,9 @@ describe('a tar of a volume is proposed', () => {
         await execa('tar', ['-caf', file, ...args], { cwd: join(directory, 'files') });
       }
       const found = await lookInto({ directory: 'backup' }, directory, stack);
-      const [entry] = proposeRestore(stack, found, await findMissingEntries(stack, found));
+      const [entry] = proposeRestore(stack, found, await findMissingEntries(stack, found), new Choices());
       const { files } = entry?.value as { files: string };
-      return [files, found.filesIn?.(files)?.count];
+      return [files, found.filesIn?.(files).length];
     });
   };
 
@@ -202,6 +203,6 @@ describe('a tar of a volume is proposed', () => {
   });
 
   test('not if it is called otherwise', async () => {
-    expect(await propose('/wiki-*.tar', 'uploads')).toEqual(['TODO-path', undefined]);
+    expect(await propose('/wiki-*.tar', 'uploads')).toEqual(['TODO-path', 0]);
   });
 });

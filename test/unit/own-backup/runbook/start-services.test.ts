@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { StackFacts } from '../../../../src/own-backup/compose/facts.ts';
 import { parseRunbook } from '../../../../src/own-backup/drill-file/definition.ts';
-import { commandToStart } from '../../../../src/own-backup/runbook/start-empty.ts';
+import { commandToStart } from '../../../../src/own-backup/runbook/start-services.ts';
 
 const base = await mkdtemp(join(tmpdir(), 'swarm-drill-start-'));
 afterAll(() => rm(base, { recursive: true }));

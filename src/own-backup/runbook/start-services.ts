@@ -1,4 +1,4 @@
-// Starts the services without their data, for a runbook that expects them to run: on the manager, from the files that people bring there.
+// Starts the services before a runbook that expects them to run, or after one that leaves them stopped: on the manager, from the files that people bring there.
 import { basename, dirname } from 'node:path';
 import { reworded, usage } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
@@ -15,6 +15,8 @@ import { readRunbook } from './read-runbook.ts';
 import type { Ended } from './run.ts';
 import { seeStarted } from './started.ts';
 
+type StartField = 'starts-empty' | 'starts-after';
+
 /** Returns the command that people start the services with; undefined if the runbook does that. @throws DrillError `usage` */
 export async function commandToStart(
   fields: RunbookFields,
@@ -23,8 +25,9 @@ export async function commandToStart(
     stacks,
     env,
   }: { readonly base: string; readonly stacks: readonly StackFacts[]; readonly env: Session['env'] },
+  field: StartField = 'starts-empty',
 ): Promise<string | undefined> {
-  const given = fields['starts-empty'];
+  const given = fields[field];
   if (given !== true) return given || undefined;
   const lines = new Set<string>();
   for (const { name, files, project } of stacks) {
@@ -34,16 +37,19 @@ export async function commandToStart(
     const [first] = placed;
     if (first === undefined || placed.length < files.length) break;
     // The files that the runbook itself names have no name of a stack. Compose finds those that belong to them.
+    const findsFiles = project
+      ? name === '' && project.foundFiles.length > 0
+      : /compose(?:\.override)?\.ya?ml$/.test(first);
     const words =
       name === '' || project
         ? [
             'docker',
             'compose',
             // The drill may name the project, as people do with `-p`.
-            ...(project && name !== basename(dirname(files[0] ?? '')) ? ['--project-name', name] : []),
-            ...(project || !/compose(?:\.override)?\.ya?ml$/.test(first)
-              ? placed.flatMap((file) => ['--file', file])
+            ...(project && name !== '' && name !== basename(dirname(files[0] ?? ''))
+              ? ['--project-name', name]
               : []),
+            ...(findsFiles ? [] : placed.flatMap((file) => ['--file', file])),
             'up',
             '--detach',
           ]
@@ -60,19 +66,19 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    'runbook.starts-empty: no compose file is among what people bring to the manager',
+    `runbook.${field}: no compose file is among what people bring to the manager`,
     'Add its folder to `place`, or write the command that starts the services in place of `true`.',
   );
 }
 
 /** Returns when database servers take connections, as they do on a machine that was set up before. @throws DrillError `runbook-stopped` */
-export async function startEmpty(
+export async function startServices(
   session: Session,
   runbook: PlannedRunbook,
-  command: string,
+  { field: name, command }: { readonly field: StartField; readonly command: string },
   follow: (script: PlannedRunbook) => Promise<Ended>,
 ): Promise<void> {
-  const [name, path] = ['starts-empty', '/root/.starts-empty.sh'];
+  const path = `/root/.${name}.sh`;
   const fields = { ...runbook.fields, answers: [], arguments: [], 'may-fail': [] };
   const own = {
     ...runbook,
@@ -90,9 +96,11 @@ export async function startEmpty(
     const error = stoppedError(trouble);
     throw reworded(
       error,
-      `the services did not start before the runbook: ${error.message.replace(/^line \d+: /, '')}`,
+      `the services did not start ${name === 'starts-empty' ? 'before' : 'after'} the runbook: ${error.message.replace(/^line \d+: /, '')}`,
     );
   }
+  // After the runbook, the expectations wait for the servers, and judge them.
+  if (name === 'starts-after') return;
   const started = await seeStarted(session, { brought: [], position: { file: runbook.file, line: 1 } });
   await awaitServers(swarm, servicesOf(started.session).filter(runsSql), DEFAULT_LIMIT);
 }

@@ -1,0 +1,25 @@
+// `init` checks the drills that it has written, as `validate` does. Only images are left to that command: it asks registries for them.
+import { toDrillFile } from '../../drill/file-name.ts';
+import type { CheckedNeed } from '../../drill/plan.ts';
+import { loadDrills } from '../../runner/select/drill-files.ts';
+import { DrillError } from '../../support/errors.ts';
+import { formatFinding } from './doctor.ts';
+import { checkDrill, describeMistake } from './validate.ts';
+
+/** Returns a text for each thing that is not in order; undefined for a drill with a placeholder, which can't be checked yet. */
+export async function checkWritten(file: string): Promise<string[] | undefined> {
+  const needs: CheckedNeed[] = [];
+  try {
+    for (const drill of await loadDrills(toDrillFile(file))) {
+      const { mistake, needs: own } = await checkDrill(
+        { ...drill, plan: { ...drill.plan, images: [] } },
+        undefined,
+      );
+      needs.push(...own, ...(mistake ? [describeMistake(mistake)] : []));
+    }
+  } catch (error) {
+    if (error instanceof DrillError && error.code === 'unfinished') return undefined;
+    needs.push(describeMistake(error as Error));
+  }
+  return needs.filter(({ state }) => state !== 'ok').map((need) => formatFinding(need));
+}

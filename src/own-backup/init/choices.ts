@@ -1,0 +1,81 @@
+// The one rule of `init`: it chooses only if the evidence leaves one candidate. Otherwise it asks, or writes the question as a TODO.
+import type { Candidate, Candidates } from '../locate/search/candidates.ts';
+import { formatRoughly } from '../room.ts';
+
+export interface Question {
+  /** The field of the drill that it fills: `restore.db`. No two questions have the same. */
+  readonly about: string;
+  readonly what: string;
+  /** The likely ones first. People may type something else. */
+  readonly candidates: readonly Candidate[];
+  /** Answers that change the line, and are no value for it: only a terminal offers them. */
+  readonly otherwise?: readonly Candidate[];
+}
+
+/** Asks a person. @returns undefined to leave the question as a TODO */
+export type Ask = (question: Question) => Promise<string | undefined>;
+
+export interface Choice {
+  /** The placeholder while the question is open. */
+  readonly value: string;
+  readonly todo?: Question | undefined;
+}
+
+export class Choices {
+  readonly #answers = new Map<string, string | undefined>();
+  readonly #ask: Ask | undefined;
+
+  /** @param ask undefined if nobody can be asked */
+  constructor(ask?: Ask) {
+    this.#ask = ask;
+  }
+
+  /** @param placeholder `TODO-path`: no drill starts with it */
+  choose(
+    { placeholder, ...question }: Omit<Question, 'candidates'> & { readonly placeholder: string },
+    { fitting, others = [] }: Candidates = { fitting: [] },
+  ): Choice {
+    const value = this.answerTo(question.about) ?? (fitting.length === 1 ? fitting[0]?.value : undefined);
+    if (value !== undefined) return { value };
+    const candidates = [
+      ...fitting,
+      ...others.filter((one) => !fitting.some((own) => own.value === one.value)),
+    ];
+    return { value: placeholder, todo: { ...question, candidates } };
+  }
+
+  answerTo(about: string): string | undefined {
+    return this.#answers.get(about);
+  }
+
+  /** Asks the first open question of a proposal, and proposes again: an answer may settle other questions, or raise new ones. */
+  async settle<T extends { readonly questions: readonly Question[] }>(propose: () => Promise<T>): Promise<T> {
+    for (;;) {
+      const proposal = await propose();
+      const question = proposal.questions.find(({ about }) => !this.#answers.has(about));
+      if (!question || !this.#ask) return proposal;
+      this.#answers.set(question.about, await this.#ask(question));
+    }
+  }
+}
+
+/** Returns `12 MB, 451 files, 2026-12-20`; empty if nothing is known. */
+export const detailsOf = ({ bytes, note, changedAt }: Candidate): string =>
+  [
+    bytes !== undefined && formatRoughly(bytes),
+    note,
+    changedAt && new Date(changedAt).toISOString().slice(0, 10),
+  ]
+    .filter(Boolean)
+    .join(', ');
+
+const MOST_IN_A_LINE = 8;
+
+/** Returns the text of a TODO. */
+export function describeQuestion({ what, candidates }: Question): string {
+  const listed = candidates
+    .slice(0, MOST_IN_A_LINE)
+    .map((one) => (detailsOf(one) ? `${one.value} (${detailsOf(one)})` : one.value));
+  const more = candidates.length > listed.length ? `, and ${candidates.length - listed.length} more` : '';
+  return listed.length === 0 ? what : `${what}. Candidates: ${listed.join(', ')}${more}`;
+}

@@ -1,0 +1,12 @@
+// Names of tables and folders whose contents an application makes again, or throws away by itself.
+
+const WORDS =
+  /^(?:\w*session|(?!filecache)\w*cache|\w*thumb(?:nail)?|preview|(?:audit|change|access|event)?log|logging|activity|activitie|audit|queue|job|\w*token|\w*migration|lock|temp|tmp|statistic)s?$/;
+
+/** Nextcloud's `filecache` lists its users' files. Only the choice of an expectation depends on this, and never what is restored. */
+export const comesAndGoes = (name: string): boolean =>
+  name
+    .replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')
+    .toLowerCase()
+    .split(/[^a-z]+/)
+    .some((word) => WORDS.test(word));

@@ -1,0 +1,45 @@
+// What `init` writes for runbooks and jobs in the shape of public ones recovers, once its questions are answered.
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Report } from '../../src/report/schema.ts';
+import { outcome } from '../compose/support/projects.ts';
+import { runDrills } from '../own-backup/support/drills.ts';
+import { Shop } from '../own-backup/support/shop.ts';
+import { needs } from '../support/needs.ts';
+import { answerInit } from './answer-init.ts';
+import { JOBS } from './jobs.ts';
+import { RUNBOOKS } from './runbooks.ts';
+
+/** What these end with. */
+const NOT_RECOVERED: Readonly<Record<string, RegExp>> = {};
+
+const chosen = process.env['ONLY']?.split(',');
+const shop = await Shop.open();
+afterAll(() => shop[Symbol.asyncDispose]());
+
+describe.for([
+  ['runbooks', RUNBOOKS],
+  ['jobs', JOBS],
+] as const)('%s', needs('sqlite3', 'Postgres', 'MariaDB'), ([, all]) => {
+  const cases = Object.entries(all).filter(([name]) => chosen?.includes(name) ?? true);
+  const questions: number[] = [];
+  let reports: Readonly<Record<string, Report>>;
+
+  beforeAll(async () => {
+    const drills: Record<string, string> = {};
+    for (const [name, one] of cases) {
+      const { file, asked } = await answerInit(shop, name, one);
+      drills[name] = file;
+      questions.push(asked.length);
+    }
+    if (process.env['SHOW']) console.log(`questions: ${questions.join(' ')}`);
+    if (cases.length > 0) reports = await runDrills(drills);
+  });
+
+  test('get at most two questions in the median', () => {
+    expect(questions.filter((number) => number <= 2).length).toBeGreaterThan(cases.length / 2);
+  });
+
+  test.for(cases.map(([name]) => name))('%s', (name) => {
+    expect(outcome(reports[name] as Report)).toMatch(NOT_RECOVERED[name] ?? /^recovered/);
+  });
+});
