@@ -28,6 +28,7 @@ import { findMistyped, findReady, requireOneWithImages, withoutMistyped } from '
 import { resolveSettings, type RunSettings } from './jobs/settings.ts';
 import { startTypeCheck } from './types/type-check.ts';
 import { requiredEngineVersions, versionNotices } from './version-selection.ts';
+import { inBackground } from '../support/program/background.ts';
 
 /** As given on the command line; src/cli/commands/run.ts describes them. */
 export interface RunRequest
@@ -67,7 +68,7 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
     if (plan.formerly !== undefined) await inheritMemories(dirname(run.directory), name, plan.formerly);
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
-  const newProjects = findNewProjects(drills);
+  const newProjects = inBackground(() => findNewProjects(drills));
   try {
     await interruption.orStopped(runInLabs(selection, { ...request, checking }, run, view, interruption));
     for (const line of await interruption.orStopped(newProjects)) print(line);
@@ -115,7 +116,7 @@ export async function runInLabs(
   const print = (text: string): void => view.print(text);
   let drills = await findReady(selected, run, print);
   // After the stores were opened: it inherits their cache.
-  using ahead = startAhead();
+  using ahead = startAhead({ isForStored: drills.some(({ plan }) => 'listBackups' in plan) });
   const preparing = showPreparing(print);
   await using opened = await openLabs(run.engines ?? [], {
     keep: run.keep,

@@ -54,9 +54,14 @@ export const FILE_TIME = 'the time of its file';
 
 const headers = new WeakMap<StoredFile, Promise<DumpHeader | undefined>>();
 
-/** Returns what a dump says of itself. All of a zip may have to be fetched for its first byte, so it says nothing. */
+/** Returns what a dump says of itself. All of a zip may have to be fetched for its first byte, so it says nothing; nor do settings. */
 export async function readHeader(point: RecoveryPoint, file: StoredFile): Promise<DumpHeader | undefined> {
-  if (file.type === 'file' && !isCalledZip(file.path) && !headers.has(file))
+  if (
+    file.type === 'file' &&
+    !isCalledZip(file.path) &&
+    !/\.(?:ya?ml|env)$/.test(file.path) &&
+    !headers.has(file)
+  )
     headers.set(file, dateInside(await point.open(file), file, point));
   return headers.get(file);
 }

@@ -11,7 +11,7 @@ import { describeHosts, describePoint, machinesOf } from './machines.ts';
 import { datePoints, missing, newestIn } from './match.ts';
 import { noBackupIn } from './unreadable.ts';
 import { findUnchanged } from './renewed.ts';
-import type { RecoveryPoint, Store, StoredItem } from './store.ts';
+import type { RecoveryPoint, Sought, Store, StoredItem } from './store.ts';
 import { BACK_UP_TARGET, findLinkAbove, ONLY_A_LINK } from './links.ts';
 import type { LiveFile } from './age.ts';
 
@@ -28,6 +28,8 @@ export interface PickOptions {
   readonly live?: LiveFile | undefined;
   /** As `RecoveryPoint.database`. */
   readonly database?: string | undefined;
+  /** What the caller will look for beside the item, so that one listing does: its whole folder, or a file with its name and this ending. */
+  readonly withNear?: 'folder' | `.${string}` | undefined;
 }
 
 /**
@@ -39,8 +41,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const { host, rpo, now, at } = options;
   const { name } = store;
   const outer = splitAtTar(pattern)?.tar ?? pattern;
-  const { start, isNamed: areNamed } = startOf(outer);
-  const listed = await store.points(at === undefined ? { host, paths: [start], areNamed } : undefined);
+  const listed = await store.points(at === undefined ? soughtOf(outer, options) : undefined);
   // An older backup may be asked for because the newest can't be read.
   if (at === undefined) await store.requireReadable?.();
   const { points, ignored } = datePoints(
@@ -51,9 +52,6 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const of = points.filter((point) => host === undefined || point.host?.toLowerCase() === host.toLowerCase());
   if (!of[0])
     throw missing(`no backup of host ${host} in ${name}; it has ${describeHosts(machinesOf(points))}`);
-  // A drill asks next what lies beside a dump. That is listed while the dump's own date is read.
-  if (options.database !== undefined && areNamed && at === undefined && !of[0].isSlow)
-    of[0].list([posix.dirname(start)]).catch(() => undefined);
   const until = at === undefined ? undefined : parseMoment(at);
   const isNamed = ({ id, name: own }: RecoveryPoint): boolean =>
     at === undefined || until !== undefined || own === at || (at.length >= 4 && id.startsWith(at));
@@ -129,4 +127,12 @@ function parseMoment(at: string): number | undefined {
   if (!/^\d{4}-\d\d-\d\d/.test(at)) return undefined;
   const time = Date.parse(/^\d{4}-\d\d-\d\d$/.test(at) ? `${at}T23:59:59.999Z` : at);
   return Number.isNaN(time) ? undefined : time;
+}
+
+function soughtOf(pattern: string, { host, withNear }: PickOptions): Sought {
+  const { start, isNamed } = startOf(pattern);
+  if (!isNamed || withNear === undefined) return { host, paths: [start], areNamed: isNamed };
+  return withNear === 'folder'
+    ? { host, paths: [posix.dirname(start)], areNamed: false }
+    : { host, paths: [start, start + withNear], areNamed: true };
 }

@@ -90,7 +90,7 @@ async function findFile(pattern: string, { from, base, at, open }: Backup): Prom
       `${pattern} is needed before \`fetch\` runs`,
       'Run that command before swarm-drill, and remove `fetch` from the drill.',
     );
-  const item = await findItem(from, pattern, { base, at, open, rpo: undefined });
+  const item = await findItem(from, pattern, { base, at, open, rpo: undefined, withNear: 'folder' });
   if (item.kind !== 'file') throw usage(`${item.path} of the backup is a folder`, 'Name the file in it.');
   return item;
 }

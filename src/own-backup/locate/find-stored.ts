@@ -19,6 +19,7 @@ import { requireWhole } from './split-dump.ts';
 import { liveFileOf } from './live-file.ts';
 import { isCalledZip } from '../../store/archives/zip.ts';
 import { ownDatabaseOf } from '../../databases/recognise.ts';
+import { COUNTS } from '../../contents/counts-file.ts';
 
 /** A target with what will be restored into it. */
 export interface StoredTarget<T extends StoredKind = StoredKind> {
@@ -66,7 +67,8 @@ export const findItem = async (
     isWrittenEachTime,
     live,
     database,
-  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live' | 'database'>,
+    withNear,
+  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live' | 'database' | 'withNear'>,
 ): Promise<StoredItem> =>
   pickItem(await open(from), pattern, {
     host: from.host,
@@ -75,6 +77,7 @@ export const findItem = async (
     isWrittenEachTime,
     live,
     database,
+    withNear,
     now: new Date(),
   });
 
@@ -93,6 +96,7 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
     database,
     isWrittenEachTime,
     live: liveFileOf(target),
+    withNear: database === undefined ? COUNTS : 'folder',
   });
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(

@@ -12,11 +12,14 @@ import { drillOptions } from './settings.ts';
 import { loadDrills } from '../select/drill-files.ts';
 import { diedOf, type DrillEnd, type Start, type ToDrill, passOnLeftOut } from './messages.ts';
 import { watchUnhandled } from './unhandled.ts';
+import { FOR_STORED } from './idle-process.ts';
 
 endWithProgram();
 hideCryptoWarning();
 passOnLeftOut();
 const unhandled = watchUnhandled();
+// The first process of a run has time while the lab opens.
+if (process.argv.includes(FOR_STORED)) void import('../../own-backup/backup-drill.ts');
 process.once('message', (message) => void serve(message as Start));
 
 async function serve(start: Start): Promise<void> {

@@ -2,9 +2,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { siblingModule } from '../../support/project.ts';
 
+/** Has a process load the modules for drills of stored backups. */
+export const FOR_STORED = '--for-stored';
+
 /** @param main the module that runs in it. Default: one that runs a drill once. */
-export const startIdleProcess = (main = siblingModule(import.meta, 'drill-main')): ChildProcess =>
-  spawn(process.execPath, [main], {
+export const startIdleProcess = (
+  main = siblingModule(import.meta, 'drill-main'),
+  args: readonly string[] = [],
+): ChildProcess =>
+  spawn(process.execPath, [main, ...args], {
     // The last one is the lifeline: it ends when this process does.
     stdio: ['ignore', 'pipe', 'pipe', 'ipc', 'pipe'],
     // A process group per drill: a Ctrl-C of the terminal is for the program, which then stops the drills.
@@ -16,8 +22,8 @@ export interface ProcessAhead extends Disposable {
   take(): ChildProcess | undefined;
 }
 
-export function startAhead(): ProcessAhead {
-  let idle: ChildProcess | undefined = startIdleProcess();
+export function startAhead({ isForStored = false } = {}): ProcessAhead {
+  let idle: ChildProcess | undefined = startIdleProcess(undefined, isForStored ? [FOR_STORED] : []);
   // The drill then starts another one, and reports why that fails.
   for (const end of ['error', 'exit']) idle.once(end, () => (idle = undefined));
   return {

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FileList } from '../file-list.ts';
 import type { Sought, StoredFile } from '../store.ts';
 import { linesOf } from '../tool.ts';
+import { iterate } from '../../support/backports/backports.ts';
 
 /** By path: itself and what is in it. */
 type Listing = ReadonlyMap<string, FileList>;
@@ -36,6 +37,10 @@ export class Listings {
 
   /** As `RecoveryPoint.list`. */
   async list(id: string, paths: readonly string[], isDeep: boolean): Promise<Iterable<StoredFile>> {
+    const [only, another] = paths;
+    const inFolder =
+      isDeep && only !== undefined && another === undefined && (await this.#inListedFolder(id, only));
+    if (inFolder) return inFolder;
     const isNew = (path: string): boolean => !this.#known.has(keyOf(id, isDeep, path));
     const sought = this.#sought.get(isDeep) ?? new Set();
     if (paths.some(isNew)) {
@@ -51,6 +56,17 @@ export class Listings {
         for (const files of lists) yield* files;
       },
     };
+  }
+
+  /** Returns the file, or nothing if it is missing; undefined for a folder, and if the folder above it was not listed. */
+  async #inListedFolder(id: string, path: string): Promise<StoredFile[] | undefined> {
+    const folder = posix.dirname(path);
+    const listed = (await this.#known.get(keyOf(id, false, folder)))?.get(folder);
+    if (!listed || path === '/') return undefined;
+    const found = iterate(listed)
+      .filter((one) => one.path === path)
+      .toArray();
+    return found[0]?.type === 'directory' ? undefined : found;
   }
 
   #gather(snapshot: readonly string[], isDeep: boolean, wanted: readonly string[]) {
