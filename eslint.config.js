@@ -149,7 +149,7 @@ const GUARDED_LIBRARIES = {
   dockerode: ['src/lab/engine/**', 'test/**'],
   execa: ['src/support/program/command.ts', 'test/**'],
   '@clack/prompts': ['src/terminal/ask.ts'],
-  'markdown-it': ['src/own-backup/runbook/read-markdown.ts'],
+  'markdown-it': ['src/own-backup/**'],
   mustache: ['src/report/html.ts'],
   '@xmldom/xmldom': ['test/**'],
   pg: ['fixtures/ledger/**'],

@@ -11,6 +11,7 @@ import type { StackFacts } from './compose/facts.ts';
 import type { BackupDrill } from './drill-file/definition.ts';
 import { databaseIn } from './drill-file/may-be-in-parts.ts';
 import type { StoredTarget } from './locate/find-stored.ts';
+import { formatRoughly } from '../support/size.ts';
 
 /** Bytes a second, as a small machine restores them from a disk of its own. */
 const SPEED = { files: 50e6, dump: 10e6, load: 10e6 };
@@ -34,11 +35,6 @@ export async function findRoom(): Promise<Room> {
   while (!existsSync(place)) place = dirname(place);
   const { bavail, bsize } = await statfs(place);
   return { free: bavail * bsize, isStaged };
-}
-
-export function formatRoughly(bytes: number): string {
-  if (bytes < 1e6) return `${Math.ceil(bytes / 1000)} kB`;
-  return bytes < 1e9 ? `${Math.round(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
 type Sized = Pick<StoredTarget, 'target' | 'item' | 'part'>;

@@ -18,3 +18,8 @@ export function parseSize(text: string): number | undefined {
 /** Never 100 % while something is missing, and never 0 % of something. @param share from 0 to 1 */
 export const formatShare = (share: number): string =>
   share > 0 && share < 0.001 ? 'less than 0.1 %' : `${Math.floor(share * 1000 + 1e-9) / 10} %`;
+
+export function formatRoughly(bytes: number): string {
+  if (bytes < 1e6) return `${Math.ceil(bytes / 1000)} kB`;
+  return bytes < 1e9 ? `${Math.round(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}

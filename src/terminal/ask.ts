@@ -1,12 +1,12 @@
 // Asks the questions of `init` at a terminal.
-import { isCI } from 'ci-info';
 import { withReadableEntries } from '../own-backup/compose/own-words.ts';
 import { type Ask, detailsOf, type Question } from '../own-backup/init/choices.ts';
 import { inOneLine } from '../own-backup/init/drill-text.ts';
+import { hasPerson } from './audience.ts';
 
-/** Returns undefined where nobody would answer: in a pipe, and in CI, which may give its jobs a terminal. */
+/** Returns undefined where nobody would answer: in a pipe, and in CI. */
 export const findAsk = (): Ask | undefined =>
-  process.stdin.isTTY && process.stdout.isTTY && !isCI && process.env['TERM'] !== 'dumb' ? ask : undefined;
+  hasPerson(process.stdin) && hasPerson(process.stdout) && process.env['TERM'] !== 'dumb' ? ask : undefined;
 
 const [TYPED, LATER] = [-1, -2];
 const MOST_CANDIDATES = 50;

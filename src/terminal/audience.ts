@@ -31,8 +31,10 @@ export const PERSON: Audience = {
 };
 
 /** Some systems of CI give their jobs a terminal, and publish what it shows. */
-export const audienceOf = ({ isTTY }: { readonly isTTY?: boolean }): Audience =>
-  isTTY === true && !isCI && !isSwitchedOn(REDACT) ? PERSON : EVERYBODY;
+export const hasPerson = ({ isTTY }: { readonly isTTY?: boolean }): boolean => isTTY === true && !isCI;
+
+export const audienceOf = (stream: { readonly isTTY?: boolean }): Audience =>
+  hasPerson(stream) && !isSwitchedOn(REDACT) ? PERSON : EVERYBODY;
 
 /** So many equal characters on one side of a gap are no chance. */
 const ENOUGH = 10;

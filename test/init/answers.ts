@@ -31,8 +31,6 @@ export const ANSWERS: Readonly<Record<string, Readonly<Record<string, string>>>>
   },
   capitals: {
     'runbook.values.logs -f': 'logs',
-    'restore./ARCHIVES_DIR/SETTINGS_FILE.tar.gz': '/forum1-*-daily-config.tar.gz',
-    'restore./ARCHIVES_DIR/DB_DUMP_FILE.sql.gz': '/forum1-*-daily-postgres.sql.gz',
     'restore./ARCHIVES_DIR/UPLOADS_DIR.d': '/forum1-uploads-up-to-incl-*.d',
   },
   'page-of-scripts': {
@@ -44,7 +42,6 @@ export const ANSWERS: Readonly<Record<string, Readonly<Record<string, string>>>>
   },
   'two-options': {
     'runbook.arguments': '-s /srv/backup/rows.sql -u /srv/backup/uploads',
-    'restore./srv/backup/rows.sql': '/psql_dump-*-clinic.sql',
   },
   placeholders: {
     'runbook.values.your-container': 'blog-sql',

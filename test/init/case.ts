@@ -6,6 +6,4 @@ export interface Case {
   readonly init: readonly string[];
   /** What the job's folder has after three nights. Made each time that it is read. */
   readonly backup: Files;
-  /** The drill that a knowing owner writes into `drills/`, as YAML without `from`. */
-  readonly right: string;
 }

@@ -24,9 +24,10 @@ test('recovers with a built image, a port on an address, an env file and the dat
   await writeFiles(shop, 'docs', {
     'compose.yml': { services: { web } },
     Dockerfile: `FROM ${PYTHON}\n`,
+    'backup/pages/one.txt': 'an old copy in the checkout',
     'settings/.env': 'GREETING=hello\n',
     'back.sh':
-      'mkdir -p /srv/docs/data\ndocker compose up -d\ncp /srv/backup/pages/* /srv/docs/data\ndocker compose down\n',
+      'mkdir -p /srv/docs/data\ndocker compose up -d\ncp backup/pages/* /srv/docs/data\ndocker compose down\n',
   });
   await writeFiles(shop, 'store', { 'pages/one.txt': 'first page' });
   const answers = ['one.txt', 'first page'];
@@ -70,13 +71,13 @@ test.for(['project', 'stack'] as const)(
     const job = [
       'set -e',
       `${inside('db')} psql -qU shop </srv/shop.sql`,
-      `echo 'CREATE TABLE uploads (id INT); CREATE TABLE \`ä\`\`; DROP TABLE uploads; -- x\` (id INT);' | ${inside('blog-db')} mariadb --default-character-set=utf8mb4 '-pa b' blog`,
+      `echo 'CREATE TABLE uploads AS SELECT 1 AS id; CREATE TABLE \`ä\`\`; DROP TABLE uploads; -- x\` (id INT);' | ${inside('blog-db')} mariadb --default-character-set=utf8mb4 '-pa b' blog`,
       `${inside('web')} sh -c 'mkdir /uploads/2026; touch /odd/1 /uploads/2026/1'`,
       'dump=/tmp/shop dump_blog_db=/tmp/blog',
       ...counts,
       'cat /tmp/shop.counts /tmp/blog.counts | tee /tmp/all',
       "grep -q '^[1-9][0-9]* public.orders$' /tmp/all || exit 1",
-      ...[`1 ${odd}/`, '1 uploads/2026', '0 uploads/', '0\tuploads', '0\tä`; DROP TABLE uploads; -- x'].map(
+      ...[`1 ${odd}/`, '1 uploads/2026', '0 uploads/', '1\tuploads', '0\tä`; DROP TABLE uploads; -- x'].map(
         (line) => `grep -qxF ${commandLine([line])} /tmp/all || exit 1`,
       ),
     ];

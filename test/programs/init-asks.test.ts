@@ -11,6 +11,7 @@ import { initDrill, type InitOptions } from '../../src/own-backup/init/init.ts';
 import { countLinesOfDrill } from '../../src/own-backup/init/of-drill.ts';
 import { commandLine } from '../../src/support/program/shell.ts';
 import { MAIN } from '../support/program.ts';
+import type { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
 
 let home: string;
 const at = (path: string): string => join(home, path);
@@ -49,7 +50,10 @@ async function init(options: Partial<InitOptions> = {}, answers: string[] = []) 
     ask: async () => answers.shift(),
     ...options,
   });
-  return { ...parse(await readFile(file, 'utf8')), todos: todos.map(({ what }) => what).join('\n') };
+  return {
+    ...(parse(await readFile(file, 'utf8')) as BackupDrill),
+    todos: todos.map(({ what }) => what).join('\n'),
+  };
 }
 
 async function validate(): Promise<string> {
@@ -88,7 +92,8 @@ describe('a folder in a folder of the same name', () => {
       db: { postgres: '/gitea.sql' },
       './gitea': { files: 'TODO-path' },
     });
-    expect((await init({}, ['/gitea-*.tar/gitea'])).restore['./gitea']).toEqual({ files: '/gitea' });
+    expect((await init()).todos).toContain('Candidates: /gitea (');
+    expect((await init({}, ['/gitea'])).restore['./gitea']).toEqual({ files: '/gitea' });
   });
 
   test('is not ok if the drill has the inner one', async () => {
@@ -174,7 +179,7 @@ describe('expectations', () => {
     ],
   ] as const)('of %s name the table %s', async ([image, table, dump]) => {
     await write({ ...compose({ db: { image } }), 'store/gitea.sql': dump });
-    expect((await init()).expect[0].sql).toBe(`select count(*) from ${table}`);
+    expect((await init()).expect[0]).toHaveProperty('sql', `select count(*) from ${table}`);
   });
 
   test('with a number that may be a version are named', async () => {
@@ -305,7 +310,7 @@ describe('a runbook', () => {
     ['Sauvegarde', 'Restauration', 'TODO-section'],
   ])('in a page with %s and %s gets the section %s', async ([first, second, section]) => {
     const page = [first, second].map((heading) => `## ${heading}\n~~~sh\n${LOAD}\n~~~\n`).join('');
-    expect((await follow(`# Gitea\n${page}`, {}, 'ops.md')).runbook.section).toBe(section);
+    expect((await follow(`# Gitea\n${page}`, {}, 'ops.md')).runbook?.section).toBe(section);
   });
 });
 

@@ -648,7 +648,11 @@ test.for([...LAYOUTS, ...UNCLEAR].map((layout) => [layout.tool, layout] as const
   async ([, layout]) => {
     const { stack = shop('postgres:17'), restore } = layout;
     write(project, { 'shop.yml': stack });
-    const written = initDrill([join(project, 'shop.yml')], { project, ...layOut(layout) });
+    const written = initDrill([join(project, 'shop.yml')], {
+      project,
+      ...layOut(layout),
+      ask: async ({ candidates }) => candidates.find(({ value }) => value === layout.answer)?.value,
+    });
     if (typeof restore === 'string') {
       const text = await written.then(({ file }) => readFile(file, 'utf8'), String);
       return expect(text).toContain(restore);

@@ -18,6 +18,9 @@ interface Looked {
 
 const NONE = 'none';
 
+/** Returns `.sql.gz`. */
+const kindOf = (path: string): string | undefined => /(?:\.sql|\.tar)?\.\w+$/.exec(path)?.[0];
+
 export function proposeBackupEntries(
   { paths, fetched }: Looked,
   stack: StackFacts,
@@ -31,10 +34,16 @@ export function proposeBackupEntries(
     findKept(stack).some(
       ({ name, role, guess }) => role === 'data' && guess === undefined && isWithin(name, path),
     );
+  const fittingFor = (path: string): readonly Candidate[] => {
+    const named = findFitting(path, below(path), sources);
+    const isAlike = (other: string): boolean => kindOf(path) !== undefined && kindOf(other) === kindOf(path);
+    // The runbook has an example for a name, and reads only one file of this kind.
+    return named.length === 0 && outer.filter(isAlike).length === 1
+      ? filesOf(sources).filter(({ value }) => isAlike(value))
+      : named;
+  };
   const entries = [
-    ...outer.flatMap((path) =>
-      proposeEntry(path, isLive(path) ? [] : findFitting(path, below(path), sources), sources, choices),
-    ),
+    ...outer.flatMap((path) => proposeEntry(path, isLive(path) ? [] : fittingFor(path), sources, choices)),
     ...fetched.flatMap((one) => proposeFetched(one, stack, sources, choices)),
   ];
   if (entries.length > 0) return entries;

@@ -1,6 +1,6 @@
 // The one rule of `init`: it chooses only if the evidence leaves one candidate. Otherwise it asks, or writes the question as a TODO.
 import type { Candidate, Candidates } from '../locate/search/candidates.ts';
-import { formatRoughly } from '../room.ts';
+import { formatRoughly } from '../../support/size.ts';
 
 export interface Question {
   /** The field of the drill that it fills: `restore.db`. No two questions have the same. */

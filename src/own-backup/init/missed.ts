@@ -51,7 +51,7 @@ export function findMissedFiles(
       /\.\w{2,5}$/.test(posix.extname(path)) && !OF_PROGRAMS.test(posix.extname(path)) && isKept(path),
   );
   const ofRows = kept.filter((path) => named.has(path));
-  const [ending, usual] = mostUsual(ofRows.length > 0 ? ofRows : kept, posix.extname);
+  const [ending, usual] = mostUsual(ofRows.length > 0 ? ofRows : kept, (path) => posix.extname(path));
   if (usual.length === 0) return undefined;
   // Previews have the ending of their originals: the pattern goes down to the folder that has none.
   for (let folder = '', own = usual; ;) {
@@ -69,4 +69,4 @@ const mostUsual = (
   paths: readonly string[],
   keyOf: (path: string) => string,
 ): readonly [string, readonly string[]] =>
-  [...groupBy(paths, (path) => keyOf(path))].sort(([, a], [, b]) => b.length - a.length)[0] ?? ['', []];
+  [...groupBy(paths, keyOf)].sort(([, a], [, b]) => b.length - a.length)[0] ?? ['', []];

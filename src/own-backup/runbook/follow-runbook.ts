@@ -1,4 +1,5 @@
 // Restores the stacks as people do: with their runbook, unchanged, on the manager of an empty swarm.
+import { posix } from 'node:path';
 import type { ProofRow } from '../../model/disaster.ts';
 import { minutes, type Seconds, seconds } from '../../support/clock.ts';
 import { reportFact, step } from '../../support/trace.ts';
@@ -19,6 +20,7 @@ import { type Ended, runOnManager } from './run.ts';
 import { withoutPlaced } from './said.ts';
 import { NOTHING_SERVED, type Served } from './servers/serve.ts';
 import { startServices } from './start-services.ts';
+import { isWithin } from '../places/project.ts';
 
 export interface FollowedRunbook {
   readonly runbook: PlannedRunbook;
@@ -74,7 +76,7 @@ export async function followRunbook(
         entries.set(target.name, { ...arrived, kind: 'files' });
       });
   }
-  await bring(session, runbook, broughtAlong);
+  await bring(session, runbook, withoutOldBackup(broughtAlong, runbook, stored));
   const limits = { patience: seconds(Math.min(LONGEST_SILENCE, limit ?? LONGEST_SILENCE)), limit };
   const paths = [...stored.flatMap(({ target }) => pathOf(target)), ...Object.keys(runbook.fields.place)];
   const follow = async (script = runbook): Promise<Ended> =>
@@ -140,6 +142,23 @@ export async function proveNothingRuns(session: Session): Promise<ProofRow[]> {
   const known = servicesOf(session);
   if (known.length === 0) return [rowOf('services', 'all', there.length > 0)];
   return known.map(({ name, fullName }) => rowOf(name, fullName, there.includes(fullName)));
+}
+
+/** A placed folder may have an old dump where the runbook reads the backup: it must not replace tonight's. */
+function withoutOldBackup(
+  brought: BroughtAlong,
+  { fields }: PlannedRunbook,
+  stored: readonly StoredTarget[],
+): BroughtAlong {
+  const files = new Map(brought.files.map((file) => [file.path, file]));
+  for (const { target, item } of stored) {
+    const [top] = pathOf(target);
+    // What `place` puts into the backup is meant to replace a file there.
+    if (top === undefined || Object.keys(fields.place).some((path) => isWithin(path, top))) continue;
+    files.delete(top);
+    if (item.kind === 'directory') for (const { path } of item.entries) files.delete(posix.join(top, path));
+  }
+  return { ...brought, files: [...files.values()] };
 }
 
 /** Also where the drill does not say so, the runbook itself is there. */

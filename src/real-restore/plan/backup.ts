@@ -4,7 +4,7 @@ import { collectDrills } from '../../history/drill-history.ts';
 import { readHistory } from '../../history/history.ts';
 import { type Occurrence, readReport } from '../../history/past-run.ts';
 import { describeUnused } from '../../own-backup/locate/unused.ts';
-import { formatRoughly } from '../../own-backup/room.ts';
+import { formatRoughly } from '../../support/size.ts';
 import { formatDate } from '../../store/age.ts';
 import { formatAge, formatSeconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';

@@ -2,7 +2,7 @@
 import { containerName } from '../../containers/volume.ts';
 import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
-import { formatRoughly } from '../../own-backup/room.ts';
+import { formatRoughly } from '../../support/size.ts';
 import { dockerOn } from '../machine/machine.ts';
 import { hasService, type Job } from './job.ts';
 import { listRunning, type Placement } from './placement.ts';

@@ -1,7 +1,7 @@
 // Whether a machine has the disk and the ports for a restore.
 import type { ServiceFacts } from '../../own-backup/compose/facts.ts';
 import { readListeners } from '../../own-backup/deploy/listening.ts';
-import { formatRoughly } from '../../own-backup/room.ts';
+import { formatRoughly } from '../../support/size.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { Disk } from '../machine/look.ts';
 import { runScript } from '../machine/run-script.ts';

@@ -46,6 +46,9 @@ test('of mariadb-dump', needs('MariaDB', 'root'), async () => {
   ];
   for (const [options, lacksOptions] of lacking) {
     const dump = await read(database, 'mariadb-dump', ...options);
-    expect(dump, String(options)).toMatchObject({ times: [NEWEST], lacksOptions });
+    expect(dump, String(options)).toMatchObject({
+      times: [{ ...NEWEST, table: '`orders`', column: '`created_at`' }],
+      lacksOptions,
+    });
   }
 });

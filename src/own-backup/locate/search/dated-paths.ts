@@ -9,6 +9,9 @@ const FOLDERS = new RegExp(String.raw`(?<=/)20\d\d/${MONTH}(?:/(?:0?[1-9]|[12]\d
 /** Docker names a container anew with each deploy, and some jobs write that name into those of their files. */
 const CONTAINER = /(?<![\da-z])(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{12}(?![\da-z])/g;
 
+/** Behind its date, a dump may have the commit that was deployed. */
+const COMMIT = /(?<=\*[-_.])(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7}(?![\da-z])/;
+
 const WEEKDAY = /(?<![a-z])(?:mon|tues|wednes|thurs|fri|satur|sun)day(?![a-z])/i;
 const SHORT_WEEKDAY = /(?<![a-z])(?:mon|tue|wed|thu|fri|sat|sun)(?![a-z])/i;
 
@@ -29,6 +32,7 @@ export function readPaths(paths: readonly string[]): DatedName[] {
     date: dated[index]?.date,
     series: (rotated.has(series.replace(SHORT_WEEKDAY, '*')) ? series.replace(SHORT_WEEKDAY, '*') : series)
       .replace(WEEKDAY, '*')
+      .replace(COMMIT, '*')
       .replaceAll(CONTAINER, '*')
       .replaceAll(/\*(?:[-_.]\*)+/g, '*'),
   }));

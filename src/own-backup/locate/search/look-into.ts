@@ -14,7 +14,7 @@ import { iterate } from '../../../support/backports/backports.ts';
 import { pickBackup } from './pick-backup.ts';
 import { type Files, findFolder, findPlace, type FoundFolder, theOnly } from './folders.ts';
 import { findInstead } from './instead.ts';
-import { findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
+import { asEntryHasIt, findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
 import type { Sources } from './sources.ts';
 import { dumpFor, dumpsToOffer } from './stored-dumps.ts';
@@ -24,7 +24,7 @@ import { hostPathOf, pathsInCompanions } from './archive.ts';
 import { listUnused } from './left-over.ts';
 import { readStarts } from './starts.ts';
 import { type DataPlace, findData } from '../../places/data.ts';
-import { outermost, sizeFolders, toCandidate } from './candidates.ts';
+import { type Candidate, outermost, sizeFolders, toCandidate } from './candidates.ts';
 import { findEmbedded } from './embedded.ts';
 import { listOtherFolders } from './place-candidates.ts';
 
@@ -140,13 +140,12 @@ export async function lookInto(
       const fitting = remember(fittingFor(place)).map(({ pattern, path }) =>
         toCandidate({ ...sizes.get(path), pattern }),
       );
-      if (fitting.length > 0) return { fitting };
-      return {
-        fitting,
-        others: remember(listOtherFolders(ofArchives?.map(({ file }) => file) ?? all, place.name, taken)).map(
-          toCandidate,
-        ),
-      };
+      const others =
+        fitting.length > 0
+          ? []
+          : listOtherFolders(ofArchives?.map(({ file }) => file) ?? all, place.name, taken);
+      const asWritten = (one: Candidate): Candidate => asEntryHasIt(one, archives);
+      return { fitting: fitting.map(asWritten), others: remember(others).map(toCandidate).map(asWritten) };
     },
     parts() {
       const own = [...listed.values()].map(({ file }) => file).filter(({ type }) => type === 'file');

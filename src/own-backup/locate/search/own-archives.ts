@@ -7,6 +7,8 @@ import type { RecoveryPoint, StoredFile } from '../../../store/store.ts';
 import { iterate } from '../../../support/backports/backports.ts';
 import { readPaths } from './dated-paths.ts';
 import { bareNameOf, filesIn, type Stored, type Tar } from './tars.ts';
+import { yamlLine } from '../../../support/yaml.ts';
+import type { Candidate } from './candidates.ts';
 
 export type ListedArchive = Readonly<{ point: RecoveryPoint; files: Iterable<StoredFile> }>;
 
@@ -78,4 +80,11 @@ export function inOwnArchive(
 ): { readonly path: string; readonly from?: object | undefined } | undefined {
   const own = archives.find(({ series }) => `${path}/`.startsWith(`${series}/`));
   return own && { path: own.top + path.slice(own.series.length) || '/', from: own.from };
+}
+
+/** People copy a candidate from a TODO into its entry, where a path does not begin with the name of its archive. */
+export function asEntryHasIt(candidate: Candidate, archives: readonly OwnArchive[]): Candidate {
+  const own = inOwnArchive(candidate.value, archives);
+  if (!own?.from) return { ...candidate, value: own?.path ?? candidate.value };
+  return { ...candidate, note: yamlLine({ write: { files: own.path, from: own.from } }) };
 }
