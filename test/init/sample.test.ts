@@ -9,8 +9,11 @@ import { answerInit } from './answer-init.ts';
 import { JOBS } from './jobs.ts';
 import { RUNBOOKS } from './runbooks.ts';
 
-/** What these end with. */
-const NOT_RECOVERED: Readonly<Record<string, RegExp>> = {};
+/** These scripts do fail on a new machine: one removes a volume that is not there, and one does not wait for its server. */
+const NOT_RECOVERED: Readonly<Record<string, RegExp>> = {
+  'volume-clones': /^not-recovered: line 4: `docker volume rm/,
+  'default-argument': /^not-recovered: line 28: /,
+};
 
 const chosen = process.env['ONLY']?.split(',');
 const shop = await Shop.open();

@@ -42,7 +42,7 @@ export function proposeExpectations(
   const servers = primariesOf(stack).filter(
     (server) => isLoaded(server, restored, stack) && !byTool.some(({ service }) => service === server),
   );
-  const isOneOfSeveral = servers.length + byTool.filter(({ service }) => runsSql(service)).length > 1;
+  const isOneOfSeveral = primariesOf(stack).length > 1;
   const folders = restored.flatMap(({ name = '', value }) => {
     const { files: folder } = value as { readonly files?: string };
     return folder === undefined || serverAt(name, stack) || comesAndGoes(posix.basename(name))

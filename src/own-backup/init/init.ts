@@ -9,7 +9,7 @@ import { isStackName } from '../drill-file/definition.ts';
 import { findRunbook } from './find-runbook.ts';
 import { proposeDrill } from './propose.ts';
 import { proposeRunbookDrill } from './runbook.ts';
-import { findSource } from './source.ts';
+import { asDirectory, findSource } from './source.ts';
 import { lookInto } from '../locate/search/look-into.ts';
 import { readSubject } from './read-subject.ts';
 import { type Ask, Choices } from './choices.ts';
@@ -78,7 +78,9 @@ export async function initDrill(
     );
 
   const fromDrill = (path: string): string => relative(dirname(file), path);
-  const source = from === undefined ? undefined : findSource(from, env, dirname(file));
+  const named = from === undefined ? undefined : findSource(from, env, dirname(file));
+  // A runbook unpacks the tars of a folder itself.
+  const source = named && runbook && existsSync(from ?? '') ? asDirectory(named) : named;
   const stored = source && (await lookInto(source, dirname(file), stack));
   const { text, todos, restored, counts, notes } = runbook
     ? await choices.settle(() =>

@@ -1,6 +1,7 @@
 // Proposes what a drill needs to follow a runbook: where its backup lies, what people bring to the manager, and the images that it starts.
+import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { basename, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { readText } from '../../support/read-text.ts';
 import type { StackFacts, Variable } from '../compose/facts.ts';
 import { placeholdersOf } from '../compose/read-stack.ts';
@@ -33,6 +34,22 @@ const mountedBackups = ({ place, whole }: FoundRunbook, { services }: StackFacts
       return join(there, relative(here, source));
     });
 
+/** Returns entries of `place` for what services read in the project, outside of the folder of their compose file: `../conf`. */
+const mountedBeside = (
+  place: FoundRunbook['place'],
+  services: StackFacts['services'],
+  project: string,
+): (readonly [string, string])[] =>
+  services.flatMap(({ mounts, position }) => {
+    const placedWith = (path: string) => Object.entries(place).find(([, from]) => isWithin(path, from));
+    const own = placedWith(position.file);
+    return mounts.flatMap(({ source, readOnly }) =>
+      own && readOnly && isWithin(source, project) && existsSync(source) && !placedWith(source)
+        ? [[join(own[0], relative(own[1], source)), source] as const]
+        : [],
+    );
+  });
+
 /** @param base directory of the drill file */
 function proposeBrought(
   { file, runbook, script, place, others }: FoundRunbook,
@@ -43,7 +60,9 @@ function proposeBrought(
   const secrets = others.filter(isSecret);
   const packages = findPackages(runbook.script);
   const placed = [
-    ...Object.entries(place).map(([path, from]) => [path, near(from)] as const),
+    ...[...Object.entries(place), ...mountedBeside(place, services, dirname(base))].map(
+      ([path, from]) => [path, near(from)] as const,
+    ),
     ...secrets.map((path) => [path, { command: 'TODO-command' }] as const),
   ];
   const known = services.map(({ image }) => image);

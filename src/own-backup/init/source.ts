@@ -4,6 +4,7 @@ import { relative, resolve } from 'node:path';
 import { type AnyStoreKind, STORE_KINDS, type StoreSource, USUAL_STORE } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
 import { isNamedAsDump } from '../locate/search/stored-dumps.ts';
+import { namesFiles } from '../../store/archives/archives.ts';
 
 /**
  * Returns the field `from` of a drill file in that directory.
@@ -37,4 +38,11 @@ function nearPath(directory: string, path: string): string {
 function kindOfFolder(path: string): AnyStoreKind | undefined {
   const names = readdirSync(path);
   return STORE_KINDS.find((kind) => kind.isFolder({ path, names, hasDumps: names.some(isNamedAsDump) }));
+}
+
+/** Returns a folder of archives as one whose files count as they are, and any other store unchanged. */
+export function asDirectory(source: StoreSource): StoreSource {
+  if (!('archives' in source) || namesFiles(source.archives)) return source;
+  const { archives: directory, ...others } = source;
+  return { directory, ...others };
 }
