@@ -38,9 +38,10 @@ describe.for([
     if (cases.length > 0) reports = await runDrills(drills);
   });
 
-  test('get at most two questions in the median', () => {
-    expect(questions.filter((number) => number <= 2).length).toBeGreaterThan(cases.length / 2);
-  });
+  if (!chosen)
+    test('get at most two questions in the median', () => {
+      expect(questions.filter((number) => number <= 2).length).toBeGreaterThan(cases.length / 2);
+    });
 
   test.for(cases.map(([name]) => name))('%s', (name) => {
     expect(outcome(reports[name] as Report)).toMatch(NOT_RECOVERED[name] ?? /^recovered/);

@@ -292,7 +292,7 @@ describe('a runbook', () => {
     await follow(`${LOAD} <gitea.sql`, { built: { build: '.' }, web: { image: '${WEB:-web:${TAG:-2}}' } });
     const { images } = (await loadDrillFile(at(DRILL))).plan;
     expect(images).toEqual(
-      expect.arrayContaining(['base:1', 'web:2'].map((name) => expect.objectContaining({ name }))),
+      expect.arrayContaining(['base:1', 'web:2'].map((name): unknown => expect.objectContaining({ name }))),
     );
     expect(await validate()).not.toMatch(/^(?:missing|unproven)/m);
   });

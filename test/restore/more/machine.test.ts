@@ -61,7 +61,8 @@ describe('ten projects from the backup alone', needs('root', 'restic', 'micromam
     expect(exitCode, all).toBe(0);
     expect(all).toContain('the backup has a project without a drill: /opt/stacks/newcomer/compose.yaml');
     const page = await readFile(at('empty/reports/latest/index.html'), 'utf8');
-    for (const name of ['gitea', ...SMALL_PROJECTS]) expect(page).toContain(`${name}/report.html`);
+    for (const name of ['gitea', ...SMALL_PROJECTS])
+      expect(page.replaceAll('&#x2F;', '/')).toContain(`${name}/report.html`);
     expect(await readFile(at('empty/reports/latest/gitea/journal.jsonl'), 'utf8')).not.toContain(
       'initialise the swarm',
     );
