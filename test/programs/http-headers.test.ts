@@ -54,8 +54,9 @@ async function ask(headers: string) {
     const { stdout, stderr, exitCode } = await execa(program, args, { input: input ?? '', reject: false });
     return { io: new PassThrough().end(`${stdout}\n`), stderr: () => stderr, exitCode: async () => exitCode };
   };
+  const engine = { containers: { inspect: async () => ({ NetworkSettings: {} }) } };
   const session = {
-    swarm: { taskContainer: async () => ({ node: { name: 'manager-1', startTool }, id: 'web' }) },
+    swarm: { taskContainer: async () => ({ node: { name: 'manager-1', startTool, engine }, id: 'web' }) },
     stacks: [await readFiles({ 'shop.yml': `services: { web: { image: web, ports: ['${port}:80'] } }` })],
     leftOut: new Set(),
   } as unknown as Session;

@@ -29,7 +29,7 @@ const oneOf = <T extends string>(known: readonly T[]) =>
 /** Not a number for an empty text, which `Number` takes for 0. */
 const toNumber = (text: string): number => (text.trim() === '' ? Number.NaN : Number(text));
 
-export const parseSeconds = parser('a number of seconds above 0, or a time like 4h', (text) => {
+export const parseSeconds = parser('a time like 4h, or a number of seconds above 0', (text) => {
   const value = parseDuration(text) ?? toNumber(text);
   return Number.isFinite(value) && value > 0 ? seconds(value) : undefined;
 });

@@ -88,8 +88,16 @@ export const runSubcommand = new Command('run')
     'restore an earlier stored backup: a day (2026-12-19), a moment, or the name of a snapshot',
   )
   .option('--last-good', 'look for the newest stored backup from which everything comes back')
-  .option('--rto <time>', 'recovery time objective that replaces the one in the drill', parseSeconds)
-  .option('--rpo <time>', 'recovery point objective that replaces the one in the drill', parseSeconds)
+  .option(
+    '--rto <seconds>',
+    'recovery time objective that replaces the one in the drill; also as 4h',
+    parseSeconds,
+  )
+  .option(
+    '--rpo <seconds>',
+    'recovery point objective that replaces the one in the drill; also as 26h',
+    parseSeconds,
+  )
   .option('--reports <directory>', 'where the reports are written (default: reports)')
   .addOption(signingKeyOption())
   .addOption(signingKeyFdOption())

@@ -7,8 +7,10 @@ test('accepts seconds above 0, with or without a fraction', () => {
   expect([parseSeconds('90'), parseSeconds('0.5')]).toEqual([90, 0.5]);
 });
 
-test.each(['', ' ', 'abc', '-5', '0', 'Infinity', '5s', 'NaN'])('rejects "%s" as an objective', (text) => {
-  expect(() => parseSeconds(text)).toThrow(`Expected a number of seconds above 0, got "${text}".`);
+test.each(['', ' ', 'abc', '-5', '0', 'Infinity', '5x', 'NaN'])('rejects "%s" as an objective', (text) => {
+  expect(() => parseSeconds(text)).toThrow(
+    `Expected a time like 4h, or a number of seconds above 0, got "${text}".`,
+  );
 });
 
 test('accepts minutes above 0 that fit into a timer, and returns seconds', () => {

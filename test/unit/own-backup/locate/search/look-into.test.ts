@@ -33,7 +33,9 @@ test.for([
     [dump + more, 'items'],
   ])
     expect(await readDump(async () => Readable.from([Buffer.from(text ?? '')]), 'shop.sql')).toMatchObject({
-      tables: { 0: { name, rows: name === 'items' ? 2 : 1 } },
+      tables: {
+        0: { name: text?.includes(`\`${name}\``) ? `\`${name}\`` : name, rows: name === 'items' ? 2 : 1 },
+      },
     });
 });
 
