@@ -6,6 +6,7 @@ const NAME = '(?:"[^"]*"|`[^`]*`|[^\\s"`(),;])+';
 /** Captures the name of a table. */
 export const TABLE = String.raw`(?:public\.)?(${NAME})`;
 
+const NAMES = new RegExp(NAME, 'g');
 const CREATE = new RegExp(String.raw`CREATE (?:UNLOGGED )?TABLE (?:IF NOT EXISTS )?${TABLE} \($`);
 const COLUMN = new RegExp(`^ +(?!CONSTRAINT |PRIMARY |UNIQUE |KEY |FULLTEXT |SPATIAL )(${NAME}) (.*)`);
 const ROWS = new RegExp(String.raw`^(?:COPY|INSERT INTO) ${TABLE} (?:\(([^)]*)\) )?(?:FROM stdin|VALUES)`);
@@ -30,8 +31,7 @@ export class DumpTimes {
     if (created !== undefined) this.#declared.set(keyOf({ name: created, database }), this.#declaring ?? []);
     if (name === undefined) return void (this.#current = undefined);
     const key = keyOf({ name, database });
-    const columns =
-      listed?.match(new RegExp(NAME, 'g')) ?? this.#declared.get(key)?.map(([one]) => one) ?? [];
+    const columns = listed?.match(NAMES) ?? this.#declared.get(key)?.map(([one]) => one) ?? [];
     this.#current = this.#tables.get(key) ?? new TableTimes({ name, database }, columns);
     this.#tables.set(key, this.#current);
     if (start.startsWith('INSERT')) this.#insert(line.slice(start.length));

@@ -118,6 +118,9 @@ export async function lookInto(
     const [pattern = '', folder = ''] = iterate(newest).find(([one]) => isWithin(path, one)) ?? [];
     return folder + path.slice(pattern.length);
   };
+  // Each walks through all files, and `init` proposes anew after each answer.
+  let knownSizes: ReturnType<typeof sizeFolders> | undefined;
+  let knownParts: Parts | undefined;
   return {
     from: {
       ...source,
@@ -135,7 +138,7 @@ export async function lookInto(
     ),
     folderOf: (place) => theOnly(remember(fittingFor(place)))?.pattern,
     foldersFor(place) {
-      const sizes = sizeFolders(all);
+      const sizes = (knownSizes ??= sizeFolders(all));
       const taken = findData(stack).flatMap((one) => theOnly(fittingFor(one))?.path ?? []);
       const fitting = remember(fittingFor(place)).map(({ pattern, path }) =>
         toCandidate({ ...sizes.get(path), pattern }),
@@ -147,13 +150,7 @@ export async function lookInto(
       const asWritten = (one: Candidate): Candidate => asEntryHasIt(one, archives);
       return { fitting: fitting.map(asWritten), others: remember(others).map(toCandidate).map(asWritten) };
     },
-    parts() {
-      const own = [...listed.values()].map(({ file }) => file).filter(({ type }) => type === 'file');
-      return outermost([...sizeFolders(own).values(), ...own]).map((one) => ({
-        ...toCandidate(one),
-        isFolder: one.files !== undefined,
-      }));
-    },
+    parts: () => (knownParts ??= listParts(listed)),
     dumpsFor: (server) => dumpsToOffer(server, dumps).map(toCandidate),
     dumpOf(server, chosen) {
       const first =
@@ -193,6 +190,16 @@ export async function lookInto(
       );
     },
   };
+}
+
+type Parts = ReturnType<NonNullable<Sources['parts']>>;
+
+function listParts(listed: Files): Parts {
+  const own = [...listed.values()].map(({ file }) => file).filter(({ type }) => type === 'file');
+  return outermost([...sizeFolders(own).values(), ...own]).map((one) => ({
+    ...toCandidate(one),
+    isFolder: one.files !== undefined,
+  }));
 }
 
 /** Others may put their archives there, too: those with another name are none of this stack. */
