@@ -25,11 +25,15 @@ test('recovers with a built image, a port on an address, an env file and the dat
     'compose.yml': { services: { web } },
     Dockerfile: `FROM ${PYTHON}\n`,
     'backup/pages/one.txt': 'an old copy in the checkout',
+    'backup/pages/day-2025-01-01.txt': 'another old copy',
     'settings/.env': 'GREETING=hello\n',
     'back.sh':
-      'mkdir -p /srv/docs/data\ndocker compose up -d\ncp backup/pages/* /srv/docs/data\ndocker compose down\n',
+      'find . | grep day-2025 && exit 1\nmkdir -p /srv/docs/data\ndocker compose up -d\ncp backup/pages/* /srv/docs/data\ndocker compose down\n',
   });
-  await writeFiles(shop, 'store', { 'pages/one.txt': 'first page' });
+  await writeFiles(shop, 'store', {
+    'pages/one.txt': 'first page',
+    [`pages/day-${new Date().toISOString().slice(0, 10)}.txt`]: 'today',
+  });
   const answers = ['one.txt', 'first page'];
   const project = join(shop.path, 'docs');
   const { file } = await initDrill([], {

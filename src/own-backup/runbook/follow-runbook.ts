@@ -1,5 +1,4 @@
 // Restores the stacks as people do: with their runbook, unchanged, on the manager of an empty swarm.
-import { posix } from 'node:path';
 import type { ProofRow } from '../../model/disaster.ts';
 import { minutes, type Seconds, seconds } from '../../support/clock.ts';
 import { reportFact, step } from '../../support/trace.ts';
@@ -9,7 +8,7 @@ import { copyFiles } from '../deploy/host-files.ts';
 import { putFiles } from '../restore/bring-files.ts';
 import type { FoundInStores } from '../restore/restore-stacks.ts';
 import type { RestoredData, RestoredEntry } from '../restore/restored-data.ts';
-import { type OnArtifact, type StoredTarget, withRecord } from '../locate/find-stored.ts';
+import { type OnArtifact, withRecord } from '../locate/find-stored.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
 import { factOf } from './fact.ts';
 import type { Foreign } from './foreign.ts';
@@ -20,7 +19,7 @@ import { type Ended, runOnManager } from './run.ts';
 import { withoutPlaced } from './said.ts';
 import { NOTHING_SERVED, type Served } from './servers/serve.ts';
 import { startServices } from './start-services.ts';
-import { isWithin } from '../places/project.ts';
+import { pathOf, withoutOldBackup } from './old-backup.ts';
 
 export interface FollowedRunbook {
   readonly runbook: PlannedRunbook;
@@ -126,9 +125,6 @@ async function findMissing({ swarm }: Session): Promise<string | undefined> {
   return undefined;
 }
 
-const pathOf = (target: StoredTarget['target']): string[] =>
-  target.kind === 'files' && target.source.startsWith('/') ? [target.source] : [];
-
 /** Shows that the new swarm runs nothing of production: what runs later has been started by the runbook. */
 export async function proveNothingRuns(session: Session): Promise<ProofRow[]> {
   const { engine } = await session.swarm.manager();
@@ -142,23 +138,6 @@ export async function proveNothingRuns(session: Session): Promise<ProofRow[]> {
   const known = servicesOf(session);
   if (known.length === 0) return [rowOf('services', 'all', there.length > 0)];
   return known.map(({ name, fullName }) => rowOf(name, fullName, there.includes(fullName)));
-}
-
-/** A placed folder may have an old dump where the runbook reads the backup: it must not replace tonight's. */
-function withoutOldBackup(
-  brought: BroughtAlong,
-  { fields }: PlannedRunbook,
-  stored: readonly StoredTarget[],
-): BroughtAlong {
-  const files = new Map(brought.files.map((file) => [file.path, file]));
-  for (const { target, item } of stored) {
-    const [top] = pathOf(target);
-    // What `place` puts into the backup is meant to replace a file there.
-    if (top === undefined || Object.keys(fields.place).some((path) => isWithin(path, top))) continue;
-    files.delete(top);
-    if (item.kind === 'directory') for (const { path } of item.entries) files.delete(posix.join(top, path));
-  }
-  return { ...brought, files: [...files.values()] };
 }
 
 /** Also where the drill does not say so, the runbook itself is there. */
