@@ -64,7 +64,8 @@ function folderInProduction(name: string, stack: StackFacts): string | undefined
 }
 
 /** The top always gets a line: it tells the volume from a table with the same name. */
-const SUM = '{ n[NF > 1 ? $1 : ""]++; n[""] += 0 } END { for (f in n) print n[f], ENVIRON["of"] "/" f }';
+const SUM =
+  'BEGIN { n[""] = 0 } { n[NF > 1 ? $1 : ""]++ } END { for (f in n) print n[f], ENVIRON["of"] "/" f }';
 
 /** Root runs this line, so no name is a part of awk's program. A line end in a name would begin a new count. */
 const countFiles = (of: string, folder: string): string =>

@@ -39,3 +39,13 @@ test.for([
     uploads: { amounts: { folders: { '.': 3, '2026': 5 } }, flaws: {} },
   });
 });
+
+test('writes a line for an empty folder, too', async () => {
+  const home = await mkdtemp(join(tmpdir(), 'swarm-drill-counts-'));
+  onTestFinished(() => rm(home, { recursive: true }));
+  const folder = join(home, 'uploads');
+  await mkdir(folder);
+  const [, line = ''] = countLines(stack, { db: {}, [folder]: { files: '/' } });
+  await execa('sh', ['-ec', line], { cwd: home, env: { dump: 'shop' } });
+  expect(await readFile(join(home, 'shop.counts'), 'utf8')).toBe(`0 ${folder}/\n`);
+});
