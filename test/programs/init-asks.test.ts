@@ -140,6 +140,20 @@ describe('a folder in a folder of the same name', () => {
   });
 });
 
+test('a service and a volume of one name get a question each', async () => {
+  await write({
+    ...compose({
+      rows: { image: 'mongo:7', volumes: ['./own:/data/db'] },
+      web: { ...WEB, volumes: ['rows:/data'] },
+    }),
+    ...filled(['store/one.bin', 'store/a/1', 'store/b/1']),
+  });
+  expect((await init({}, ['/one.bin', '/a'])).restore).toEqual({
+    gitea_rows: { load: '/one.bin' },
+    rows: { files: '/a' },
+  });
+});
+
 test('a name in the backup can add no line to the drill', async () => {
   await write({ ...compose({ web: WEB }), 'store/a\ntitle: added #/1': 'x' });
   const { title, todos } = await init();
@@ -284,6 +298,42 @@ describe('a runbook', () => {
     await write({ 'gitea/back.sh': `${LOAD} <"$1"`, [DRILL]: 'runbook: { run: ../back.sh }' });
     expect(await validate()).toMatch(
       /^missing restore: no entry brings.*^missing back.sh, line 1: reads the argument/ms,
+    );
+  });
+
+  test.for([
+    ['missing', 'dump=${1:-}\nif [ -z "$dump" ]; then\n  echo "Which one?"\n  exit 1\nfi'],
+    ['missing', '[ $# -eq 1 ] || usage\ndump=$1'],
+    ['unproven', 'dump=${1:-}\nif [ -z "$dump" ]; then\n  dump=$(ls)\n  [ -f "$dump" ] || exit\nfi'],
+    ['unproven', 'if [ "$1" = --help ]; then usage; fi'],
+    ['unproven', 'ls ${1:-}'],
+  ])('without an argument is %s for %j', async ([state, text]) => {
+    await follow(`${text}\n${LOAD}`);
+    await write({ [DRILL]: 'runbook: { run: ../back.sh }' });
+    expect(await validate()).toMatch(new RegExp(`^${state} back.sh, line \\d: reads the argument`, 'm'));
+  });
+
+  test('is asked for its dump if the backup is too large to be sure of the only one', async () => {
+    const text = `${LOAD} <example.sql`;
+    expect((await follow(text)).todos).toBe('');
+    await write(filled([...times(2000, (index) => `store/photos/p${index}.jpg`), 'store/a/b/c/wiki.sql']));
+    expect((await follow(text)).todos).toContain('Candidates: /gitea.sql');
+  });
+
+  test.for([
+    ['1. Fetch the backup', undefined],
+    ['1. Back up', 'TODO-section'],
+  ])('with the step "%s" gets the section %s', async ([first, section]) => {
+    const page = [first, '2. Load'].map((heading) => `## ${heading}\n~~~sh\n${LOAD}\n~~~\n`).join('');
+    expect((await follow(`# Recovery\n${page}`, {}, 'ops.md')).runbook?.section).toBe(section);
+  });
+
+  test('that copies a compose file over another gets the images of both', async () => {
+    await write({ 'gitea/live.yml': 'services: { db: { image: "postgres:16" } }' });
+    await follow(`cp -f live.yml compose.yml\n${LOAD} <gitea.sql`);
+    await write({ [DRILL]: 'runbook: { run: ../back.sh, place: { /opt/gitea: .. } }' });
+    expect((await loadDrillFile(at(DRILL))).plan.images).toContainEqual(
+      expect.objectContaining({ name: 'postgres:16' }),
     );
   });
 

@@ -100,7 +100,13 @@ function proposeEntry(
       placeholder: 'TODO-path',
       otherwise: [{ value: NONE, note: 'remove the line' }],
     },
-    { fitting, others: parts.toSorted((a, b) => isAlike(b) - isAlike(a)) },
+    {
+      fitting,
+      others: parts.toSorted((a, b) => isAlike(b) - isAlike(a)),
+      // A path that is the end of the runbook's own was not found by a search.
+      isPartial:
+        sources.hasMoreParts?.() && !fitting.every((one) => name.replace(/\/$/, '').endsWith(one.value)),
+    },
   );
   if (value === NONE) return [];
   // A file goes into a folder under its own name.

@@ -33,9 +33,10 @@ export class Choices {
   /** @param placeholder `TODO-path`: no drill starts with it */
   choose(
     { placeholder, ...question }: Omit<Question, 'candidates'> & { readonly placeholder: string },
-    { fitting, others = [] }: Candidates = { fitting: [] },
+    { fitting, others = [], isPartial }: Candidates = { fitting: [] },
   ): Choice {
-    const value = this.answerTo(question.about) ?? (fitting.length === 1 ? fitting[0]?.value : undefined);
+    const value =
+      this.answerTo(question.about) ?? (fitting.length === 1 && !isPartial ? fitting[0]?.value : undefined);
     if (value !== undefined) return { value };
     const candidates = [
       ...fitting,

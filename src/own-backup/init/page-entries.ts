@@ -14,6 +14,9 @@ export interface Chosen {
 }
 
 const WHOLE = 'the whole page';
+const STEP = /^(?:step\s*)?\d/i;
+/** It may save what is there before the restore, or be the nightly job. */
+const BACKS_UP = /\d\W*(?:(?:creat|mak|tak)\w+ .*)?(?:back(?:ing)?[ -]?up|dump|export)/i;
 
 export function chooseCommands(name: string, text: string, choices: Choices): Chosen {
   const part = isPage(name) ? chooseSection(name, text, choices) : { value: WHOLE };
@@ -55,7 +58,8 @@ function chooseSection(name: string, text: string, choices: Choices): Choice {
   const parts = [...new Set(blocks.flatMap(({ headings }) => headings[ofAll.length] ?? []))];
   // In a section, blocks without a language run, too.
   const whole = (skipped.some(({ because }) => because === 'no language') && ofAll.at(-1)) || WHOLE;
-  const areSteps = ofAll.some(restores) && parts.every((heading) => /^(?:step\s*)?\d/i.test(heading));
+  const areSteps =
+    ofAll.some(restores) && parts.every((heading) => STEP.test(heading) && !BACKS_UP.test(heading));
   if (parts.length < 2 || areSteps) return { value: whole };
   const toCandidate = (value: string): Candidate => ({
     value,

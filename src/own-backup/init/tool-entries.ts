@@ -42,7 +42,11 @@ export const chooseBackup = (
   choices: Choices,
 ): Choice =>
   choices.choose(
-    { about: `restore.${name}`, what: `path of the backup that ${tool} wrote`, placeholder: 'TODO-backup' },
+    {
+      about: `restore.${name}.load`,
+      what: `path of the backup that ${tool} wrote`,
+      placeholder: 'TODO-backup',
+    },
     backups,
   );
 

@@ -38,6 +38,7 @@ export function proposeArguments(
           fitting:
             length === 1 && OF_FILE.test(runbook.lines[line - 1] ?? '') ? onManager(filesOf(sources)) : [],
           others,
+          isPartial: sources.hasMoreParts?.(),
         },
       ),
     );

@@ -45,12 +45,16 @@ export async function readBroughtStacks(
   return (await Promise.all([...read.values()].map((one) => one()))).flat();
 }
 
+/** `cp a.yml b.yml` names two files, too. */
+const MERGES = /COMPOSE_FILE|(?:(?<![\w-])(?:-[fc]|--(?:compose-)?file)\b.*){2}/;
+
 /** Returns the files that a line names together, in its order; each by itself if several folders have one of these names. */
 function filesIn(line: string, files: readonly string[]): string[][] {
   const names = line.split(/:-|[^\w.-]/).filter((word) => /\.ya?ml$/.test(word));
   const found = [...new Set(names)].map((name) => files.filter((file) => basename(file) === name));
   const all = found.flat();
-  return all.length > 0 && found.every(({ length }) => length < 2) ? [all] : all.map((file) => [file]);
+  const areMerged = all.length > 0 && MERGES.test(line) && found.every(({ length }) => length < 2);
+  return areMerged ? [all] : all.map((file) => [file]);
 }
 
 /** @param named as `findProjectFiles` takes it */

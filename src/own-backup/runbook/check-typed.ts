@@ -8,6 +8,7 @@ import {
   findNeedOfRunning,
   findPlaceholders,
   findRestoreSections,
+  mayDoWithout,
 } from './typed.ts';
 import type { Skipped } from './read-runbook.ts';
 
@@ -38,7 +39,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
           `reads the argument ${text}, and the drill has none for it`,
           'Write what people type behind its name into `arguments` in `runbook`, or `[]` for nothing.',
         ),
-        state: 'missing',
+        state: mayDoWithout(runbook, { line, text }) ? 'unproven' : 'missing',
       })),
     ...findPlaceholders(runbook)
       .filter(({ text }) => !typed.some((value) => value.includes(text)))

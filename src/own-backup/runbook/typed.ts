@@ -66,6 +66,26 @@ export function findArguments({
   return [...found.values()].sort((a, b) => a.text.localeCompare(b.text));
 }
 
+/** Whether a script looks for the argument that this line reads, and goes on if there is none. */
+export function mayDoWithout({ script }: Pick<Runbook, 'script'>, { line, text }: Wanted): boolean {
+  const lines = script.split('\n').map(codeOf);
+  const reading = lines[line - 1] ?? '';
+  const number = text.slice(1);
+  const [, variable = number] = new RegExp(String.raw`(\w+)="?\$\{?${number}`).exec(reading) ?? [];
+  const looks = new RegExp(String.raw`(?:\[ |\btest |\(\().*\$(?:#|\{?(?:${number}|${variable})\b)`);
+  const at = lines.findIndex((one) => looks.test(one));
+  const test = lines[at];
+  if (test === undefined) return new RegExp(String.raw`\$\{(?:${number}|${variable}):?[-=]`).test(script);
+  const [branch = ''] = /^\s*if\b|\{\s*$/.test(test)
+    ? lines
+        .slice(at)
+        .join('\n')
+        .split(/\b(?:fi|else|elif)\b|\n\s*(?:\}|if\b|\[)/, 1)
+    : [test];
+  const isAboutLack = /-z |\$#|! |\|\||= *""/.test(test);
+  return !(isAboutLack && /\b(?:exit|usage|die|fail)\b/.test(branch));
+}
+
 const lineAt = (script: string, index: number): number => script.slice(0, index).split('\n').length;
 
 /** Returns those that argparse or `sys.argv` can't do without; undefined for another language. */

@@ -20,6 +20,8 @@ export interface Candidates {
   readonly fitting: readonly Candidate[];
   /** Those that nothing speaks for. They are offered, and never taken. */
   readonly others?: readonly Candidate[] | undefined;
+  /** Only a part of the backup was searched, so a single candidate may not be the only one. */
+  readonly isPartial?: boolean | undefined;
 }
 
 /** A file or folder of the backup. */
@@ -78,10 +80,10 @@ export const toCandidate = ({
 const depthOf = ({ path }: Pick<Sized, 'path'>): number => (path === '/' ? 1 : path.split('/').length);
 
 /** More than anybody reads, and few enough to sort into series at once. */
-const MOST = 2000;
+export const MOST_PATHS = 2000;
 
 /** Returns the newest of each series: the top of the backup first, and the largest first in each level. */
 export const outermost = (all: readonly Sized[]): (Sized & { pattern: string })[] =>
   newestOfEach(
-    all.toSorted((a, b) => depthOf(a) - depthOf(b) || b.changedAt - a.changedAt).slice(0, MOST),
+    all.toSorted((a, b) => depthOf(a) - depthOf(b) || b.changedAt - a.changedAt).slice(0, MOST_PATHS),
   ).sort((a, b) => depthOf(a) - depthOf(b) || b.bytes - a.bytes);

@@ -24,7 +24,7 @@ import { hostPathOf, pathsInCompanions } from './archive.ts';
 import { listUnused } from './left-over.ts';
 import { readStarts } from './starts.ts';
 import { type DataPlace, findData } from '../../places/data.ts';
-import { type Candidate, outermost, sizeFolders, toCandidate } from './candidates.ts';
+import { type Candidate, MOST_PATHS, outermost, sizeFolders, toCandidate } from './candidates.ts';
 import { findEmbedded } from './embedded.ts';
 import { listOtherFolders } from './place-candidates.ts';
 
@@ -150,7 +150,8 @@ export async function lookInto(
       const asWritten = (one: Candidate): Candidate => asEntryHasIt(one, archives);
       return { fitting: fitting.map(asWritten), others: remember(others).map(toCandidate).map(asWritten) };
     },
-    parts: () => (knownParts ??= listParts(listed)),
+    parts: () => (knownParts ??= listParts(listed)).parts,
+    hasMoreParts: () => (knownParts ??= listParts(listed)).hasMore,
     dumpsFor: (server) => dumpsToOffer(server, dumps).map(toCandidate),
     dumpOf(server, chosen) {
       const first =
@@ -192,14 +193,19 @@ export async function lookInto(
   };
 }
 
-type Parts = ReturnType<NonNullable<Sources['parts']>>;
+interface Parts {
+  readonly parts: ReturnType<NonNullable<Sources['parts']>>;
+  readonly hasMore: boolean;
+}
 
 function listParts(listed: Files): Parts {
   const own = [...listed.values()].map(({ file }) => file).filter(({ type }) => type === 'file');
-  return outermost([...sizeFolders(own).values(), ...own]).map((one) => ({
+  const all = [...sizeFolders(own).values(), ...own];
+  const parts = outermost(all).map((one) => ({
     ...toCandidate(one),
     isFolder: one.files !== undefined,
   }));
+  return { parts, hasMore: all.length > MOST_PATHS };
 }
 
 /** Others may put their archives there, too: those with another name are none of this stack. */

@@ -28,6 +28,8 @@ export interface Sources {
   foldersFor?(place: Pick<DataPlace, 'kind' | 'name'>): Candidates;
   /** Returns the files and folders of the store, from its top down: a runbook may want any of them. */
   parts?(): readonly (Candidate & { readonly isFolder: boolean })[];
+  /** Whether the backup has too many paths for `parts`. */
+  hasMoreParts?(): boolean;
   /** Of a path in an archive that has one volume: how an entry names it, with a `from` of its own if there are others. */
   inOwnArchive?(path: string): { readonly path: string; readonly from?: object | undefined } | undefined;
   /** Returns the symbolic link that the backup has in the place of this path of the host, or above it. */
