@@ -278,7 +278,7 @@ describe('sqlite', needs('sqlite3'), () => {
     ],
   ] as const)('refuses %s', ([, dump, reason]) => {
     const { status, stderr } = load(dump);
-    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining(reason) });
+    expect({ status, stderr }).toEqual({ status: 3, stderr: expect.stringContaining(reason) });
     expect(stderr).not.toContain('private');
   });
 });
