@@ -29,6 +29,7 @@ import { resolveSettings, type RunSettings } from './jobs/settings.ts';
 import { startTypeCheck } from './types/type-check.ts';
 import { requiredEngineVersions, versionNotices } from './version-selection.ts';
 import { inBackground } from '../support/program/background.ts';
+import { once } from '../support/once.ts';
 
 /** As given on the command line; src/cli/commands/run.ts describes them. */
 export interface RunRequest
@@ -68,10 +69,12 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
     if (plan.formerly !== undefined) await inheritMemories(dirname(run.directory), name, plan.formerly);
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
-  const newProjects = inBackground(() => findNewProjects(drills));
+  // While the lab opens, the processors are busy; while nodes start, they are not.
+  const newProjects = once(() => inBackground(() => findNewProjects(drills)));
+  const inLabs = { ...request, checking, onOpen: () => void newProjects() };
   try {
-    await interruption.orStopped(runInLabs(selection, { ...request, checking }, run, view, interruption));
-    for (const line of await interruption.orStopped(newProjects)) print(line);
+    await interruption.orStopped(runInLabs(selection, inLabs, run, view, interruption));
+    for (const line of await interruption.orStopped(newProjects())) print(line);
   } catch (error) {
     reportError(error);
     return await finishRun(ending, error);
@@ -89,6 +92,7 @@ type TypeCheck = ReturnType<typeof startTypeCheck>;
 
 interface LabRequest extends Pick<RunRequest, 'jobs' | 'drillLimit'> {
   readonly checking: TypeCheck | undefined;
+  readonly onOpen?: () => void;
   readonly onEnd?: (drill: Drill) => void;
 }
 
@@ -145,6 +149,7 @@ export async function runInLabs(
   });
   const lastTimes = await readLastTimes(dirname(run.directory), drills, history);
   interruption.drillsStart(runner);
+  request.onOpen?.();
   {
     using _following = followRun(run.directory, drills, view, lastTimes);
     await runner.run();

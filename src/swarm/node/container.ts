@@ -66,12 +66,14 @@ export const nodeContainer = (lab: LabFacts, spec: NodeSpec) =>
 /** Testcontainers looks for an engine once per process. */
 let runtime: Promise<ContainerRuntimeClient> | undefined;
 
+/** Loaded late: it takes 0.25 s, which commands without a node need not spend. */
+export const loadTestcontainers = () => import('testcontainers');
+
 /** @returns the id of the container */
 export async function startNodeContainer(lab: LabFacts, spec: NodeSpec): Promise<string> {
   Object.assign(process.env, engineEnvironment(lab.host));
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
-  // Loaded late: it takes 0.25 s, which commands without a node need not spend.
-  const { GenericContainer, getContainerRuntimeClient, Wait } = await import('testcontainers');
+  const { GenericContainer, getContainerRuntimeClient, Wait } = await loadTestcontainers();
   // ~/.testcontainers.properties may name another engine than DOCKER_HOST does.
   runtime ??= getContainerRuntimeClient();
   (await runtime).container.dockerode.modem = clientAt(lab.host).modem;

@@ -9,7 +9,7 @@ import { imageReference } from '../../lab/image/images.ts';
 import type { LabFacts } from '../../lab/lab.ts';
 import { runProgram } from '../../support/program/command.ts';
 import type { Scope } from '../../support/scope.ts';
-import { type NodeIdentity, TEMPLATE_MOUNT } from './container.ts';
+import { loadTestcontainers, type NodeIdentity, TEMPLATE_MOUNT } from './container.ts';
 
 /**
  * Makes a disk in the empty directory `$2` from the template `$1`. Leaves out the engine's identity, and networks: removing and recreating
@@ -62,7 +62,8 @@ export async function openDisks({ lab, engine, scope, labels, helper, network, a
     HostConfig: { Binds: [`${directory}:/volumes`], NetworkMode: network, Init: true },
     NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
   });
-  await containers.start(helper);
+  // The first node needs it next.
+  await Promise.all([containers.start(helper), loadTestcontainers()]);
 
   /** Path of a volume in the helper. */
   const pathOf = (volume: string): string => `/volumes/${volume}/_data`;
