@@ -1,14 +1,12 @@
 // A drill of a user's own backup, as a plan for the runner: what happens, in this order, and which file does it.
-import { dirname, relative } from 'node:path';
+import { dirname } from 'node:path';
 import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
 import { composeImage, managerWith } from '../lab/image/recipes.ts';
 import { DrillError, usage } from '../support/errors.ts';
-import { readText } from '../support/read-text.ts';
-import { parseYaml } from '../support/yaml.ts';
-import { BackupDrill, type BackupDrillInput, TEXT_FIELDS } from './drill-file/definition.ts';
+import { BackupDrill, type BackupDrillInput } from './drill-file/definition.ts';
 import { askRestored } from './expect/ask-restored.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
 import { findBackup, findOptionsOf, listBackups, readExternals } from './find-backup.ts';
@@ -38,6 +36,7 @@ import { helpersOf, isInParts } from './drill-file/targets.ts';
 import { ownWordsOf } from './compose/own-words.ts';
 import { filesSurvive } from './checks/files-survive.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
+import { readFields } from './drill-file/read-fields.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -53,13 +52,6 @@ export const backupDrill = (definition: BackupDrillInput): Promise<Drill> => {
 /** Reads `drills/<name>.drill.yml`. @throws DrillError `usage` with file and line of each mistake */
 export const loadDrillFile = async (file: string): Promise<Drill> =>
   declareBackupDrill(file, await readFields(file));
-
-/** @throws DrillError `usage` with file and line of each mistake */
-export async function readFields(file: string): Promise<BackupDrill> {
-  const name = relative(process.cwd(), file);
-  const hint = 'Correct the file. Nothing was started.';
-  return parseYaml(BackupDrill, await readText(file), { name, hint, texts: TEXT_FIELDS });
-}
 
 /** Returns the tags of `drills/<name>.drill.yml`, also if a file that it names is missing here. @throws as `loadDrillFile` for its fields */
 export const readTags = async (file: string): Promise<readonly Tag[]> =>

@@ -2,7 +2,7 @@
 import { dirname, join, relative } from 'node:path';
 import { listDrillFiles } from '../drill/file-name.ts';
 import { findWithoutDrill, WITHOUT_DRILL } from '../own-backup/backed-up/without-drill.ts';
-import { readFields } from '../own-backup/backup-drill.ts';
+import { readFields } from '../own-backup/drill-file/read-fields.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { reasonOf } from '../support/errors.ts';
 import { PROJECT } from '../support/project.ts';

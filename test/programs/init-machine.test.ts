@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { findWithoutDrill } from '../../src/own-backup/backed-up/without-drill.ts';
-import { loadDrillFile, readFields, readOf } from '../../src/own-backup/backup-drill.ts';
+import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
 import { initMachine } from '../../src/own-backup/init/machine/init-machine.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { needs } from '../support/needs.ts';
@@ -16,6 +16,7 @@ import { fillDirectory, unpackCommand } from '../../src/own-backup/restore/unpac
 import type { StoreSource } from '../../src/store/kinds.ts';
 import { openStore } from '../../src/store/open.ts';
 import { pickItem } from '../../src/store/pick.ts';
+import { readFields } from '../../src/own-backup/drill-file/read-fields.ts';
 
 let home: string;
 beforeEach(async () => {

@@ -27,7 +27,7 @@ export interface Todo {
 /** Names in a backup may have line ends, which would end a comment, and the codes of a terminal. */
 export const inOneLine = (text: string): string => text.replaceAll(/[\p{Cc}\u2028\u2029]/gu, '?');
 
-const PLACEHOLDER = /\bTODO-[a-z-]+/g;
+export const PLACEHOLDER = /\bTODO-[a-z-]+/g;
 
 export class DrillText {
   readonly todos: Todo[] = [];

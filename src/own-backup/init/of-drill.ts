@@ -1,24 +1,19 @@
 // `init --counts` for compose files that have a drill: the lines follow what that drill says.
 import { dirname } from 'node:path';
 import { listDrillFiles } from '../../drill/file-name.ts';
-import { readText } from '../../support/read-text.ts';
-import { parseYaml } from '../../support/yaml.ts';
 import { readStacks } from '../deploy/session.ts';
-import { BackupDrill, TEXT_FIELDS } from '../drill-file/definition.ts';
 import { composeFilesOf } from '../drill-file/in-backup.ts';
 import { resolvePath } from '../../store/tool.ts';
 import { countLines } from './count-lines.ts';
+import { readFields } from '../drill-file/read-fields.ts';
 
 /** @param given absolute path of a compose file, its folder, or the drill file @returns undefined if no drill restores it */
 export async function countLinesOfDrill(given: string, project: string): Promise<string[] | undefined> {
   for (const { file } of listDrillFiles(project).filter((one) => !one.file.endsWith('.ts'))) {
-    const source = { name: file, hint: 'Correct the file.', texts: TEXT_FIELDS };
     // A mistake in another drill is no reason to stop.
-    const drill = await readText(file)
-      .then((text) => parseYaml(BackupDrill, text, source))
-      .catch((error: unknown) => {
-        if (file === given) throw error;
-      });
+    const drill = await readFields(file).catch((error: unknown) => {
+      if (file === given) throw error;
+    });
     if (!drill || drill.runbook) continue;
     const named = composeFilesOf(drill).map((path) => resolvePath(dirname(file), path));
     if (

@@ -5,7 +5,7 @@ import { yamlLine } from '../../support/yaml.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import { findPath } from '../places/lookup.ts';
 import type { PlaceWithoutEntry } from './sort.ts';
-import { FOR_FIRST_START } from '../places/kept.ts';
+import { FIRST_START } from '../places/kept.ts';
 
 /** What `restore` has to say of a place, in words. */
 export interface MissingEntry extends PlaceWithoutEntry {
@@ -74,7 +74,8 @@ export const proposeEntries = (
 export function likelyEntry({ place, isCommitted, isOfProject }: PlaceWithoutEntry, stored?: string): object {
   if (stored !== undefined) return { files: stored };
   // They may create accounts, which no dump has.
-  if (place?.guess === FOR_FIRST_START && isOfProject) return { project: place.guess };
+  if (place?.guess !== undefined && FIRST_START.test(place.path) && isOfProject)
+    return { project: place.guess };
   if (place?.guess !== undefined) return isCommitted ? { project: place.guess } : { empty: place.guess };
   return isCommitted ? { project: 'TODO-why' } : { files: 'TODO-path' };
 }

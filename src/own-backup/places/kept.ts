@@ -39,14 +39,13 @@ export const isWritten = (path: string, stacks: readonly Pick<StackFacts, 'servi
 const REBUILT = /^\/(?:var\/)?(?:cache|tmp)(?:\/|$)|(?:^|[-_./:])(?:cache|tmp)$/i;
 const LOGS = /^\/var\/log(?:\/|$)|(?:^|[-_./:])logs?$/i;
 const SOCKETS = /^(?:\/var)?\/run\/(?:mysqld|postgresql|redis|php)/;
-export const FOR_FIRST_START = 'scripts for the first start';
-const FIRST_START = /^\/docker-entrypoint-init/;
+export const FIRST_START = /^\/docker-entrypoint-init/;
 const DUMPS = /(?:^|[-_./])(?:backups?|dumps?)$/i;
 
 function whyEmpty({ kind, name, path }: DataPlace): string | undefined {
   if (REBUILT.test(path) || (kind !== 'bind' && REBUILT.test(name))) return 'rebuilt at start';
   if (LOGS.test(path)) return 'logs';
   if (SOCKETS.test(path)) return 'sockets';
-  if (FIRST_START.test(path)) return FOR_FIRST_START;
+  if (FIRST_START.test(path)) return 'scripts for the first start';
   return DUMPS.test(name) ? 'it has backups' : undefined;
 }
