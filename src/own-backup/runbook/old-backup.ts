@@ -24,7 +24,7 @@ export function withoutOldBackup(
     const placed = brought.files.map(({ path }) => path).filter((path) => isWithin(path, top));
     if (placed.length === 0) continue;
     const names =
-      item.kind === 'directory' ? item.entries.map(({ path }) => path) : [posix.basename(item.path)];
+      item.kind === 'directory' ? Array.from(item.entries, ({ path }) => path) : [posix.basename(item.path)];
     const series = readPaths([...placed, top, ...names.map((name) => posix.join(top, name))]).map(
       (one) => one.series,
     );
