@@ -12,7 +12,7 @@ import type { Entry } from './drill-text.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { Choices } from './choices.ts';
 import { proposeEmbedded } from './embedded-entries.ts';
-import { proposePhysical, proposeTool } from './tool-entries.ts';
+import { isInPhysical, proposePhysical, proposeTool } from './tool-entries.ts';
 import { proposePlace, STAYS_EMPTY } from './place-entries.ts';
 import type { KeptPlace } from '../places/kept.ts';
 
@@ -39,7 +39,8 @@ export function proposeRestore(
       from,
       damage,
     } = dumpOf(service, sources, choices) ?? {};
-    if (pattern !== undefined)
+    // A physical backup has files that are only called like dumps, such as `*.backup` among its WAL.
+    if (pattern !== undefined && !(damage !== undefined && isInPhysical(pattern, service, sources)))
       return {
         name,
         value: { [database]: each ?? pattern, ...(roles && { roles }), ...(from && { from }) },

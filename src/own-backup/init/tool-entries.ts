@@ -8,6 +8,7 @@ import type { Sources } from '../locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
 import type { Candidates } from '../locate/search/candidates.ts';
 import type { Choice, Choices } from './choices.ts';
+import { isWithin } from '../places/project.ts';
 
 type Proposed = Omit<Entry, 'name'>;
 
@@ -48,6 +49,11 @@ export const chooseBackup = (
       placeholder: 'TODO-backup',
     },
     backups,
+  );
+
+export const isInPhysical = (path: string, server: ServiceFacts, sources: Sources): boolean =>
+  (databaseOfKind(server.database)?.physical ?? []).some(({ findBackups }) =>
+    sources.backupsOf?.(server, findBackups).fitting.some(({ value }) => isWithin(path, value)),
   );
 
 /** Returns undefined if the store has no physical backup of such a server. */
