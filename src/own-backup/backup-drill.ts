@@ -37,6 +37,7 @@ import { ownWordsOf } from './compose/own-words.ts';
 import { filesSurvive } from './checks/files-survive.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
 import { readFields } from './drill-file/read-fields.ts';
+import { storesOf } from './locate/find-stored.ts';
 
 /**
  * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
@@ -58,7 +59,9 @@ export const readTags = async (file: string): Promise<readonly Tag[]> =>
   (await readFields(file)).tags ?? DEFAULT_TAGS;
 
 export async function declareBackupDrill(file: string, written: BackupDrill): Promise<Drill> {
-  const read = await readDrill(file, written).catch((error: unknown) => {
+  // The first check goes on with the stores from which the compose files were read. Then their listings can go.
+  const opened = [storesOf(dirname(file))];
+  const read = await readDrill(file, written, opened[0]).catch((error: unknown) => {
     if (error instanceof DrillError && error.blame === 'finding') return error;
     throw error;
   });
@@ -74,7 +77,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     check: async () => [
       ...(await checkNeeds({
         ...read,
-        options: findOptionsOf(read),
+        options: findOptionsOf(read, opened.pop()),
         readExternals: (swarm) => readExternals(read, restorer, swarm),
       })),
       ...(await restorer.check()),

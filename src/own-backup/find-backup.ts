@@ -16,11 +16,11 @@ import { findCopies } from './copies/find-copies.ts';
 import { listNeededFiles } from './copies/needed-files.ts';
 import { requireNoLinks } from './backed-up/allowed.ts';
 
-/** Returns how to look into the stores of the drill, which are opened anew. */
-export const findOptionsOf = ({ base, drill }: ReadDrill): FindOptions => ({
+/** Returns how to look into the stores of the drill, which by default are opened anew. */
+export const findOptionsOf = ({ base, drill }: ReadDrill, open = storesOf(base)): FindOptions => ({
   base,
   rpo: drill.rpo,
-  open: storesOf(base),
+  open,
 });
 
 /** Reads the values of external secrets and configs that nothing else brings. */

@@ -16,6 +16,7 @@ import { DrillError, reworded } from '../support/errors.ts';
 import { ownWordsOf } from './compose/own-words.ts';
 import { requireAllowed } from './backed-up/allowed.ts';
 import { askedBackup } from '../store/asked.ts';
+import type { FindOptions } from './locate/find-stored.ts';
 
 export interface ReadDrill extends Stacks {
   /** Absolute path of the drill file. */
@@ -31,10 +32,14 @@ export interface ReadDrill extends Stacks {
 }
 
 /** @throws DrillError `usage` for a file that can't be read, and for a name that no stack has */
-export async function readDrill(file: string, written: BackupDrill): Promise<ReadDrill> {
+export async function readDrill(
+  file: string,
+  written: BackupDrill,
+  open?: FindOptions['open'],
+): Promise<ReadDrill> {
   knowNames(pathsIn(written));
   const base = dirname(file);
-  const read = await readStacks(written, base, askedBackup());
+  const read = await readStacks(written, base, askedBackup(), open);
   const stacks = read.stacks.map(withOneVolume);
   const drill = withFullPaths(written, stacks);
   requireAllowed(stacks, drill, read.leftOut);

@@ -69,9 +69,9 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
     if (plan.formerly !== undefined) await inheritMemories(dirname(run.directory), name, plan.formerly);
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
-  // While the lab opens, the processors are busy; while nodes start, they are not.
+  // While the lab opens, one processor is free.
   const newProjects = once(() => inBackground(() => findNewProjects(drills)));
-  const inLabs = { ...request, checking, onOpen: () => void newProjects() };
+  const inLabs = { ...request, checking, onReady: () => void newProjects() };
   try {
     await interruption.orStopped(runInLabs(selection, inLabs, run, view, interruption));
     for (const line of await interruption.orStopped(newProjects())) print(line);
@@ -92,7 +92,7 @@ type TypeCheck = ReturnType<typeof startTypeCheck>;
 
 interface LabRequest extends Pick<RunRequest, 'jobs' | 'drillLimit'> {
   readonly checking: TypeCheck | undefined;
-  readonly onOpen?: () => void;
+  readonly onReady?: () => void;
   readonly onEnd?: (drill: Drill) => void;
 }
 
@@ -118,9 +118,13 @@ export async function runInLabs(
   interruption: Interruption,
 ): Promise<void> {
   const print = (text: string): void => view.print(text);
+  // It inherits the cache of the stores, so it can start only when one was opened.
+  using early = selected.some(({ plan }) => plan.hasFilesInBackup)
+    ? startAhead({ isForStored: true })
+    : undefined;
   let drills = await findReady(selected, run, print);
-  // After the stores were opened: it inherits their cache.
-  using ahead = startAhead({ isForStored: drills.some(({ plan }) => 'listBackups' in plan) });
+  using ahead = early ?? startAhead({ isForStored: drills.some(({ plan }) => 'listBackups' in plan) });
+  request.onReady?.();
   const preparing = showPreparing(print);
   await using opened = await openLabs(run.engines ?? [], {
     keep: run.keep,
@@ -149,7 +153,6 @@ export async function runInLabs(
   });
   const lastTimes = await readLastTimes(dirname(run.directory), drills, history);
   interruption.drillsStart(runner);
-  request.onOpen?.();
   {
     using _following = followRun(run.directory, drills, view, lastTimes);
     await runner.run();

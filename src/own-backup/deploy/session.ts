@@ -90,8 +90,13 @@ type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-o
  * @param at an older backup than the newest, for files that are in it
  * @throws DrillError `usage` for a file that is missing or no compose file, and for a name that no stack has
  */
-export async function readStacks(fields: StackFields, base: string, at?: string): Promise<Stacks> {
-  const backup = { base, at, from: fields.from, folder: fields.folder, open: storesOf(base) };
+export async function readStacks(
+  fields: StackFields,
+  base: string,
+  at?: string,
+  open = storesOf(base),
+): Promise<Stacks> {
+  const backup = { base, at, from: fields.from, folder: fields.folder, open };
   const env = await readVariables(fields.env, backup);
   const isBackedUp = (files: string | readonly string[]): boolean => [files].flat().some(isInBackup);
   const stacks = await Promise.all([
