@@ -66,14 +66,15 @@ export const nodeContainer = (lab: LabFacts, spec: NodeSpec) =>
 /** Testcontainers looks for an engine once per process. */
 let runtime: Promise<ContainerRuntimeClient> | undefined;
 
-/** Loaded late: it takes 0.25 s, which commands without a node need not spend. */
-export const loadTestcontainers = () => import('testcontainers');
+/** For a caller that has to wait anyway. Its type is hidden: a project does not install the library. */
+export const loadTestcontainers = (): Promise<unknown> => import('testcontainers');
 
 /** @returns the id of the container */
 export async function startNodeContainer(lab: LabFacts, spec: NodeSpec): Promise<string> {
   Object.assign(process.env, engineEnvironment(lab.host));
   process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
-  const { GenericContainer, getContainerRuntimeClient, Wait } = await loadTestcontainers();
+  // Loaded late: it takes 0.25 s, which commands without a node need not spend.
+  const { GenericContainer, getContainerRuntimeClient, Wait } = await import('testcontainers');
   // ~/.testcontainers.properties may name another engine than DOCKER_HOST does.
   runtime ??= getContainerRuntimeClient();
   (await runtime).container.dockerode.modem = clientAt(lab.host).modem;
