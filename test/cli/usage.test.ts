@@ -104,7 +104,7 @@ test.each([
 
 test('a schedule for a tag that no drill has is no mistake, if the run says so', async () => {
   const weekly = ['run', 'single-manager', '--tag', 'weekly', '--pass-with-no-drills'];
-  expect(await swarmDrill(...weekly)).toMatchObject({
+  expect(await swarmDrill(...weekly, '--reports', join(REPORTS, 'none'))).toMatchObject({
     exitCode: 0,
     stdout: '',
     stderr: 'no drill has the tag weekly',
