@@ -337,6 +337,14 @@ describe('a runbook', () => {
     );
   });
 
+  test('that deploys files with a comma between them gets only the merged images', async () => {
+    await write({ 'gitea/live.yml': 'services: { web: { image: "web:2" } }' });
+    await follow('docker stack deploy -c compose.yml,live.yml gitea', { web: { image: 'web:1' } });
+    await write({ [DRILL]: 'runbook: { run: ../back.sh, place: { /opt/gitea: .. } }' });
+    const images = JSON.stringify((await loadDrillFile(at(DRILL))).plan.images);
+    expect(images.match(/web:\d/g)).toEqual(['web:2']);
+  });
+
   test('has its files read by Compose', async () => {
     await write({ 'gitea/Dockerfile': 'FROM base:1\n' });
     await follow(`${LOAD} <gitea.sql`, { built: { build: '.' }, web: { image: '${WEB:-web:${TAG:-2}}' } });

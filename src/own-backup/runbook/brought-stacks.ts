@@ -46,7 +46,7 @@ export async function readBroughtStacks(
 }
 
 /** `cp a.yml b.yml` names two files, too. */
-const MERGES = /COMPOSE_FILE|(?:(?<![\w-])(?:-[fc]|--(?:compose-)?file)\b.*){2}/;
+const MERGES = /COMPOSE_FILE|\.ya?ml["']?,|(?:(?<![\w-])(?:-[fc]|--(?:compose-)?file)\b.*){2}/;
 
 /** Returns the files that a line names together, in its order; each by itself if several folders have one of these names. */
 function filesIn(line: string, files: readonly string[]): string[][] {

@@ -21,13 +21,14 @@ export function withoutOldBackup(
     const [top] = pathOf(target);
     // What `place` puts into the backup is meant to replace a file there.
     if (top === undefined || Object.keys(fields.place).some((path) => isWithin(path, top))) continue;
-    const placed = brought.files.map(({ path }) => path).filter((path) => isWithin(path, top));
+    const folder = item.kind === 'directory' ? top : posix.dirname(top);
+    const placed = brought.files
+      .map(({ path }) => path)
+      .filter((path) => isWithin(path, folder) && !(path in fields.place));
     if (placed.length === 0) continue;
-    const names =
-      item.kind === 'directory' ? Array.from(item.entries, ({ path }) => path) : [posix.basename(item.path)];
-    const series = readPaths([...placed, top, ...names.map((name) => posix.join(top, name))]).map(
-      (one) => one.series,
-    );
+    const restored =
+      item.kind === 'directory' ? Array.from(item.entries, ({ path }) => posix.join(top, path)) : [top];
+    const series = readPaths([...placed, ...restored]).map((one) => one.series);
     const ofBackup = new Set(series.splice(placed.length));
     for (const [index, path] of placed.entries()) if (ofBackup.has(series[index] ?? path)) old.add(path);
   }
