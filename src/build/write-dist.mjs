@@ -57,7 +57,7 @@ async function writeFiles(root, dist, sources) {
     mkdirSync(dirname(target), { recursive: true });
     replaceFile(
       target,
-      isCode ? rewriteImports(compile(content.toString(), { file, resources }), toDist) : content,
+      isCode ? rewriteImports(compile(content.toString(), { file, resources }), source, toDist) : content,
     );
     chmodSync(target, statSync(file).mode);
   }

@@ -24,15 +24,6 @@ export function loadTypeScript() {
   registerHooks({ resolve: hooks.resolve, load: hooks.load });
 }
 
-/**
- * Loads the library without waiting for each of its files, which saves a quarter of that time in Node.js 20. Node.js refuses that while
- * one of them is being imported: only for a process that does nothing else.
- */
-export function loadLibraryAtOnce() {
-  const require = module.createRequire(import.meta.url);
-  for (const file of ['../index.js', '../workload.js']) require(file);
-}
-
 /** From now on, the files of the project are loaded again when they are imported. */
 export function forgetProjectFiles() {
   takeImportedFiles();

@@ -6,7 +6,6 @@ import { recordObjectives } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { readLastResults } from '../../history/drill-history.ts';
 import type { Occurrence } from '../../history/past-run.ts';
-import { loadLibraryAtOnce } from '../../loader/loader.mjs';
 import { formatObjective, formatTime } from '../../report/view/format.ts';
 import { reasonOf } from '../../support/errors.ts';
 import { DEFAULT_REPORTS, PROJECT } from '../../support/project.ts';
@@ -22,7 +21,6 @@ export const listSubcommand = new Command('list')
   .addOption(jsonOption('the list'))
   .action(async ({ json, reports }: { readonly json?: true; readonly reports: string }) => {
     const files = listDrillFiles(PROJECT);
-    if (files.some(({ file }) => /\.ts$/i.test(file))) loadLibraryAtOnce();
     const drills = json && files.length === 0 ? [] : await findDrills(files.map(({ file }) => file).sort());
     const history = await readLastResults(reports);
     const rows = drills.map((drill) => describeDrill(drill, history.get(drill.name)));

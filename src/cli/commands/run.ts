@@ -139,12 +139,11 @@ export const runSubcommand = new Command('run')
         repository: process.cwd(),
       });
     }
-    // Before the drills: once one in TypeScript is loaded, each import takes several times as long in Node.js 20.
-    const run = lastGood
-      ? (await import('../../runner/last-good.ts')).findLastGood
-      : (await import('../../runner/run.ts')).runDrills;
     askForBackup(request.at);
     const selection = await select({ names, tags, passWithNoDrills, lastFailed, shard, reports });
     if (selection.drills.length === 0) return console.error(`no drill has the tag ${tags.join(' or ')}`);
+    const run = lastGood
+      ? (await import('../../runner/last-good.ts')).findLastGood
+      : (await import('../../runner/run.ts')).runDrills;
     process.exitCode = await run(selection, { reports, ...request });
   });
