@@ -190,8 +190,8 @@ const GUARDED_LIBRARIES = {
   '@sigstore/bundle': ['test/**'],
   'axe-core': ['test/pages/**'],
   'puppeteer-core': ['test/support/browser.ts', 'test/pages/**'],
-  pkijs: ['src/evidence/time-stamp.ts', 'src/evidence/format/token.ts', 'test/**'],
-  asn1js: ['src/evidence/time-stamp.ts', 'src/evidence/format/token.ts', 'test/**'],
+  pkijs: ['src/evidence/authority.ts', 'src/evidence/format/token.ts', 'test/**'],
+  asn1js: ['src/evidence/authority.ts', 'src/evidence/format/token.ts', 'test/**'],
 };
 
 const SPREAD_OBJECT = {

@@ -20,7 +20,8 @@ import type { PlanRecord, Trigger } from './format/plan.ts';
 import { tryAppend } from './ledger/append.ts';
 import { parseLedger, readLedger } from '../history/ledger.ts';
 import type { LoadedFacts } from './load-facts.ts';
-import { type TimeStampAuthority, tryStamp } from './time-stamp.ts';
+import type { TimeStampAuthority } from './authority.ts';
+import { tryStamp } from './time-stamp.ts';
 
 /** What signs and stamps a run, and what people state about it. */
 export interface EvidenceTools {

@@ -8,7 +8,7 @@ import { loadFacts } from '../evidence/load-facts.ts';
 import { sealRun } from '../evidence/seal-run.ts';
 import type { SealRequest } from '../evidence/statement/build.ts';
 import { readSigningKey } from '../evidence/read-key.ts';
-import { connectAuthority, describeOutsideTime } from '../evidence/time-stamp.ts';
+import { describeOutsideTime } from '../evidence/time-stamp.ts';
 import { ownerOf } from '../lab/labels.ts';
 import { NOTHING_STARTED } from '../model/released-words.ts';
 import { recordRemoval } from '../nights/overview/retention.ts';
@@ -48,7 +48,9 @@ export async function loadEvidenceTools(
         'what to do: Sign with the current key, or correct `from` and `until` under people.',
     );
   const authority = facts?.facts['time-stamp'];
-  return { key: loaded?.key, facts, authority: authority && connectAuthority(authority.url) };
+  // Its libraries are large, and most runs have no authority.
+  const connected = authority && (await import('../evidence/authority.ts')).connectAuthority(authority.url);
+  return { key: loaded?.key, facts, authority: connected };
 }
 
 /** Returns what the pages say about a run with these tools, before anyone has approved or reviewed it. */

@@ -1,5 +1,6 @@
 // Progress on a terminal: the same lines as elsewhere, and below them a block with what runs now, which is redrawn.
-import { createLogUpdate } from 'log-update';
+import { createRequire } from 'node:module';
+import type * as Library from 'log-update';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { LineView } from './line-view.ts';
@@ -16,9 +17,11 @@ const USUAL_ROWS = 24;
 
 export class LiveView extends LineView {
   readonly #stream: NodeJS.WriteStream;
-  readonly #block: ReturnType<typeof createLogUpdate>;
+  readonly #block: ReturnType<typeof Library.createLogUpdate>;
 
   constructor(stream: NodeJS.WriteStream, colours: Palette) {
+    // A run without a terminal need not load it.
+    const { createLogUpdate } = createRequire(import.meta.url)('log-update') as typeof Library;
     const block = createLogUpdate(stream);
     super(
       (text) => {

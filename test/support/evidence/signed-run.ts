@@ -13,7 +13,7 @@ import { sealRun } from '../../../src/evidence/seal-run.ts';
 import type { Fault } from '../../../src/evidence/format/predicate.ts';
 import { readFaults } from '../../../src/evidence/statement/faults.ts';
 import { createKeyPair, type KeyPair, parseSigningKey } from '../../../src/evidence/format/keys.ts';
-import type { TimeStampAuthority } from '../../../src/evidence/time-stamp.ts';
+import type { TimeStampAuthority } from '../../../src/evidence/authority.ts';
 import { writeRunReport } from '../../../src/report/write.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
