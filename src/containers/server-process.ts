@@ -47,9 +47,7 @@ export const readLine = async (task: ServiceTask, path: string): Promise<string>
  * (`FILE__<name>` at LinuxServer.io). The first of several names counts that has a value; there may be none. @throws DrillError `no-access`
  */
 export async function readImageSettings(task: ServiceTask) {
-  const environment = await readLine(task, '/proc/self/environ');
-  requireAnswer(task, environment);
-  const variables = environment.split('\0');
+  const variables = (await task.node.engine.containers.inspect(task.id)).Config.Env ?? [];
   const valueOf = (name: string): string | undefined =>
     variables.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
   return async (...names: readonly string[]): Promise<string> => {

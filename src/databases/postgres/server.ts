@@ -57,8 +57,33 @@ export async function findServer(service: PostgresService): Promise<PostgresServ
   return connectTo(task, service);
 }
 
+type Place = Pick<PostgresServer, 'owner' | 'environment'>;
+
+/** By container, where its server has last answered. To look for it takes two programs there. */
+const lastPlaces = new Map<string, Place>();
+
 /** The same, in a container that is known. */
 export async function connectTo(task: ServiceTask, service: PostgresService): Promise<PostgresServer> {
+  // A refusal names it.
+  knowNames([service.user]);
+  const connect = async (place: Place): Promise<PostgresServer> => {
+    const environment = [...place.environment, `PGUSER=${service.user}`];
+    const server = await openMaintenance({
+      ...place,
+      task,
+      service,
+      environment,
+      maintenance: 'postgres',
+      version: '',
+    });
+    lastPlaces.set(task.id, place);
+    return server;
+  };
+  const last = lastPlaces.get(task.id);
+  return (last && (await connect(last).catch(() => undefined))) ?? connect(await findPlace(task));
+}
+
+async function findPlace(task: ServiceTask): Promise<Place> {
   const { pid, owner } = await findServerProcess(task, 'Postgres', ['postgres', 'postmaster']);
   const pidFile = await execInTask(
     task,
@@ -69,15 +94,7 @@ export async function connectTo(task: ServiceTask, service: PostgresService): Pr
     },
   );
   // Names and texts are read and written as UTF-8, in which not every database is.
-  const environment = [
-    'LC_ALL=C',
-    'PGCLIENTENCODING=UTF8',
-    `PGUSER=${service.user}`,
-    ...addressIn(pidFile.output),
-  ];
-  // A refusal names it.
-  knowNames([service.user]);
-  return openMaintenance({ task, service, owner, environment, maintenance: 'postgres', version: '' });
+  return { owner, environment: ['LC_ALL=C', 'PGCLIENTENCODING=UTF8', ...addressIn(pidFile.output)] };
 }
 
 /** Lines of `postmaster.pid`: process, data directory, start, port, socket directory, address. */

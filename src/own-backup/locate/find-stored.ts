@@ -181,6 +181,8 @@ export function withRecord<T extends StoredKind>(
   const open = async (): Promise<Readable> => {
     const hash = hasDigest && item.kind === 'file' ? createHash('sha256') : undefined;
     const watch = new Transform({
+      // A slower reader gets all that has gathered as one piece. Each piece passes a dozen streams on its way into a server.
+      readableHighWaterMark: 512 * 1024,
       transform(chunk: Buffer, _encoding, done) {
         hash?.update(chunk);
         done(null, chunk);

@@ -13,7 +13,7 @@ import type { Session } from '../deploy/session.ts';
 import type { LoadTarget } from '../drill-file/load-target.ts';
 import type { DumpTarget } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
-import { loadDump } from './load-dumps.ts';
+import { loadDump, openStoredDump } from './load-dumps.ts';
 import { countWhenReady } from './load/count-service.ts';
 import { awaitSetUp, type LoadedByTool, loadWithTool, toolOf } from './load/load-with-tool.ts';
 import type { RestoredEntry } from './restored-data.ts';
@@ -44,13 +44,17 @@ export async function fillServers(session: Session, { dumps, loads }: ForServers
 
   const needed = loads.filter((one) => !written.has(one) || isCountable(one.target.service));
   const started = servicesOf([...dumps, ...needed]);
+  const byServer = [...groupBy(dumps, ({ target }) => target.service).values()];
+  using first = openAhead(byServer.flatMap((ofServer) => ofServer.slice(0, 1)));
   await startServers(session, started, limit, { withDumps: servicesOf(dumps), filled: servicesOf(stopped) });
   await Promise.all([
     // One after the other in each server: they create the same roles.
-    ...[...groupBy(dumps, ({ target }) => target.service).values()].map(async (ofServer) => {
+    ...byServer.map(async (ofServer) => {
       for (const one of ofServer) {
         const { name } = one.target;
-        const loaded = await step(`load the dump of ${name}`, () => loadDump(session, one));
+        const loaded = await step(`load the dump of ${name}`, () =>
+          loadDump(session, one, first.opening.get(one)),
+        );
         entries.set(name, { ...loaded, kind: 'dump' });
       }
     }),
@@ -63,6 +67,18 @@ export async function fillServers(session: Session, { dumps, loads }: ForServers
     ({ target: { name } }) => [name, entries.get(name) as RestoredEntry] as const,
   );
   return { entries: new Map(inOrder), started };
+}
+
+/** While the servers start, a store derives its key or reads an archive up to the dump. Whoever loads a dump gets its error. */
+function openAhead(dumps: readonly StoredTarget<DumpTarget>[]) {
+  const opening = new Map(dumps.map((one) => [one, openStoredDump(one.item)]));
+  const opened = [...opening.values()].map((dump) => dump.catch(() => undefined));
+  return {
+    opening,
+    [Symbol.dispose]() {
+      for (const one of opened) void one.then((dump) => dump?.stream.on('error', () => undefined).destroy());
+    },
+  };
 }
 
 const servicesOf = (all: readonly StoredTarget<DumpTarget | LoadTarget>[]): ServiceFacts[] =>

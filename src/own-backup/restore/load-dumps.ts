@@ -21,8 +21,16 @@ import { findLockedOut } from './sign-in.ts';
 import { unpackCommand } from './unpack.ts';
 import { describeUnasked, unasked } from '../../support/own-question.ts';
 
+/** Reads its first bytes. @throws DrillError as `openPackedDump` */
+export const openStoredDump = async (item: Pick<StoredItem, 'open' | 'decrypt' | 'path'>): Promise<Dump> =>
+  openPackedDump(await openDecrypted(item), item.path);
+
 /** @throws DrillError with the server's own reason, then the service as the compose file names it: `role "reporting" does not exist (db)` */
-export async function loadDump(session: Session, one: StoredTarget<DumpTarget>): Promise<Loaded> {
+export async function loadDump(
+  session: Session,
+  one: StoredTarget<DumpTarget>,
+  opening?: Promise<Dump>,
+): Promise<Loaded> {
   const { target, item, roles } = one;
   const { service, databaseName } = target;
   const sql = sqlServerOf(target.database as SqlKind);
@@ -32,7 +40,7 @@ export async function loadDump(session: Session, one: StoredTarget<DumpTarget>):
     ...(databaseName !== undefined && { database: databaseName }),
   };
   await sql.makeRoom?.({ ...server, name: service.name }, () => createsTables(item));
-  const dump = await openPackedDump(await openDecrypted(item), item.path);
+  const dump = await (opening ?? openStoredDump(item));
   const load = async (): Promise<Loaded> =>
     sql.load(server, dump.stream, roles && (await openDecrypted(roles)));
   const { hasLostPasswords = false, ...loaded } = await judged(session, service, dump, () =>
@@ -80,7 +88,7 @@ const FIRST = /CREATE (?:UNLOGGED )?TABLE|COPY [^\n]{1,10000} FROM stdin/;
 
 /** A dump of rows alone needs the tables of the image. Whichever statement comes first tells; archives list theirs as text, too. */
 export async function createsTables(item: Pick<StoredItem, 'open' | 'decrypt' | 'path'>): Promise<boolean> {
-  const { stream } = await openPackedDump(await openDecrypted(item), item.path);
+  const { stream } = await openStoredDump(item);
   let before = '';
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     const text = before + chunk.toString('latin1');

@@ -86,6 +86,8 @@ async function hasFiles(
     const volumes = await homeOf(session, target.services).engine.volumes.list();
     return volumes.some(({ Name }) => Name === source);
   }
+  const look = ['sh', '-c', 'mkdir -p "$0" && ls -A "$0/"', source];
+  if ((await homeOf(session, target.services).exec(look)) === '') return false;
   const directory = await createDestination(session, target.services, source);
   const { compared, differences } = await compareArrived(directory, item.entries);
   return compared > 0 && differences.length === 0;
