@@ -26,6 +26,7 @@ function createProgram(paths: string[], snippets: ReadonlyMap<string, string> = 
   const host: ts.CompilerHost = {
     ...disk,
     fileExists: (name) => snippets.has(name) || disk.fileExists(name),
+    directoryExists: (name) => /\/step-\d+\b/.test(name) || ts.sys.directoryExists(name),
     readFile: (name) => snippets.get(name) ?? disk.readFile(name),
     getModuleResolutionCache: () => resolved,
     resolveModuleNameLiterals: (names, from, _, __, file) =>
@@ -44,27 +45,34 @@ function createProgram(paths: string[], snippets: ReadonlyMap<string, string> = 
   return ts.createProgram(paths, options, host);
 }
 
-function errorsIn(path: string, snippets: ReadonlyMap<string, string>): string[] {
-  const program = createProgram([path], snippets);
+const errorsIn = (path: string, snippets: ReadonlyMap<string, string>): string[] =>
+  errorsOf(createProgram([path], snippets), path);
+
+function errorsOf(program: ts.Program, path: string): string[] {
   const diagnostics = ts.getPreEmitDiagnostics(program, program.getSourceFile(path));
   return diagnostics.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'));
 }
 
 test('the TypeScript of the pages compiles against the public entries', { timeout: 120_000 }, () => {
   const files = new Map<string, string>();
-  const inRepository = (): Map<string, string> =>
-    new Map([...files].map(([path, code]) => [join(ROOT, path), code]));
   const snippets = TYPED.flatMap((page) => snippetsOf(read(page)));
-  for (const snippet of snippets) {
+  // The files after each snippet have a folder of their own, so that one program checks them all.
+  const at = (step: number, path: string): string => join(ROOT, `step-${step}`, path);
+  const all = new Map<string, string>();
+  for (const [step, snippet] of snippets.entries()) {
     files.set(snippet.path, typeSnippet(files, snippet));
+    for (const [path, code] of files) all.set(at(step, path), code);
+  }
+  const program = createProgram(
+    snippets.map(({ path }, step) => at(step, path)),
+    all,
+  );
+  for (const [step, { path, place }] of snippets.entries()) {
     // What stands above the drill is used by the next snippet.
-    const errors = errorsIn(join(ROOT, snippet.path), inRepository());
     const isOpen = (error: string): boolean =>
-      snippet.place !== undefined && error.includes('is declared but its value is never read');
-    expect(
-      errors.filter((error) => !isOpen(error)),
-      files.get(snippet.path),
-    ).toEqual([]);
+      place !== undefined && error.includes('is declared but its value is never read');
+    const errors = errorsOf(program, at(step, path)).filter((error) => !isOpen(error));
+    expect(errors, all.get(at(step, path))).toEqual([]);
   }
   expect(snippets.length).toBeGreaterThan(5);
 });
