@@ -14,9 +14,7 @@ import { salvageRecipients } from './notify/load.ts';
 import { failedMessage } from './notify/message.ts';
 import { runNameAt } from '../support/clock.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
-import { fetchLedger, pushLedger } from './ci/ledger-branch.ts';
 import { DEFAULT_REPORTS } from '../support/project.ts';
-import { updateHistory } from './overview/update.ts';
 import { sendMessage } from './messages.ts';
 import { detectTrigger, isWatched } from './trigger.ts';
 
@@ -58,12 +56,17 @@ function optionsIn(args: readonly string[]): Readonly<Record<string, string | un
 /** Enters the night into the ledger, if there is one. */
 async function record(reports: string, reason: string, given: ReturnType<typeof optionsIn>): Promise<void> {
   const branch = given['ledger-branch'];
+  const hasLedger = (): boolean => existsSync(join(reports, LEDGER_FILE));
+  if (branch === undefined && !hasLedger()) return;
+  // They take as long to load as all that came before.
+  const { fetchLedger, pushLedger } = await import('./ci/ledger-branch.ts');
+  const { updateHistory } = await import('./overview/update.ts');
   // The key may be what is wrong.
   const signing = await readSigningKey({ file: given['signing-key'] }).catch(() => undefined);
   const place = { reports, repository: process.cwd(), key: signing?.key };
   const stored = branch === undefined ? undefined : { ...place, branch };
   if (stored) await fetchLedger(stored);
-  if (!existsSync(join(reports, LEDGER_FILE))) return;
+  if (!hasLedger()) return;
   await appendEntry(reports, notStartedEntry(runNameAt(), reason), signing?.key);
   await updateHistory({ reports, evidence: given['evidence'] });
   if (stored) await pushLedger(stored, 'Record a run that did not start [skip ci]');
