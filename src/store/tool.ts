@@ -29,6 +29,8 @@ export interface Tool {
   readonly check?: string;
   /** Where the tool keeps what it knows of the store from earlier runs, if it does. */
   readonly seen?: string;
+  /** A file of this machine that exists as long as the store is there. */
+  readonly landmark?: string | undefined;
 }
 
 export type ToolEnvironment = Pick<Tool, 'env' | 'cwd'>;
@@ -139,7 +141,8 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   const wasKilled = (error.cause as { readonly signal?: string } | undefined)?.signal !== undefined;
   if (wasKilled) return new DrillError(`${error.message} (${store})`, detail);
   if (OF_THIS_MACHINE.test(reason) && doing === 'reading') return new DrillError(text, detail);
-  if (GONE.test(output) && doing === 'reading')
+  const isGone = GONE.test(output) || (tool.landmark !== undefined && !existsSync(tool.landmark));
+  if (isGone && doing === 'reading')
     return new DrillError(`the store has gone away: ${text}`, {
       ...detail,
       hint: 'Look at its disk, mount or network. This says nothing about the backup.',

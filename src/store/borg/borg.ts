@@ -71,6 +71,7 @@ export async function openBorg({ borg, env: file }: BorgSource, base: string): P
     },
     cwd,
     seen,
+    landmark: repository.startsWith('/') ? `${repository}/config` : undefined,
   };
   const pointOf = listedPoints();
   const list = ['list', '--bypass-lock', '--json', '--format', '{hostname}'];

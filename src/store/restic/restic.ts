@@ -60,6 +60,7 @@ export async function openRestic(
     cwd,
     // Newer versions try for a quarter of an hour, also if there is no such server. The configuration is what they read first.
     retries: /<config\/\w*>\) returned error, retrying after/,
+    landmark: isRemote ? undefined : `${repository}/config`,
     check: 'restic check --read-data',
     // What follows the first error is a consequence, or where in the program it was.
     reason: /^(?!Load\(|repository |created new cache|restoring |\s*$).+/m,
