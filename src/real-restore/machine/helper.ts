@@ -10,13 +10,22 @@ import { labFailure } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { withSignal } from '../../support/trace.ts';
 import { dockerOn, type Machine, RESTORE_LABEL } from './machine.ts';
-import { NEW_RECORD, RECORD_FILE, RECORD_FOLDER, recordVolume, type RestoreRecord } from './record.ts';
+import {
+  BOOT_OF_RECORD,
+  NEW_RECORD,
+  RECORD_FILE,
+  RECORD_FOLDER,
+  recordVolume,
+  type RestoreRecord,
+} from './record.ts';
+import { BOOT } from './look.ts';
 
 /** Touches the record each second, once this restore has written it: its time then tells when the restore has ended. */
 const LIVE = `while read -r -t 1; [ $? -gt 128 ]; do grep -qsF "$0" ${RECORD_FILE} && touch ${RECORD_FILE}; done`;
 
 /** The input of a killed process ends early. */
-const WRITE = `cat >"$0.new"; [ "$(stat --format=%s "$0.new")" = "$1" ]; sync "$0.new"; mv "$0.new" "$0"; sync ${RECORD_FOLDER}`;
+const WRITE = `cat >"$0.new"; [ "$(stat --format=%s "$0.new")" = "$1" ]; sync "$0.new"; mv "$0.new" "$0"; sync ${RECORD_FOLDER}
+cat ${BOOT} >${BOOT_OF_RECORD}`;
 
 export class Helper {
   readonly machine: Machine;

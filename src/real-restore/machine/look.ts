@@ -67,7 +67,8 @@ export interface Disk {
   readonly isHere: boolean;
 }
 
-const BOOT = '/proc/sys/kernel/random/boot_id';
+/** Differs after each start of a machine. */
+export const BOOT = '/proc/sys/kernel/random/boot_id';
 const DISKS = `for one; do echo "$(stat --format='%d %i' "$one") $(stat --file-system --format='%a %S' "$one") $(cat ${BOOT})"; done`;
 
 /** Returns, by their sources, the disks that these plain volumes and paths are on, or would be. */

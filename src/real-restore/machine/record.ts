@@ -6,6 +6,8 @@ import { usage } from '../../support/errors.ts';
 import { parseLoosely } from '../../support/parse-loosely.ts';
 import { dockerOn, type Machine } from './machine.ts';
 import { runScript } from './run-script.ts';
+import { execInContainer } from '../../lab/engine/process.ts';
+import { BOOT } from './look.ts';
 
 /** A volume or path whose data is kept under another name. */
 const Kept = z.object({
@@ -69,6 +71,8 @@ export const NEW_RECORD: RestoreRecord = {
 
 export const RECORD_FOLDER = '/record';
 export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
+/** Has `BOOT` as it was when the record was written. */
+export const BOOT_OF_RECORD = `${RECORD_FOLDER}/boot`;
 
 /** Also the name of the restore's helper container. */
 export const recordVolume = ({ subject }: Pick<Machine, 'subject'>): string =>
@@ -77,6 +81,8 @@ export const recordVolume = ({ subject }: Pick<Machine, 'subject'>): string =>
 export interface FoundRecord extends RestoreRecord {
   /** Whatever happened later was not done by that restore. In seconds since 1970, by the clock of the machine. */
   readonly endedAt: number;
+  /** Whether the machine was started anew since: files that were complete may not have reached its disk. */
+  readonly hasRebooted: boolean;
 }
 
 /** In seconds: the programs of a killed restore write what they have read already. */
@@ -86,15 +92,21 @@ const TO_END = 10;
 export async function readRecord(machine: Machine): Promise<FoundRecord | undefined> {
   const volume = recordVolume(machine);
   if (!(await ignoreNotFound(machine.engine.volumes.inspect(volume)))) return undefined;
-  const printed = await runScript(machine, {
-    purpose: 'read what the last restore has done',
-    text: `[ -e ${RECORD_FILE} ] || exit 0; stat --format=%Y ${RECORD_FILE}; cat ${RECORD_FILE}`,
-    reads: { [RECORD_FOLDER]: volume },
-  });
+  const text = `[ -e ${RECORD_FILE} ] || exit 0; stat --format=%Y ${RECORD_FILE}
+[ "$(cat ${BOOT_OF_RECORD})" = "$(cat ${BOOT})" ] && echo same || echo rebooted
+cat ${RECORD_FILE}`;
+  // While the helper runs, no other container has to start.
+  const printed = await execInContainer(machine.engine, volume, ['sh', '-ec', text]).catch(() =>
+    runScript(machine, {
+      purpose: 'read what the last restore has done',
+      text,
+      reads: { [RECORD_FOLDER]: volume },
+    }),
+  );
   if (printed === '') return undefined;
-  const [touchedAt, json = ''] = printed.split('\n');
+  const [touchedAt, boot, json = ''] = printed.split('\n');
   const { data } = RestoreRecord.safeParse(parseLoosely(json));
-  if (data) return { ...data, endedAt: Number(touchedAt) + TO_END };
+  if (data) return { ...data, endedAt: Number(touchedAt) + TO_END, hasRebooted: boot === 'rebooted' };
   throw usage(
     `${machine.name}: the record of an unfinished restore is damaged, or from a later version`,
     `Go on with that version. Or type \`${dockerOn(machine, 'volume', 'rm', volume)}\`: what it has restored then counts as your data.`,

@@ -63,9 +63,10 @@ export async function takeSurvey(job: Job, places: readonly Place[], placement: 
     return { machines: judged(() => 'restored'), inUse: [], isFilled: true };
   const inUse = areProjects(job) ? containersInUse(job, first) : await servicesInUse(job, first, placement);
   if (inUse.length > 0 || first.record?.stage === 'starting') return { machines, inUse, isFilled: false };
+  const hasRebooted = machines.some(({ record }) => record?.hasRebooted);
   const judge = (place: SeenPlace, seen: SeenMachine): SeenPlace['has'] => {
     if (!isOwn(place, seen, job)) return 'data of the user';
-    return isComplete(place, job, first.record) ? 'restored' : 'unfinished';
+    return !hasRebooted && isComplete(place, job, first.record) ? 'restored' : 'unfinished';
   };
   return { machines: judged(judge), inUse, isFilled: false };
 }

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { needs } from '../../support/needs.ts';
 import { commandsAfter, Hoster, INVENTORY, type NewMachine } from '../support/machines.ts';
 import {
+  backUp,
   PICTURES,
   requireShop,
   RESTORE,
@@ -14,6 +15,7 @@ import {
   useShop,
   writeShop,
 } from '../support/shop.ts';
+import { dumpOfShop } from '../../own-backup/support/dump.ts';
 
 const KILLS = Number(process.env['SWARM_DRILL_KILLS'] ?? 20);
 
@@ -61,8 +63,8 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     expect(await machine.root.ok(INVENTORY)).toBe(before);
   });
 
-  test('names a store that goes away, and does not fetch the complete files again', async () => {
-    // The store goes after the files, and before the dump.
+  /** Runs `then` when the files are complete, and the server has not started yet. */
+  async function beforeDump(then: string) {
     const entrypoint = [
       'sh',
       '-c',
@@ -70,11 +72,35 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     ];
     const override = '/srv/shop/compose.override.yml';
     await machine.root.ok(`echo '${JSON.stringify({ services: { db: { entrypoint } } })}' >${override}`);
-    const { exitCode, said } = await meanwhile(
+    const ended = await meanwhile(
       `${SERVER_RUNS} && [ "$(grep -cE ' restore .* [0-9.]+ m?s$' /tmp/said)" = 3 ]`,
-      'mv /mnt/restic /mnt/gone; docker exec shop-db-1 touch /go',
+      then,
     );
-    await machine.root.ok(`mv /mnt/gone /mnt/restic; rm ${override}`);
+    await machine.root.ok(`rm ${override}`);
+    return ended;
+  }
+
+  test('fetches complete files again if the machine has restarted', async () => {
+    // As after a power failure: the file has its name, and no contents.
+    await beforeDump(`: >${UPLOADS}/1.bin; kill -INT -$!`);
+    await machine.root.ok('echo another >/var/lib/docker/volumes/swarm-drill-restore-shop/_data/boot');
+    expect(await expectGoodEnd()).toContain('restore uploads');
+  });
+
+  test('names a store that goes away, and does not fetch the complete files again', async ({
+    onTestFinished,
+  }) => {
+    // More than restic reads ahead.
+    await machine.root.ok(
+      `head -c 50M /dev/urandom | base64 -w 8000 | sed 's/^/-- /' >>/mnt/production/shop.sql`,
+    );
+    await backUp(hoster);
+    onTestFinished(async () => {
+      await hoster.write({ 'production/shop.sql': dumpOfShop() });
+      await backUp(hoster);
+    });
+    const { exitCode, said } = await beforeDump('mv /mnt/restic /mnt/gone; docker exec shop-db-1 touch /go');
+    await machine.root.ok('mv /mnt/gone /mnt/restic');
     expect(said).toMatch(/Not finished: the store has gone away: .*restic repository \/mnt\/restic/);
     expect(exitCode).toBe(2);
     expect(await machine.root.ok('docker ps -aq')).toBe('');
