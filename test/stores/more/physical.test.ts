@@ -4,22 +4,17 @@ import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { mariadbImage, postgresImage } from '../../../src/lab/image/recipes.ts';
+import { mariadbImage } from '../../../src/lab/image/recipes.ts';
 import type { Report } from '../../../src/report/schema.ts';
 import { globSync } from '../../../src/support/backports/glob.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
-import { makeBackups } from '../support/production.ts';
+import { makeBackups, WITH_TOOLS } from '../support/production.ts';
 import { initDrill, outcome, saidOf, writeStack } from '../support/project.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
 
-const WITH_TOOLS = {
-  ...postgresImage,
-  role: 'postgres-production',
-  debian: { ...postgresImage.debian, packages: [...postgresImage.debian.packages, 'pgbackrest', 'barman'] },
-};
 /** Of a kilobyte each. */
 const [GIBIBYTE, FEW] = [1_100_000, 2000];
 

@@ -7,6 +7,14 @@ import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import { debianImage, recipeKey } from '../../../src/lab/image/debian.ts';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
 import { scriptOf } from './servers.ts';
+import { postgresImage } from '../../../src/lab/image/recipes.ts';
+
+/** Postgres with pgBackRest and Barman. */
+export const WITH_TOOLS = {
+  ...postgresImage,
+  role: 'postgres-production',
+  debian: { ...postgresImage.debian, packages: [...postgresImage.debian.packages, 'pgbackrest', 'barman'] },
+};
 
 /** What it mounts is gone with it, and so is each process. */
 const ENTER = `mount -t proc proc "$0/proc" && mount -t sysfs -o ro sys "$0/sys" &&
