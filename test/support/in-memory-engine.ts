@@ -473,14 +473,14 @@ export class InMemoryEngine implements Engine {
 
   /** @internal for the cluster */
   startTask(service: string, task: string, { Name, TaskTemplate }: ServiceSpec): string {
-    const { Image = '', Mounts = [] } = TaskTemplate.ContainerSpec ?? {};
+    const { Image = '', Env = [], Mounts = [] } = TaskTemplate.ContainerSpec ?? {};
     const binds = Mounts.map(({ Source, Target }) => `${Source}:${Target}`);
     const labels = {
       'com.docker.swarm.service.id': service,
       'com.docker.swarm.service.name': Name,
       [TASK_LABEL]: task,
     };
-    const spec = { name: `${Name}.${task}`, Image, HostConfig: { Binds: binds } };
+    const spec = { name: `${Name}.${task}`, Image, Env: [...Env], HostConfig: { Binds: binds } };
     const id = this.#createContainer(spec, labels);
     this.#container(id).running = true;
     return id;
@@ -593,7 +593,7 @@ const inspectionOf = ({ id, spec, labels, running, exitCode }: StoredContainer) 
       ExitCode: exitCode,
       StartedAt: '',
     },
-    Config: { Image: spec.Image, Labels: labels, User: spec.User ?? '' },
+    Config: { Image: spec.Image, Labels: labels, User: spec.User ?? '', Env: spec.Env },
     Mounts: [...volumesOf(spec)].map(([Name, Destination]) => ({
       Type: 'volume',
       Name,

@@ -117,7 +117,10 @@ export class LocalDatabase implements AsyncDisposable {
       containers: {
         startProcess: async (_id: string, argv: readonly string[], options?: ExecOptions) =>
           this.#startProcess(argv, options),
-        inspect: async () => ({ State: { Running: this.#server.exitCode === null } }),
+        inspect: async () => ({
+          State: { Running: this.#server.exitCode === null },
+          Config: { Env: Object.entries(KINDS[this.kind].env).map((one) => one.join('=')) },
+        }),
       },
     };
     const node = { name: 'manager-1', engine, exec: async () => '' };

@@ -59,13 +59,15 @@ export async function findServer(service: PostgresService): Promise<PostgresServ
 
 type Place = Pick<PostgresServer, 'owner' | 'environment'>;
 
-/** By container, where its server has last answered. To look for it takes two programs there. */
-const lastPlaces = new Map<string, Place>();
+/** By node and container, where its server has last answered. To look for it takes two programs there. */
+const lastPlaces = new WeakMap<ServiceTask['node'], Map<string, Place>>();
 
 /** The same, in a container that is known. */
 export async function connectTo(task: ServiceTask, service: PostgresService): Promise<PostgresServer> {
   // A refusal names it.
   knowNames([service.user]);
+  const places = lastPlaces.get(task.node) ?? new Map<string, Place>();
+  lastPlaces.set(task.node, places);
   const connect = async (place: Place): Promise<PostgresServer> => {
     const environment = [...place.environment, `PGUSER=${service.user}`];
     const server = await openMaintenance({
@@ -76,10 +78,10 @@ export async function connectTo(task: ServiceTask, service: PostgresService): Pr
       maintenance: 'postgres',
       version: '',
     });
-    lastPlaces.set(task.id, place);
+    places.set(task.id, place);
     return server;
   };
-  const last = lastPlaces.get(task.id);
+  const last = places.get(task.id);
   return (last && (await connect(last).catch(() => undefined))) ?? connect(await findPlace(task));
 }
 

@@ -1,7 +1,7 @@
 // `/proc` is never empty: where nothing comes back, the connection broke, and no backup is to blame.
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { findServerProcess, readImageSettings } from '../../../src/containers/server-process.ts';
+import { findServerProcess } from '../../../src/containers/server-process.ts';
 import type { ServiceTask } from '../../../src/containers/task.ts';
 
 function taskThatPrints(output: string): ServiceTask {
@@ -20,7 +20,6 @@ function taskThatPrints(output: string): ServiceTask {
 test('an empty answer is a failure of the lab', async () => {
   const broken = { code: 'connection-broke', blame: 'lab' };
   await expect(findServerProcess(taskThatPrints(''), 'Postgres', ['postgres'])).rejects.toMatchObject(broken);
-  await expect(readImageSettings(taskThatPrints(''))).rejects.toMatchObject(broken);
 });
 
 test('a container with other processes has no server', async () => {

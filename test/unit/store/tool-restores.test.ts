@@ -40,6 +40,7 @@ esac`;
   await writeFile(`${program}.items`, items.join('\n'));
   await writeFile(`${program}.archives`, JSON.stringify(ARCHIVES));
   await mkdir(join(path, 'repository'), { recursive: true });
+  await writeFile(join(path, 'repository/config'), '');
   const store = await openStore({ borg: join(path, 'repository') }, { base: path });
   return pickItem(store, '/www', { now: new Date('2026-12-21') });
 }

@@ -27,17 +27,19 @@ async function find({ statuses = RUNNING, pidFile = PID_FILE, password = '', psq
     stdout: script.includes('/status') ? statuses : pidFile,
   });
   const cat: Programs[string] = ({ argv: [, path] }) => ({
-    stdout: path === '/run/password' ? password : 'A=B\0POSTGRES_PASSWORD_FILE=/run/password\0',
+    stdout: path === '/run/password' ? password : '',
   });
-  const { swarm, startService } = createInMemorySwarm({ sh, cat, psql });
-  await startService('db', 'data');
+  const { swarm, engine } = createInMemorySwarm({ sh, cat, psql });
+  const ContainerSpec = { Image: 'server', Env: ['A=B', 'POSTGRES_PASSWORD_FILE=/run/password'] };
+  const Mode = { Replicated: { Replicas: 1 } };
+  await engine.services.create({ Name: 'db', Labels: {}, Mode, TaskTemplate: { ContainerSpec } });
   return findServer({ swarm, service: 'db', user: 'chief', database: 'shop' });
 }
 
 test('finds user, port and socket of the server', async () => {
   expect(await find({})).toMatchObject({
     owner: '1001:1001',
-    environment: ['LC_ALL=C', 'PGCLIENTENCODING=UTF8', 'PGUSER=chief', 'PGPORT=5433', 'PGHOST=/run/pg'],
+    environment: ['LC_ALL=C', 'PGCLIENTENCODING=UTF8', 'PGPORT=5433', 'PGHOST=/run/pg', 'PGUSER=chief'],
     maintenance: 'postgres',
   });
 });
