@@ -60,7 +60,9 @@ export const extractTar = (
   flags: readonly string[],
 ): Promise<void> => {
   const { node, name } = volume;
-  const argv = ['tar', '--extract', '--same-owner', '--same-permissions', ...flags];
+  // A volume may have the setgid bit from an image, e.g. of Postgres. New folders inherit it, and tar leaves it on those with mode 700.
+  const prepare = `chmod -f g-s ${path}; exec "$0" "$@"`;
+  const argv = ['sh', '-c', prepare, 'tar', '--extract', '--same-owner', '--same-permissions', ...flags];
   return step(
     'extract the tar',
     () => artifact.pipeTo(file, { node, argv, volumes: { [name]: path } }),

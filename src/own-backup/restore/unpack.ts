@@ -1,5 +1,5 @@
 // Fills a volume with what a tool unpacks. Tools create whole paths: they unpack into a folder of the volume, and what was wanted is moved up.
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Packed } from '../../store/store.ts';
 import { runProgram } from '../../support/program/command.ts';
@@ -25,12 +25,17 @@ const MOVE_UP = `
 python3 -I -S -c 'import os, sys
 for name in os.listdir(): os.rename(name, os.path.join(sys.argv[1], name))' "$1"`;
 
+/** New folders inherit the setgid bit, and tar leaves it on those with mode 700. */
+const ENTER = `
+mkdir "$volume/${FOLDER}"
+cd "$volume/${FOLDER}"
+chmod -f g-s . || true`;
+
 /** Some tools have no entry for the directory itself. */
 const UNPACK = `
 volume=$1 root=$2 owner=$3 mode=$4 time=$5
 shift 5
-mkdir "$volume/${FOLDER}"
-cd "$volume/${FOLDER}"
+${ENTER}
 tar --extract --file=- ${KEEP} -- "$@"
 if [ "$mode" ]; then chown "$owner" "./$root"; chmod "$mode" "./$root"; touch --date="$time" "./$root"; fi
 set -- "$volume" "$root"`;
@@ -48,8 +53,7 @@ export const unpackCommand = (volume: string, { root, members, self }: Packed): 
 const RUN_TOOL = `
 volume=$1 root=$2
 shift 2
-mkdir "$volume/${FOLDER}"
-cd "$volume/${FOLDER}"
+${ENTER}
 IFS= read -r -d '' secret
 { cat; exit 1; } <&0 &
 (export "$secret"; "$@" 2>&1 | head -n 3) &
@@ -80,7 +84,7 @@ export async function fillDirectory(
 ): Promise<void> {
   const folder = join(directory, FOLDER);
   try {
-    await mkdir(folder);
+    await runProgram('sh', ['-ec', `volume=$1${ENTER}`, 'sh', directory]);
     await unpack(folder);
     await runProgram('sh', ['-ec', NOTE_TOP, 'sh', directory, root]);
     await moveEntries(join(folder, root), directory);
