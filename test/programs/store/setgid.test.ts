@@ -14,7 +14,9 @@ const WAYS = {
     await execa(program, args, { inputFile: tar });
   },
   'by a tool': (tar: string, target: string) =>
-    fillDirectory(target, PACKED, async (cwd) => void (await execa('tar', ['-xpf', tar], { cwd }))),
+    fillDirectory(target, PACKED, async (cwd) => {
+      await execa('tar', ['-xpf', tar], { cwd });
+    }),
 };
 
 test.for(Object.entries(WAYS))('only a folder that had the bit gets it: %s', async ([, restore]) => {
