@@ -23,11 +23,11 @@ export async function makeBase(args, signal) {
 }
 
 /**
- * Whether the run will probably need the embedded lab.
+ * Whether the run will probably need the embedded lab. The quick tests have a drill.
  * @param {string[]} args
  */
 const needsLab = ([command, ...options]) =>
-  command === 'run' &&
+  (command === 'run' || (command === 'test' && options.length === 0)) &&
   process.platform === 'linux' &&
   process.getuid?.() === 0 &&
   !process.env['DOCKER_HOST'] &&

@@ -48,9 +48,12 @@ export interface Benchmark {
 
 export type Project = Tests | Drills | Benchmark;
 
+/** Two tests wait for restic to give up, and in a fresh clone others wait for images. Projects that run together need the same number. */
+const QUICK_WORKERS = 6;
+
 const QUICK = {
   when: 'quick',
-  workers: 4,
+  workers: QUICK_WORKERS,
   limit: 120,
   sharesModules: true,
   // These tests talk only to their own servers. Reading a machine's certificates triples the time that Node.js takes to start.
@@ -60,7 +63,7 @@ const QUICK = {
 /** Projects of one time run in this order, one after the other. */
 export const PROJECTS: Readonly<Record<string, Project>> = {
   // One built-in drill, where the machine has an engine or can start one.
-  'one-drill': { when: 'quick', files: ['one-drill/*'], workers: 4 },
+  'one-drill': { when: 'quick', files: ['one-drill/*'], workers: QUICK_WORKERS },
   // Work with git, restic, OpenSSL, a mail server and others, without an engine.
   programs: { ...QUICK, files: ['programs/**/*'] },
   // The program as a process, without an engine.

@@ -33,7 +33,7 @@ describe.for(['f6ad09a', '5cb3cbe', '31c85e4'])('the log of %s', (commit) => {
     const log = new RaftLog(snapshots.at(-1));
     for (const [path, bytes] of filesOf(files, '.wal')) {
       const end = log.read(path, bytes);
-      expect(bytes.subarray(end).every((byte) => byte === 0)).toBe(true);
+      expect(bytes.subarray(end).equals(Buffer.alloc(bytes.length - end))).toBe(true);
     }
     expect(() => log.end()).not.toThrow();
     expect(log.committed).toBeGreaterThan(10);
