@@ -19,7 +19,7 @@ import { step } from '../../support/trace.ts';
 import type { Job } from '../plan/job.ts';
 
 /**
- * Starts the services, and asks them. Meanwhile it checks the data.
+ * Starts the services, and asks them. Only then does it check the data, as a drill does: it needs their mounts, and their rows.
  * @param limit how long the services may take to start @throws what keeps them from starting
  */
 export async function startAndCheck(
@@ -36,10 +36,15 @@ export async function startAndCheck(
     expect: job.drill.expect.filter((one) => !('command' in one)),
   };
   const questions = questionsOf({ ...job, drill }, session, found.stored);
-  const answers: RestoredStacks['answers'] = [];
+  const releasedAt = monotonic();
+  await startOthers(session, limit);
+  const startedAt = monotonic();
+  const answers = await step('ask the expectations', () =>
+    askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, startedAt)),
+  );
   const restored = {
     ...filled,
-    startedAt: monotonic(),
+    startedAt,
     drill,
     targets,
     found,
@@ -52,26 +57,21 @@ export async function startAndCheck(
   const ofData = [
     ...checksOfRestore(restored),
     // Without the reports: a restore changes nothing of what drills remember.
-    ...dataCanBeUsed(restored, { drillFile: job.file, reports: undefined }),
+    ...dataCanBeUsed({ ...restored, startedAt: releasedAt }, { drillFile: job.file, reports: undefined }),
   ];
-  const askServices = async (): Promise<CheckResult[]> => {
-    await startOthers(session, limit);
-    const started = { ...restored, startedAt: monotonic() };
-    const since = sinceStart(WITH_DATA, started.startedAt);
-    answers.push(
-      ...(await step('ask the expectations', () => askAll(session.swarm, questions, limit, since))),
-    );
-    const checks = [
-      ...(answers.length > 0 ? checksOfAnswers(started) : []),
-      ...databasesHaveRows(started),
-      ...tarsAreInPlace(started),
-      ...storesHaveData(started),
-      ...filesCanBeUsed(started),
-      servicesRun(started),
-    ];
-    return step('check the services', () => makeAll(checks));
-  };
-  return (await Promise.all([step('check the data', () => makeAll(ofData)), askServices()])).flat();
+  const ofServices = [
+    ...(answers.length > 0 ? checksOfAnswers(restored) : []),
+    ...databasesHaveRows(restored),
+    ...tarsAreInPlace(restored),
+    ...storesHaveData(restored),
+    ...filesCanBeUsed(restored),
+    servicesRun(restored),
+  ];
+  const results = await Promise.all([
+    step('check the data', () => makeAll(ofData)),
+    step('check the services', () => makeAll(ofServices)),
+  ]);
+  return results.flat();
 }
 
 async function makeAll(checks: readonly Check[]): Promise<CheckResult[]> {
