@@ -1,4 +1,5 @@
 // Connects a real restore to the person who has started it: the question, Ctrl-C, the progress, the report and the exit code.
+import { setFlagsFromString } from 'node:v8';
 import { readLastResults } from '../../history/drill-history.ts';
 import { withProgress } from '../../lab/progress.mjs';
 import { readOf } from '../../own-backup/backup-drill.ts';
@@ -42,6 +43,8 @@ export interface RestoreOptions extends Omit<ManagerOptions, 'node'> {
 export async function runRestore(written: string, options: RestoreOptions): Promise<void> {
   const { engine, node: nodes = [], at, reports, dryRun, yes, setAside = false } = options;
   endChildrenWithThisProcess();
+  // V8 counts the bytes that pass through against a small heap: it would search all of that after each 15 MB of a dump.
+  setFlagsFromString('--heap-growing-percent=300');
   askForBackup(at);
   const [drill, ...others] = await selectDrills([written]);
   if (!drill || others.length > 0) throw usage(`${written} has several drills`, 'Name one of them.');

@@ -1,6 +1,8 @@
 // Fills a volume with what a tool unpacks. Tools create whole paths: they unpack into a folder of the volume, and what was wanted is moved up.
-import { readdir, rename, rm } from 'node:fs/promises';
+import { renameSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { Packed } from '../../store/store.ts';
 import { runProgram } from '../../support/program/command.ts';
 
@@ -94,9 +96,14 @@ export async function fillDirectory(
   }
 }
 
+/** Handing each to another thread takes several times as long as moving it. */
+const MOVED_AT_ONCE = 100;
+
 /** With names as bytes: not each of them is UTF-8. */
 async function moveEntries(from: string, to: string): Promise<void> {
   const pathIn = (folder: string, name: Buffer): Buffer => Buffer.concat([Buffer.from(`${folder}/`), name]);
-  for (const name of await readdir(from, { encoding: 'buffer' }))
-    await rename(pathIn(from, name), pathIn(to, name));
+  for (const [index, name] of (await readdir(from, { encoding: 'buffer' })).entries()) {
+    renameSync(pathIn(from, name), pathIn(to, name));
+    if (index % MOVED_AT_ONCE === 0) await setImmediate();
+  }
 }
