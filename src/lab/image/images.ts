@@ -14,6 +14,7 @@ import { cached, keyOf } from './cache.mjs';
 import { debianImage, recipeKey, suiteOf } from './debian.ts';
 import { pullThrough } from './pull.ts';
 import type { ImageFact, ImageRecipe, LabFacts, NamedImage } from '../lab.ts';
+import { requireOnline } from '../named/offline.ts';
 import { progress } from '../progress.mjs';
 import { makeOurs, noteUseOfOurs } from '../uses.ts';
 
@@ -103,6 +104,7 @@ export async function ensureImage(
     try {
       if (await ignoreNotFound(engine.images.inspect(base))) await noteUseOfOurs(engine, `image ${base}`);
       else {
+        requireOnline();
         progress(doing);
         await pullThrough(engine, base);
       }
