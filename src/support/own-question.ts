@@ -24,15 +24,25 @@ export const describeUnasked = ({ message, hint = '' }: DrillError): string => `
 /** What Postgres, MariaDB, MySQL and SQLite say of damaged files. */
 const DAMAGED =
   /invalid page|could not (?:read|open) (?:block|file)|status of transaction|(?:missing|unexpected) chunk|corrupt|crashed|checksum|malformed|exist in engine|tablespace is missing|incorrect (?:key file|information in file)|from storage engine/i;
-/** What their clients say of a server that does not come up, or has ended. */
-const DOWN =
-  /the database system is|can't connect to (?:local|server|MySQL)|connection refused|is the server running|closed the connection|lost connection|gone away/i;
+/** What their clients say of a server that has not come up. */
+const NOT_UP =
+  /the database system is|can't connect to (?:local|server|MySQL)|connection refused|is the server running/i;
+const ENDED = /closed the connection|lost connection|gone away/i;
 const NOT_RUNNING = /^(?:not-running|no-task|interrupted|service-crashes|wait-)/;
+
+const says = (error: DrillError, words: RegExp): boolean =>
+  words.test(`${wordsOf(error)}\n${error.output ?? ''}`);
+
+/** Whether the service has no container, or one without the process of a server. */
+export const hasNoServer = (error: DrillError): boolean =>
+  NOT_RUNNING.test(error.code) || says(error, /server runs in its container/);
+
+/** Whether a server runs, and accepts no connections. */
+export const isServerStarting = (error: DrillError): boolean => says(error, NOT_UP);
 
 /** Whether the server itself says that its data is damaged, or does not run with it: every question would get that answer. */
 export const isAboutData = (error: DrillError): boolean =>
-  NOT_RUNNING.test(error.code) ||
-  [DAMAGED, DOWN].some((said) => said.test(`${wordsOf(error)}\n${error.output ?? ''}`));
+  NOT_RUNNING.test(error.code) || [DAMAGED, NOT_UP, ENDED].some((words) => says(error, words));
 
 /** Runs a question of the drill's own. @param doing as for `cannotAsk` @throws DrillError `cannot-ask` in place of a finding that is not about the data */
 export async function askOwn<T>(doing: string, ask: () => Promise<T>): Promise<T> {

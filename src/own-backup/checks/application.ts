@@ -51,6 +51,7 @@ const applicationOf = ({
   startedAt,
   seconds,
   rpo: drill.rpo,
+  rto: drill.rto,
   meantEmpty: Object.entries(drill.restore).flatMap(([name, entry]) => ('empty' in entry ? name : [])),
   answered: new Set(answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName))),
   startEmpty: undefined,

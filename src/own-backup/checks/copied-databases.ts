@@ -3,6 +3,7 @@ import { countDatabase } from '../../databases/query.ts';
 import type { Check } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
 import { runsSql } from '../../databases/recognise.ts';
+import { whenServerIsUp } from '../application/when-server-is-up.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { isAbout } from '../drill-file/is-about.ts';
 import { findKept } from '../places/kept.ts';
@@ -25,7 +26,12 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
       covers: ['database rows'],
       async observe() {
         const ref = { kind: service.database, swarm: session.swarm, service: service.fullName };
-        const counted = await countDatabase(ref);
+        const starting = {
+          ...restored,
+          isByRunbook: restored.runbook !== undefined,
+          rto: restored.drill.rto,
+        };
+        const counted = await whenServerIsUp(starting, service, () => countDatabase(ref));
         servers.set(name, counted);
         const tables = Object.values(counted.amounts.tables ?? {});
         const rows = tables.reduce((sum, one) => sum + one, 0);

@@ -1,7 +1,22 @@
 // A database that comes back as its own files, and so starts with the other services: the checks of the data judge it as a drill does.
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { MAIN } from '../../support/program.ts';
 import { Hoster, type NewMachine } from '../support/machines.ts';
-import { backUp, COMPOSE, DRILL, PICTURES, RESTORE, sql, startOver, writeShop } from '../support/shop.ts';
+import {
+  backUp,
+  COMPOSE,
+  DRILL,
+  PICTURES,
+  RESTORE,
+  SERVICES,
+  sql,
+  startOver,
+  writeShop,
+} from '../support/shop.ts';
+
+const COPIED = { ...DRILL.restore, db: { files: '/srv/db' } };
 
 let hoster: Hoster;
 let machine: NewMachine;
@@ -21,7 +36,7 @@ beforeAll(async () => {
   await machine.root.ok(`${COMPOSE} stop; cp -a /var/lib/docker/volumes/shop_db/_data /mnt/production/db`);
   await hoster.write({
     ...Object.fromEntries(names.map((name) => [`production/uploads/${name}`, name])),
-    'shop/drills/shop.drill.yml': { ...DRILL, restore: { ...DRILL.restore, db: { files: '/srv/db' } } },
+    'shop/drills/shop.drill.yml': { ...DRILL, restore: COPIED },
   });
 });
 
@@ -38,9 +53,61 @@ test('its rows find their files, and its own files are left to the server', asyn
   expect(said).toContain(`read all ${2 * PICTURES + 2} files`);
 });
 
+/** Its image works for a while before the server starts, and the server then replays its log. */
+const SLOW = `sleep 10; install -o postgres /dev/null $$PGDATA/recovery.signal
+exec docker-entrypoint.sh postgres -c hot_standby=off -c 'restore_command=sleep 1; false'`;
+
+/** No expectation asks the database. */
+async function startWith(script: string): Promise<void> {
+  const db = { ...SERVICES.db, entrypoint: ['sh', '-c', script] };
+  const drill = { ...DRILL, restore: COPIED, expect: [{ http: ':8080/1.bin' }] };
+  const { web } = SERVICES;
+  await hoster.write({
+    'shop/compose.yml': { services: { ...SERVICES, db }, volumes: { db: {}, uploads: {} } },
+    'shop/stack.yml': {
+      services: { db, web: { ...web, depends_on: [], ports: ['8080:8080'], volumes: ['uploads:/media'] } },
+      volumes: { db: {}, uploads: {} },
+    },
+    'shop/drills/shop.drill.yml': drill,
+    'shop/drills/stack.drill.yml': {
+      stack: { shop: '../stack.yml' },
+      env: drill.env,
+      from: { restic: '../../restic', env: '../backup.env' },
+      restore: { db: COPIED.db, uploads: { files: '/srv/uploads' } },
+      expect: drill.expect,
+    },
+  });
+}
+
+test('the checks wait for a slow server that no expectation asks', async () => {
+  await startWith(SLOW);
+  const { exitCode, said } = await restoreTonight();
+  expect(said).toMatch(/pass +rows find their files/);
+  expect(said).toMatch(/pass +db: the database has rows/);
+  expect(exitCode, said).toBe(0);
+});
+
 test('the restore fails if the files of the newest rows are in no backup', async () => {
   await machine.root.ok(`cd /mnt/production/uploads; rm ${names.slice(PICTURES / 2).join(' ')}`);
   const { exitCode, said } = await restoreTonight();
   expect(exitCode, said).toBe(1);
   expect(said).toMatch(/fail +rows find their files/i);
+});
+
+test('and so does the drill of a stack', async () => {
+  const { exitCode, all } = await execa(process.execPath, [MAIN, 'run', 'stack'], {
+    cwd: join(hoster.shared, 'shop'),
+    reject: false,
+    all: true,
+  });
+  expect(exitCode, all).toBe(1);
+  expect(all).toMatch(/not-recovered: stack: the newest 30 of 60 files/);
+});
+
+test('the restore fails with the words of a server that refuses its files', async () => {
+  await startWith('exec docker-entrypoint.sh postgres');
+  await hoster.write({ 'production/db/PG_VERSION': '12\n' });
+  const { exitCode, said } = await restoreTonight();
+  expect(exitCode, said).toBe(1);
+  expect(said).toMatch(/a check failed: .*incompatible with server/);
 });

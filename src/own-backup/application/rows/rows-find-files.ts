@@ -8,6 +8,7 @@ import { servicesOf } from '../../deploy/session.ts';
 import type { RestoredApplication } from '../application.ts';
 import type { Judged, Past } from '../findings.ts';
 import type { Survey } from '../survey.ts';
+import { whenServerIsUp } from '../when-server-is-up.ts';
 import { findEmptyBesideRows } from './empty-folders.ts';
 import { sampleColumns } from './find-columns.ts';
 import { judgeRows, readBefore } from './judge-rows.ts';
@@ -28,7 +29,11 @@ export async function checkRows(
   const servers = servicesOf(session).filter(runsSql);
   const [surveyed, ...ofServers] = await Promise.all([
     survey,
-    ...servers.map(({ database, fullName }) => openRows({ kind: database, swarm, service: fullName })),
+    ...servers.map((server) =>
+      whenServerIsUp(application, server, () =>
+        openRows({ kind: server.database, swarm, service: server.fullName }),
+      ),
+    ),
   ]);
   const files = [...application.databaseFiles, ...surveyed.databaseFiles];
   const ofFiles = [...new Map(files.map((file) => [`${file.volume.name}/${file.path}`, file])).values()];
