@@ -47,7 +47,6 @@ export async function realRestore(): Promise<void> {
   const [machine] = await Promise.all([hoster.rent('new', 10), writeLargeShop(hoster)]);
   await machine.root.ok('docker load --input /mnt/tools.tar; docker load --input /mnt/shop.tar');
   const ratios = { root: [] as number[], ann: [] as number[] };
-  using memory = watchMemory('/mnt/program/dist/cli/main.js');
   for (let turn = 1; turn <= turns; turn++) {
     const byHand = await time(machine, machine.root, BY_HAND);
     const root = await time(machine, machine.root, `${RESTORE} --yes`);
@@ -58,6 +57,9 @@ export async function realRestore(): Promise<void> {
       `turn ${turn}: the script ${byHand.toFixed(1)} s, as root ${root.toFixed(1)} s, as a user ${ann.toFixed(1)} s`,
     );
   }
+  // Not during the turns: watching takes processor time, of which the script leaves more.
+  using memory = watchMemory('/mnt/program/dist/cli/main.js');
+  for (const shell of [machine.root, machine.ann]) await time(machine, shell, `${RESTORE} --yes`);
   console.log(
     `${MIB} MiB, with plan and checks: ${median(ratios.root).toFixed(2)} times the script as root, ${median(ratios.ann).toFixed(2)} as a user; ${memory.peak.toFixed(0)} MiB of memory`,
   );
