@@ -93,7 +93,7 @@ test('installs at the first start and prints that, then stays quiet; passes on a
 /** Makes its last argument an empty directory. */
 const MMDEBSTRAP = '#!/bin/sh\nfor last; do :; done\n[ "$last" = --version ] || mkdir "$last"\n';
 
-test('makes the base of all images during the installation, for a run that needs the embedded lab', async () => {
+test.for(['run', 'test'])('%s makes the base of all images during the installation', async (command) => {
   const tools = join(project, 'tools');
   await mkdir(tools);
   await writeFile(join(tools, 'mmdebstrap'), MMDEBSTRAP, { mode: 0o755 });
@@ -108,15 +108,15 @@ test('makes the base of all images during the installation, for a run that needs
     (await readdir(join(cache, 'images')).catch(() => [])).filter((name) => /^base-\w+\.tar$/.test(name));
   await start(['list'], env);
   await rm(join(project, 'node_modules'), { recursive: true });
-  await start(['run', '--engine=ssh://there'], env);
+  await start([command, '--engine=ssh://there'], env);
   expect(await images()).toEqual([]);
   await rm(join(project, 'node_modules'), { recursive: true });
   const needsLab =
     process.platform === 'linux' && process.getuid?.() === 0 && !existsSync('/var/run/docker.sock');
-  const running = start(['run'], { ...env, NPM_WAITS_FOR: signal() });
+  const running = start([command], { ...env, NPM_WAITS_FOR: signal() });
   while (needsLab && (await images()).length === 0) await sleep(20);
   await writeFile(signal(), '');
-  expect(await running).toMatchObject({ exitCode: 3, stdout: '["run"]' });
+  expect(await running).toMatchObject({ exitCode: 3, stdout: `["${command}"]` });
   expect(await images()).toHaveLength(needsLab ? 1 : 0);
 });
 
