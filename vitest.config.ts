@@ -27,6 +27,10 @@ const optionsOf = (name: string, tests: Tests): Options => ({
   ...patternsOf(name, tests),
   fileParallelism: tests.workers > 1,
   maxWorkers: tests.workers,
+  // Only projects with the same number of workers can run together.
+  sequence: {
+    groupOrder: Object.values(PROJECTS).findIndex((one) => 'workers' in one && one.workers === tests.workers),
+  },
   testTimeout: (tests.limit ?? 0) * 1000,
   hookTimeout: (tests.limit ?? 0) * 3000,
   ...(tests.lab && { globalSetup: `test/support/${tests.lab}.ts` }),

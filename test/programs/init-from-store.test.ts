@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { MAIN } from '../support/program.ts';
+import { initRestic } from '../support/restic.ts';
 
 const SHOP = `services:
   db: { image: "postgres:17", environment: { POSTGRES_DB: shop }, volumes: ["db:/var/lib/postgresql/data"] }
@@ -67,8 +68,8 @@ const EXPECTED = (root: string) => ({
 test('leaves nothing to fill in where the repository shows everything', async () => {
   const env = { RESTIC_PASSWORD: 'backup-secret', RESTIC_REPOSITORY: join(project, 'repository') };
   await write('backup.env', `RESTIC_PASSWORD=${env.RESTIC_PASSWORD}\n`);
-  for (const args of [['init'], ['backup', join(project, 'srv')]])
-    await execa('restic', ['--no-cache', ...args], { env });
+  await initRestic(env.RESTIC_REPOSITORY, env.RESTIC_PASSWORD);
+  await execa('restic', ['--no-cache', 'backup', join(project, 'srv')], { env });
   const drill = await init('--from', 'repository', '--env', 'backup.env');
   expect(drill).not.toContain('TODO');
   expect(drill).not.toContain('backup-secret');

@@ -48,7 +48,7 @@ export interface Benchmark {
 
 export type Project = Tests | Drills | Benchmark;
 
-/** Two tests wait for restic to give up, and in a fresh clone others wait for images. Projects that run together need the same number. */
+/** Two tests wait for restic to give up, and in a fresh clone others wait for images. */
 const QUICK_WORKERS = 6;
 
 const QUICK = {
@@ -60,6 +60,9 @@ const QUICK = {
   env: { NODE_EXTRA_CA_CERTS: '' },
 } as const;
 
+/** For tests that hardly wait: each further worker loads and compiles the same modules again. */
+const COMPUTING = { ...QUICK, workers: 3 } as const;
+
 /** Projects of one time run in this order, one after the other. */
 export const PROJECTS: Readonly<Record<string, Project>> = {
   // One built-in drill, where the machine has an engine or can start one.
@@ -69,12 +72,12 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   // The program as a process, without an engine.
   cli: { ...QUICK, files: ['cli/**/*'] },
   // Backups of a shop that can't bring it back, as their store shows.
-  'own-backup': { ...QUICK, files: ['own-backup/in-store/**/*'] },
+  'own-backup': { ...COMPUTING, files: ['own-backup/in-store/**/*'] },
   // How Docker's settings are read. Testcontainers reads them once in a process.
-  clients: { ...QUICK, files: ['clients/*'], sharesModules: false },
+  clients: { ...COMPUTING, files: ['clients/*'], sharesModules: false },
   // Functions, without an engine; `test/unit/` mirrors `src/`.
   // Their engines and registries are in memory.
-  unit: { ...QUICK, files: ['unit/**/*'], env: { ...QUICK.env, SWARM_DRILL_OFFLINE: '' } },
+  unit: { ...COMPUTING, files: ['unit/**/*'], env: { ...QUICK.env, SWARM_DRILL_OFFLINE: '' } },
 
   // A restore of the shop, next to a companion that tries to change production.
   'own-backup-lab': { when: 'change', files: ['own-backup/in-lab/**/*'], workers: 1 },
