@@ -205,6 +205,8 @@ export class DockerHost implements AsyncDisposable {
     };
     const spaces = ['--mount', '--pid', '--net', '--ipc', '--uts', '--fork', '--kill-child=KILL'];
     const layers = `${in_('settings')}:${in_('rootfs')}`;
+    // The engine of a user shares no layers with the cache.
+    await mkdir(in_('no-layers'), { recursive: true });
     const outer = run(
       'unshare',
       ...spaces,
@@ -214,6 +216,7 @@ export class DockerHost implements AsyncDisposable {
       in_('data'),
       in_('socket'),
       cgroupOf(place),
+      in_('no-layers'),
     );
     await waitUntil(
       'the engine',
