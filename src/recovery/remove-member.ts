@@ -1,5 +1,6 @@
 // Removes a node from the swarm with `docker node demote` and `docker node rm --force`.
 import type { Member } from '../lab/engine/api.ts';
+import { ignoreNotFound } from '../lab/engine/errors.ts';
 import { waitUntil } from '../support/poll.ts';
 import { step, operatorCommand } from '../support/trace.ts';
 import { editMember } from '../swarm/membership.ts';
@@ -21,8 +22,12 @@ export async function removeMember(swarm: Swarm, { ID }: Pick<Member, 'ID'>): Pr
     `remove ${Hostname}`,
     () =>
       waitUntil(`the removal of ${Hostname}`, async () => {
-        // A demoted manager can only be removed once raft has let go of it.
-        await (await swarm.manager()).engine.nodes.remove(ID);
+        const { nodes } = (await swarm.manager()).engine;
+        // An earlier request may have removed it, and lost its answer when the leader changed.
+        const member = await ignoreNotFound(nodes.inspect(ID));
+        // Docker would remove it now, too. It could then no longer vote on its own leaving, and two managers would lose their quorum.
+        if (member?.ManagerStatus) return { notYet: 'it is still a member of raft' };
+        if (member) await nodes.remove(ID);
         return { done: true };
       }),
     operatorCommand(manager, `docker node rm --force ${ID}`),

@@ -89,13 +89,31 @@ test('removes a lost manager that a forced new cluster has taken out of raft, so
   expect((await swarm.members()).map(({ ID }) => ID)).not.toContain(lost.ID);
 });
 
-test('removes a manager before it leaves: a swarm of two would lose its quorum', async () => {
-  const { swarm, cluster } = createInMemorySwarm({}, { workers: 1 });
+test('takes a node for removed if only the answer to its removal was lost', async () => {
+  const { swarm, engine, cluster } = createInMemorySwarm({}, { workers: 1 });
+  const { NodeID: ID } = (await swarm.node('worker-1').engine.info()).Swarm;
+  const remove = vi.spyOn(engine.nodes, 'remove').mockImplementationOnce(async () => {
+    cluster.members.delete(ID);
+    throw new Error('raft: failed to process the request: node lost leader status');
+  });
+  await removeMember(swarm, { ID });
+  expect(remove).toHaveBeenCalledOnce();
+});
+
+test('removes a manager after raft has let it go, and before it leaves: a swarm of two would lose its quorum', async () => {
+  const { swarm, engine, cluster } = createInMemorySwarm({}, { workers: 1 });
   const node = swarm.node('worker-1');
   const member = (await swarm.members()).find(({ Description }) => Description.Hostname === node.name);
   if (!member) throw new Error('expected a member called worker-1');
   const ManagerStatus = { Reachability: 'reachable' as const, Leader: false };
   cluster.members.set(member.ID, { ...member, Spec: { ...member.Spec, Role: 'manager' }, ManagerStatus });
+  vi.spyOn(engine.nodes, 'update').mockImplementation(async () => {
+    setTimeout(() => cluster.members.set(member.ID, member), 100);
+  });
+  const inRaft: boolean[] = [];
+  vi.spyOn(engine.nodes, 'remove').mockImplementation(async (id) => {
+    inRaft.push(cluster.members.get(id)?.ManagerStatus !== undefined);
+  });
   vi.spyOn(node, 'exec').mockResolvedValue('');
   vi.spyOn(swarm, 'joinNodes').mockRejectedValue(new Error('nodes in memory do not join'));
   expect(await runbookOf(() => rejoinNode(swarm, node).catch(() => undefined))).toEqual([
@@ -103,4 +121,5 @@ test('removes a manager before it leaves: a swarm of two would lose its quorum',
     `manager-1: docker node rm --force ${member.ID}`,
     'worker-1: docker swarm leave --force',
   ]);
+  expect(inRaft).toEqual([false]);
 });
