@@ -4,9 +4,9 @@ import type { ImageFact } from '../lab/lab.ts';
 import { areProjects, type Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
 import { sessionOn } from '../own-backup/restore-backup.ts';
-import { DEFAULT_LIMIT } from '../own-backup/restore/restore-stacks.ts';
+import { patientLimit } from '../own-backup/restore/restore-stacks.ts';
 import { orAborted } from '../support/abort.ts';
-import { monotonic, seconds } from '../support/clock.ts';
+import { monotonic } from '../support/clock.ts';
 import { DrillError } from '../support/errors.ts';
 import { currentSignal, step, withSignal } from '../support/trace.ts';
 import { createVolume } from './change/create-places.ts';
@@ -58,8 +58,7 @@ export async function carryOut(plan: Plan): Promise<Outcome> {
 async function runSteps(agreed: Plan, begun: Begun): Promise<Outcome> {
   const { job } = agreed;
   const { helpers } = begun;
-  // An objective that is missed is no reason to give up.
-  const limit = seconds(Math.max(job.drill.rto ?? 0, DEFAULT_LIMIT));
+  const limit = patientLimit(job.drill.rto);
   const [images] = await Promise.all([
     step('get the tools', () => bringTools(agreed)),
     ...agreed.machines.map((one) => bringImages(job, one)),

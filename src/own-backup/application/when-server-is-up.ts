@@ -8,7 +8,7 @@ import { listStarted } from '../deploy/containers.ts';
 import { readLives } from '../deploy/lives.ts';
 import { findCrash } from '../deploy/running.ts';
 import { isLacking } from '../origins/find-origins.ts';
-import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
+import { patientLimit } from '../restore/restore-stacks.ts';
 import type { RestoredApplication } from './application.ts';
 
 type Starting = Pick<RestoredApplication, 'session' | 'startedAt' | 'isByRunbook' | 'rto'>;
@@ -27,8 +27,8 @@ export async function whenServerIsUp<T>(
   service: ServiceFacts,
   ask: () => Promise<T>,
 ): Promise<T> {
-  const { session, startedAt, rto = 0 } = starting;
-  const limit = seconds(Math.max(rto, DEFAULT_LIMIT));
+  const { session, startedAt, rto } = starting;
+  const limit = patientLimit(rto);
   const attempt = async (): Promise<Answer<{ value: T } | { error: unknown }>> => {
     try {
       return { done: { value: await ask() } };

@@ -30,6 +30,9 @@ import { inBackground } from '../../support/program/background.ts';
 /** How long a recovery may take if the drill has no RTO. */
 export const DEFAULT_LIMIT = seconds(600);
 
+/** How long to wait where an objective that is missed is no reason to give up. */
+export const patientLimit = (rto: Seconds | undefined): Seconds => seconds(Math.max(rto ?? 0, DEFAULT_LIMIT));
+
 /** What a drill restores, found before any node starts. */
 export interface FoundInStores {
   readonly stored: readonly StoredTarget[];
