@@ -117,7 +117,7 @@ test('removes a manager after raft has let it go, and before it leaves: a swarm 
   vi.spyOn(node, 'exec').mockResolvedValue('');
   vi.spyOn(swarm, 'joinNodes').mockRejectedValue(new Error('nodes in memory do not join'));
   expect(await runbookOf(() => rejoinNode(swarm, node).catch(() => undefined))).toEqual([
-    `manager-1: docker node demote ${member.ID}`,
+    expect.stringContaining(`manager-1: docker node demote ${member.ID} && until `),
     `manager-1: docker node rm --force ${member.ID}`,
     'worker-1: docker swarm leave --force',
   ]);
