@@ -290,6 +290,7 @@ export async function verifyRestore(
     reports,
     isAside: at !== undefined,
     rpo: plan.objectives.rpo,
+    rto: plan.objectives.rto,
     mayDestroy,
   };
   await runChecks(run, app.checksOfStored?.(stored) ?? []);

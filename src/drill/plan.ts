@@ -40,6 +40,7 @@ export interface StoredContext {
   /** Whether an older backup than the newest was asked for. */
   readonly isAside: boolean;
   readonly rpo: Seconds | undefined;
+  readonly rto: Seconds | undefined;
   readonly mayDestroy: boolean;
 }
 

@@ -18,7 +18,7 @@ export interface RestoredApplication extends Started {
   /** When the newest part of the backup was made. */
   readonly backupAt: Date;
   readonly rpo: Seconds | undefined;
-  readonly rto?: Seconds | undefined;
+  readonly rto: Seconds | undefined;
   /** Undefined if only databases came back. */
   readonly findFolders: (() => Promise<readonly Folder[]>) | undefined;
   /** SQLite files that were restored as dumps. */

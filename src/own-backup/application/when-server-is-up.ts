@@ -2,7 +2,7 @@
 import { minutes, monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { hasNoServer, isServerStarting } from '../../support/own-question.ts';
-import { type Answer, waitUntil } from '../../support/poll.ts';
+import { retryWhile } from '../../support/poll.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { listStarted } from '../deploy/containers.ts';
 import { readLives } from '../deploy/lives.ts';
@@ -18,9 +18,11 @@ const TO_APPEAR = minutes(1);
 /** A server may end once, and stay at its next start. */
 const TO_STOP_CRASHING = seconds(15);
 
+class StillStarting extends Error {}
+
 /**
  * Asks again for as long as the server may still be starting. It has the time of the whole recovery to replay its log.
- * @throws the last error of `ask`; DrillError `service-crashes` with the server's own words
+ * @throws the last error of `ask`; DrillError `service-crashes` with the server's own words; that of an engine that does not answer
  */
 export async function whenServerIsUp<T>(
   starting: Starting,
@@ -29,25 +31,22 @@ export async function whenServerIsUp<T>(
 ): Promise<T> {
   const { session, startedAt, rto } = starting;
   const limit = patientLimit(rto);
-  const attempt = async (): Promise<Answer<{ value: T } | { error: unknown }>> => {
-    try {
-      return { done: { value: await ask() } };
-    } catch (error) {
-      const { running, isRestarting } = await readLives(session.swarm, service.fullName);
-      // A container that ends during a question can give any error.
-      const patience = !running || isRestarting ? TO_APPEAR : patienceAfter(error, limit);
-      if (patience === undefined || !(await canStart(starting, service))) return { done: { error } };
-      const age = monotonic() - startedAt;
-      const hasEnded = age >= TO_STOP_CRASHING && !running;
-      const crash = hasEnded ? await findCrash(session.swarm, [service]) : undefined;
-      return crash || age >= patience ? { done: { error: crash ?? error } } : { notYet: reasonOf(error) };
-    }
+  const explain = async (error: unknown): Promise<never> => {
+    const { running, isRestarting } = await readLives(session.swarm, service.fullName);
+    // A container that ends during a question can give any error.
+    const patience = !running || isRestarting ? TO_APPEAR : patienceAfter(error, limit);
+    if (patience === undefined || !(await canStart(starting, service))) throw error;
+    const age = monotonic() - startedAt;
+    const hasEnded = age >= TO_STOP_CRASHING && !running;
+    const crash = hasEnded ? await findCrash(session.swarm, [service]) : undefined;
+    throw crash ?? (age >= patience ? error : new StillStarting(reasonOf(error)));
   };
-  const ended = await waitUntil(`the database server of ${service.name}`, attempt, {
-    limit: seconds(limit + TO_APPEAR),
-  });
-  if ('error' in ended) throw ended.error;
-  return ended.value;
+  return retryWhile(
+    `the database server of ${service.name}`,
+    () => ask().catch(explain),
+    (error) => error instanceof StillStarting,
+    { limit: seconds(limit + TO_APPEAR) },
+  );
 }
 
 /** Since the start of the services; undefined for an error that does not end by itself. */

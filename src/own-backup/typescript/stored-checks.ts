@@ -15,7 +15,10 @@ export interface Restore extends Pick<
 }
 
 /** Returns none if the drill has made its backups itself: it compares with what it had before. */
-export function checksOfStored(restore: Restore, { rpo, mayDestroy, ...memory }: StoredContext): Check[] {
+export function checksOfStored(
+  restore: Restore,
+  { rpo, rto, mayDestroy, ...memory }: StoredContext,
+): Check[] {
   const { session, startedAt, seconds, startEmpty } = restore;
   const { fromStore = [] } = session;
   if (fromStore.length === 0) return [];
@@ -24,6 +27,7 @@ export function checksOfStored(restore: Restore, { rpo, mayDestroy, ...memory }:
     startedAt,
     seconds,
     rpo,
+    rto,
     meantEmpty: [],
     answered: new Set<string>(),
     startEmpty: mayDestroy ? once(startEmpty) : undefined,
