@@ -26,8 +26,10 @@ test('restores the volume to the node that had it, while the service runs on ano
   const report = await naive(totalLoss, {
     async restore({ site, kept }) {
       const swarm = (await kept['state']?.restoreInto(site)) as Swarm;
-      await swarm.join({ workers: 1 });
       await swarm.removeLostMembers();
+      // Before the worker joins: Swarm could choose either node for the service.
+      await swarm.converged();
+      await swarm.join({ workers: 1 });
       await kept['files']?.restoreInto({ swarm, node: swarm.node('worker-1'), name: notes.volumeName });
       await swarm.converged();
       return restoredOn(swarm);
