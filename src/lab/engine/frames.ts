@@ -38,12 +38,16 @@ export class FrameStream extends Duplex {
   #isSocket = false;
   readonly #raw: Duplex;
   #pending = Buffer.alloc(0);
+  #hasInput = false;
+  readonly #beforeEmptyEnd: (() => Promise<void>) | undefined;
 
-  constructor(raw: Duplex) {
+  /** @param beforeEmptyEnd is awaited before an input is closed to which nothing was written */
+  constructor(raw: Duplex, beforeEmptyEnd?: () => Promise<void>) {
     super({ allowHalfOpen: true });
     // The reader or writer reports it.
     this.on('error', () => undefined);
     this.#raw = raw;
+    this.#beforeEmptyEnd = beforeEmptyEnd;
     raw.on('data', (chunk: Buffer) => {
       if (!this.#take(chunk)) raw.pause();
     });
@@ -89,6 +93,7 @@ export class FrameStream extends Duplex {
     this.#raw.resume();
   }
   override _write(chunk: Buffer, encoding: BufferEncoding, done: (error?: Error | null) => void): void {
+    this.#hasInput ||= chunk.length > 0;
     this.#raw.write(chunk, encoding, (error) => {
       // A connection that the other side has ended is not yet destroyed.
       const isClosed = this.#raw.destroyed || (error as NodeJS.ErrnoException | null)?.code === 'EPIPE';
@@ -97,7 +102,11 @@ export class FrameStream extends Duplex {
     });
   }
   override _final(done: (error?: Error | null) => void): void {
-    this.#raw.end(() => done());
+    if (this.#hasInput || !this.#beforeEmptyEnd) return void this.#raw.end(() => done());
+    const close = (): void => void this.#raw.end();
+    this.#beforeEmptyEnd().then(close, close);
+    // Most programs read no input, and end without waiting for this.
+    done();
   }
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
     this.#raw.destroy();

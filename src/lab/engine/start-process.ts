@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import { Writable, type Duplex, type Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { commandName } from '../../support/program/command-reason.ts';
 import { labFailure } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
@@ -113,7 +114,8 @@ export async function startProcess(
     ...(user === undefined ? {} : { User: user }),
     ...(env === undefined ? {} : { Env: [...env] }),
   });
-  const io = new FrameStream(await exec.start({ hijack: true, stdin: true }));
+  const raw = await exec.start({ hijack: true, stdin: true });
+  const io = new FrameStream(raw, () => untilInputIsOpen(exec, raw));
   return processOn(io, {
     hasEnded: async () => {
       const { Running, ExitCode } = await exec.inspect();
@@ -135,6 +137,20 @@ export async function startProcess(
       return ExitCode;
     },
   });
+}
+
+const OPENING_MS = 100;
+
+/**
+ * containerd opens the input of a process in the background. If the engine has closed its side by then, a program that reads waits for
+ * ever. Only an empty input is at risk, since a write waits for the reader. No call tells when it is open, so this waits a moment beyond
+ * the start of the process.
+ */
+async function untilInputIsOpen(exec: Docker.Exec, connection: Duplex): Promise<void> {
+  const pause = (): Promise<void> => sleep(OPENING_MS, undefined, { ref: false });
+  do await pause();
+  while (connection.readable && (await exec.inspect()).Pid === 0);
+  await pause();
 }
 
 /** The engine notices the end slightly after the last output was read. */
