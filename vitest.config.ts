@@ -2,7 +2,7 @@
 // Node.js loads the modules itself, as in the program: a test that imports a source gets its file in dist/.
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { InOrderOfTable } from './test/schedule/order.ts';
-import { patternsOf, PROJECTS, type Tests } from './test/schedule/projects.ts';
+import { HANG_LIMIT, patternsOf, PROJECTS, type Tests } from './test/schedule/projects.ts';
 import { pathWithOwnPython } from './test/schedule/python.ts';
 import { SkippedReporter } from './test/schedule/skipped.ts';
 
@@ -31,8 +31,8 @@ const optionsOf = (name: string, tests: Tests): Options => ({
   sequence: {
     groupOrder: Object.values(PROJECTS).findIndex((one) => 'workers' in one && one.workers === tests.workers),
   },
-  testTimeout: (tests.limit ?? 0) * 1000,
-  hookTimeout: (tests.limit ?? 0) * 3000,
+  testTimeout: (tests.limit ?? HANG_LIMIT) * 1000,
+  hookTimeout: (tests.limit ? tests.limit * 3 : HANG_LIMIT) * 1000,
   ...(tests.lab && { globalSetup: `test/support/${tests.lab}.ts` }),
   ...(tests.sharesModules && SHARING),
   env: tests.env ?? {},

@@ -23,7 +23,7 @@ export interface Tests {
   readonly files: readonly string[];
   /** How many files run at a time. A swarm waits for half of its time, but a drill's time is measured. */
   readonly workers: number;
-  /** Seconds after which a test is taken to hang; by default none, since each wait in a lab has its own limit. */
+  /** Seconds after which a test is taken to hang; by default `HANG_LIMIT`. */
   readonly limit?: number;
   /** Whether its files run in the same process, one after the other. */
   readonly sharesModules?: boolean;
@@ -47,6 +47,9 @@ export interface Benchmark {
 }
 
 export type Project = Tests | Drills | Benchmark;
+
+/** Each wait in a lab has its own limit. A test that hangs all the same is named, before CI ends its whole step. */
+export const HANG_LIMIT = 30 * 60;
 
 /** Two tests wait for restic to give up, and in a fresh clone others wait for images. */
 const QUICK_WORKERS = 6;
