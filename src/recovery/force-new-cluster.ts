@@ -6,6 +6,7 @@ import { waitUntil } from '../support/poll.ts';
 import { step, operatorCommand } from '../support/trace.ts';
 import { forceInitialisation, forceRequest, SWARM_PORT } from '../swarm/membership.ts';
 import type { Node } from '../swarm/node/node.ts';
+import { canCreateOverlay } from '../swarm/overlay-probe.ts';
 import { GREETING_LIMIT, probePeers, type Prober, readClusterId } from '../swarm/peers.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 import { forceCommand } from '../swarm/force-command.ts';
@@ -32,6 +33,7 @@ export interface ForceOptions {
  * `replaceLostNodes` replaces them; do that next, since one manager is not highly available.
  * The engine stops its manager first, and gives up after 15 s (`nodeRunner.Stop` in moby's daemon/cluster), which can happen right after
  * the quorum was lost. Nothing leads then, so the engine is restarted, with its tasks (https://github.com/moby/moby/issues/34384).
+ * An engine that leads but refuses overlay networks is restarted, too.
  * @throws DrillError `others-alive`, before any change, if another manager still answers: both sides would go on as the same cluster;
  * `not-the-same` if the id of the node or cluster has changed
  */
@@ -54,18 +56,28 @@ export async function forceNewCluster(swarm: Swarm, { on, settings }: ForceOptio
   const lead = (manager: Node) => forceAndLead(manager, info.NodeID, settings);
   const cluster = await lead(node).catch(async (error: unknown) => {
     if (!(error instanceof DrillError && error.code === 'wait-timeout')) throw error;
-    const restarted = await step(
-      `restart the engine of ${node.name}, whose manager does not lead`,
-      async () => (await node.stop(STOP_GRACE)).start(),
-      operatorCommand(node, 'systemctl restart docker'),
-    );
-    swarm.replace(restarted);
-    return lead(restarted);
+    return lead(await restartEngine(swarm, node, 'whose manager does not lead'));
   });
-  if (cluster === before) return swarm;
-  throw finding(`expected the cluster ${before}, ${node.name} is now in ${cluster}`, {
-    code: 'not-the-same',
-  });
+  if (cluster !== before)
+    throw finding(`expected the cluster ${before}, ${node.name} is now in ${cluster}`, {
+      code: 'not-the-same',
+    });
+  const leader = swarm.node(node.name);
+  if (!(await step('try an overlay network', () => canCreateOverlay(leader.engine)))) {
+    const restarted = await restartEngine(swarm, leader, 'which refuses overlay networks');
+    await step('wait for the manager', () => waitForLead(restarted, info.NodeID));
+  }
+  return swarm;
+}
+
+async function restartEngine(swarm: Swarm, node: Node, reason: string): Promise<Node> {
+  const restarted = await step(
+    `restart the engine of ${node.name}, ${reason}`,
+    async () => (await node.stop(STOP_GRACE)).start(),
+    operatorCommand(node, 'systemctl restart docker'),
+  );
+  swarm.replace(restarted);
+  return restarted;
 }
 
 /** @returns the id of the cluster that it leads */

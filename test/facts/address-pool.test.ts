@@ -10,6 +10,7 @@ import {
   restartNode,
   subnetOfNewNetwork,
   untilManaging,
+  withOverlays,
 } from '../support/facts.ts';
 
 const POOL = ['--default-addr-pool', '10.77.0.0/16', '--default-addr-pool-mask-length', '26'];
@@ -30,11 +31,11 @@ describe.each(ENGINE_VERSIONS)('engine %s', (version) => {
     expect(await subnetOfNewNetwork(first, 'before')).toMatch(FROM_POOL);
 
     await forceNewCluster(first);
-    await untilManaging(first);
-    expect(await subnetOfNewNetwork(first, 'after')).toMatch(isLostAtOnce ? BUILT_IN : FROM_POOL);
+    const forced = await withOverlays(first);
+    expect(await subnetOfNewNetwork(forced, 'after')).toMatch(isLostAtOnce ? BUILT_IN : FROM_POOL);
 
     // The manager has written the empty list down.
-    const again = await restartNode(first);
+    const again = await restartNode(forced);
     expect(await subnetOfNewNetwork(again, 'after-restart')).toMatch(isLost ? BUILT_IN : FROM_POOL);
     // Nothing shows it: the swarm still calls the pool its own, and the old network has its subnet.
     expect(await docker(again, 'info', '--format', '{{.Swarm.Cluster.DefaultAddrPool}}')).toBe(
@@ -56,8 +57,8 @@ describe.each(ENGINE_VERSIONS)('engine %s', (version) => {
     const node = await site.node();
     await initSwarm(node, ...POOL);
     await forceNewCluster(node, ...POOL);
-    await untilManaging(node);
-    expect(await subnetOfNewNetwork(node, 'after')).toMatch(FROM_POOL);
-    expect(await subnetOfNewNetwork(await restartNode(node), 'after-restart')).toMatch(FROM_POOL);
+    const forced = await withOverlays(node);
+    expect(await subnetOfNewNetwork(forced, 'after')).toMatch(FROM_POOL);
+    expect(await subnetOfNewNetwork(await restartNode(forced), 'after-restart')).toMatch(FROM_POOL);
   });
 });

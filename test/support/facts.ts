@@ -6,6 +6,7 @@ import { retryWhile, waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
 import type { Node } from '../../src/swarm/node/node.ts';
 import { PORT_STILL_TAKEN } from '../../src/swarm/membership.ts';
+import { canCreateOverlay } from '../../src/swarm/overlay-probe.ts';
 import { Site } from '../../src/swarm/site.ts';
 
 export interface FactSite extends AsyncDisposable {
@@ -76,6 +77,12 @@ export const untilManaging = (node: Node, limit = seconds(60)): Promise<true> =>
       limit,
     },
   );
+
+/** Waits for a manager that was initialised by force, and restarts its engine if it refuses overlay networks. */
+export async function withOverlays(node: Node): Promise<Node> {
+  await untilManaging(node);
+  return (await canCreateOverlay(node.engine)) ? node : restartNode(node);
+}
 
 /** Creates an overlay network. @returns its subnet, as soon as the leader has chosen it */
 export async function subnetOfNewNetwork(node: Node, name: string): Promise<string> {

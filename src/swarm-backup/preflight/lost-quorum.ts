@@ -1,6 +1,7 @@
 // What to do with a manager that has lost its quorum: it still has the state of its swarm, which a restore would throw away.
 import type { SwarmInit } from '../../lab/engine/api.ts';
 import { forceCommand } from '../../swarm/force-command.ts';
+import { OUTSIDE_SWARM } from '../../swarm/overlay-probe.ts';
 import type { RunningManager } from '../engine/manager.ts';
 import { ENGINE_STATE, isKeyEncrypted, NODE_KEY } from '../file/node-key.ts';
 import { readOwner } from './own-directory.ts';
@@ -23,7 +24,7 @@ export async function adviseOnQuorum(
   const known = settings ?? parsePool(await root.read(ENGINE_STATE));
   const command = forceCommand({ ListenAddr: '', ...known, AdvertiseAddr: self.address, ...unlocked(known) });
   const pool = known ? '' : ' If the swarm has a --default-addr-pool of its own, add it.';
-  return `${start} If they are gone for good, keep the state of this manager, and force a new cluster here: \`${command}\`.${pool}`;
+  return `${start} If they are gone for good, keep the state of this manager, and force a new cluster here: \`${command}\`.${pool} If Docker then refuses networks ("${OUTSIDE_SWARM}"), restart it.`;
 }
 
 /** Somebody may have turned autolock off since the backup. */
