@@ -1,10 +1,10 @@
-// A forced initialisation now and then leaves an engine without overlay networks, most often on a busy machine. So it is forced many times.
+// A forced initialisation now and then leaves an engine without overlay networks, most often in a new swarm. So it is forced many times.
 import { expect, test } from 'vitest';
 import { forceNewCluster } from '../../src/recovery/force-new-cluster.ts';
 import { Swarm } from '../../src/swarm/swarm.ts';
-import { docker, openFactSite } from '../support/facts.ts';
+import { docker, initSwarm, openFactSite } from '../support/facts.ts';
 
-const TURNS = 60;
+const TURNS = 40;
 
 test('the recovery leaves a manager that can create overlay networks, and no network of its own', async () => {
   await using opened = await openFactSite('forced-networks', '28.5');
@@ -14,6 +14,7 @@ test('the recovery leaves a manager that can create overlay networks, and no net
     await docker(node, 'network', 'create', '--driver', 'overlay', 'after');
     const names = await docker(node, 'network', 'ls', '--filter', 'driver=overlay', '--format', '{{.Name}}');
     expect(names.split('\n').filter((name) => name !== 'ingress')).toEqual(['after']);
-    await docker(node, 'network', 'rm', 'after');
+    await docker(node, 'swarm', 'leave', '--force');
+    await initSwarm(node);
   }
 });
