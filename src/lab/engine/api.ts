@@ -30,6 +30,10 @@ export interface EngineInfo {
   /** `none` if the engine may not limit containers. */
   readonly CgroupDriver?: string;
   readonly RegistryConfig?: { readonly Mirrors?: readonly string[] | null } | null;
+  /** OCI runtimes, by name. */
+  readonly Runtimes?: Readonly<Record<string, unknown>> | null;
+  /** Built-in and loaded drivers. An installed plugin may be missing until its first use. */
+  readonly Plugins?: Readonly<Partial<Record<'Log' | 'Volume' | 'Network', readonly string[] | null>>>;
   /** Since version 28. */
   readonly FirewallBackend?: { readonly Driver: string };
   /** Of the engine, each `name=value`. */

@@ -5,6 +5,14 @@ import type { ObjectFacts, ServiceFacts, StackFacts } from '../compose/facts.ts'
 import { isPerTask } from '../places/data.ts';
 import { textOf } from '../compose/raw.ts';
 import type { AddedVolumes } from '../drill-file/targets.ts';
+import {
+  manual,
+  type Need,
+  needsOfLogDriver,
+  needsOfNetworkDriver,
+  requiredBy,
+  type Requirement,
+} from './requirement.ts';
 
 export interface AdaptOptions {
   /** Virtual IPs and the routing mesh work only with IPVS. */
@@ -30,6 +38,8 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
   const edits = new Map<string, (spec: ServiceSpec) => ServiceSpec>();
   /** What is not as in the user's files, one sentence each. */
   const differences: string[] = [];
+  /** What a real swarm needs to run the files unchanged. */
+  const requirements: Requirement[] = [];
 
   for (const service of stack.services) {
     const { name, fullName, image, mode, replicas } = service;
@@ -37,6 +47,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     if (isLeftOut) differences.push(`${name}: does not run, as the drill says`);
     const changes = isLeftOut ? [] : changesOf(service, options);
     differences.push(...changes.map(({ difference }) => `${name}: ${difference}`));
+    requirements.push(...changes.flatMap(({ needs = [] }) => requiredBy('service', name, needs)));
     // The swarm would replace the tasks of a service that is edited one by one, and wait for each to run: it has none until then.
     const startsEmpty = changes.length > 0 && mode === 'replicated';
     if (changes.length > 0)
@@ -51,8 +62,10 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     const ofCluster = service.mounts.filter(
       ({ isOfCluster, target }) => isOfCluster && !added.some(([, path]) => path === target),
     );
-    if (ofCluster.length > 0 && !isLeftOut)
+    if (ofCluster.length > 0 && !isLeftOut) {
       differences.push(`${name}: volumes of its node, not of the cluster`);
+      requirements.push(...requiredBy('service', name, [manual('the CSI plugin of its cluster volumes')]));
+    }
     const mounted = [
       ...added.map(([volume, path]) => `${volume}:${path}`),
       ...ofCluster.map(({ source, target }) => (source === '' ? target : `${source}:${target}`)),
@@ -74,12 +87,14 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     if (replaced === undefined) continue;
     volumes[name] = fullName === `${stack.name}_${name}` ? {} : { name: fullName };
     differences.push(`${name}: a volume of its node, not ${replaced}`);
+    requirements.push(...requiredBy('volume', name, needsOfReplaced(volume)));
   }
   for (const network of stack.networks) {
     const adapted = adaptNetwork(network, options.hasEsp);
     if (!adapted) continue;
     networks[network.name] = adapted.fields;
     differences.push(`${network.name}: ${adapted.difference}`);
+    requirements.push(...requiredBy('network', network.name, adapted.needs));
   }
   const { version } = stack;
   return {
@@ -87,6 +102,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     overlay: { ...(version !== undefined && { version }), services, volumes, networks },
     edits,
     differences,
+    requirements,
   };
 }
 
@@ -108,20 +124,38 @@ export function replacedVolume({
   return type === undefined || type === 'none' ? `the directory ${device}` : `a share (${type})`;
 }
 
-function adaptNetwork({ isExternal, driver = 'overlay', fields }: ObjectFacts, hasEsp: boolean) {
+/** Returns what a volume needs that `replacedVolume` names. A restore creates a missing directory itself. */
+export function needsOfReplaced({ driver = 'local', driverOptions: { type = 'none' } }: ObjectFacts): Need[] {
+  if (driver !== 'local') return [{ kind: 'driver', type: 'Volume', name: driver }];
+  return type === 'none' ? [] : [manual(`access to its ${type} file system`)];
+}
+
+function adaptNetwork(
+  { isExternal, driver = 'overlay', driverOptions, fields }: ObjectFacts,
+  hasEsp: boolean,
+) {
   const { driver: _, driver_opts: options = {}, ipam: __, ...others } = fields;
   if (isExternal) return undefined;
   if (driver !== 'overlay')
-    return { fields: others, difference: `an overlay network, not one of the driver ${driver}` };
+    return {
+      fields: others,
+      difference: `an overlay network, not one of the driver ${driver}`,
+      needs: needsOfNetworkDriver(driver, driverOptions),
+    };
   const { encrypted, ...rest } = options as { encrypted?: unknown };
   if (encrypted === undefined || hasEsp) return undefined;
   const difference = 'not encrypted: this kernel has no ESP';
-  return { fields: { ...fields, driver_opts: rest }, difference };
+  return {
+    fields: { ...fields, driver_opts: rest },
+    difference,
+    needs: [manual('a kernel with IPsec (ESP)')],
+  };
 }
 
 /** A change of a service so that it runs in a lab, with its sentence for the report. */
 interface Change {
   readonly difference: string;
+  readonly needs?: readonly Need[];
   readonly edit: (spec: ServiceSpec) => ServiceSpec;
 }
 
@@ -158,6 +192,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): r
       },
     production.length > 0 && {
       difference: `runs on any node, not where ${production.join(' and ')}: that names a node of production`,
+      needs: [manual(`a node where ${production.join(' and ')}`)],
       edit: inTask(({ Placement, ...task }) => ({
         ...task,
         Placement: {
@@ -169,10 +204,12 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): r
     maxPerNode > 0 &&
       maxPerNode < replicas && {
         difference: `more than ${maxPerNode} of its tasks may run on one node`,
+        needs: [manual(`${Math.ceil(replicas / maxPerNode)} nodes for its ${replicas} replicas`)],
         edit: inTask(({ Placement, ...task }) => ({ ...task, Placement: { ...Placement, MaxReplicas: 0 } })),
       },
     reserves.length > 0 && {
       difference: `reserves no ${reserves.map((what) => RESOURCES[what] ?? what).join(' and no ')}`,
+      needs: reserves.map((what) => manual(`the ${RESOURCES[what] ?? what} that it reserves`)),
       edit: inTask(({ Resources: { Reservations: _, ...limits } = {}, ...task }) => ({
         ...task,
         Resources: limits,
@@ -181,6 +218,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): r
     logDriver !== undefined &&
       !LOGS_OF_THE_ENGINE.has(logDriver) && {
         difference: `its log stays on its node, and does not go to ${logDriver}`,
+        needs: needsOfLogDriver(logDriver),
         edit: inTask(({ LogDriver: _, ...task }) => task),
       },
   ];

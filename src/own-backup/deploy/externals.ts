@@ -25,6 +25,11 @@ function externalOf(objects: readonly Pick<ObjectFacts, 'fullName' | 'isExternal
   return [...new Set(objects.map(({ fullName }) => fullName))].filter((name) => !own.has(name));
 }
 
+export const listExternalValues = (stacks: readonly StackFacts[]): Pick<ReadValue, 'kind' | 'name'>[] =>
+  (['secret', 'config'] as const).flatMap((kind) =>
+    externalOf(stacks.flatMap((stack) => stack[`${kind}s`])).map((name) => ({ kind, name })),
+  );
+
 /**
  * Reads the value of each external secret and config.
  * @param drill with `base`, the directory of the drill file
@@ -34,12 +39,11 @@ export async function readExternalValues(
   stacks: readonly StackFacts[],
   { base, ...drill }: Pick<BackupDrill, 'secrets' | 'configs'> & { readonly base: string },
 ): Promise<ReadValue[]> {
-  const wanted = (['secret', 'config'] as const).flatMap((kind) =>
-    externalOf(stacks.flatMap((stack) => stack[`${kind}s`])).map((name) => {
-      const source = drill[`${kind}s`]?.[name];
-      return { kind, name, source };
-    }),
-  );
+  const wanted = listExternalValues(stacks).map(({ kind, name }) => ({
+    kind,
+    name,
+    source: drill[`${kind}s`]?.[name],
+  }));
   const [first, ...others] = wanted.filter(({ source }) => source === undefined);
   if (first)
     throw finding(

@@ -3,13 +3,11 @@ import { contentsFile, readContents, type Remembered } from '../../contents/reme
 import { collectDrills } from '../../history/drill-history.ts';
 import { readHistory } from '../../history/history.ts';
 import { type Occurrence, readReport } from '../../history/past-run.ts';
-import { describeUnused } from '../../own-backup/locate/unused.ts';
 import { formatRoughly } from '../../support/size.ts';
 import { formatDate } from '../../store/age.ts';
 import { formatAge, formatSeconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { reasonOf } from '../../support/errors.ts';
-import type { RestoreRecord } from '../machine/record.ts';
 import { describeBackup, type Job } from './job.ts';
 import { note, ok, type Row } from './row.ts';
 import type { Contents } from '../../model/contents.ts';
@@ -17,10 +15,8 @@ import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
 
 const ageOf = (time: Date | string): number => (Date.now() - Number(new Date(time))) / 1000;
 
-/** @param restored what an earlier run has restored, if that is all: the store may have a newer backup by now */
-export function describeFound({ found, drill }: Job, restored?: RestoreRecord['entries']): Row[] {
-  if (restored) return Object.entries(restored).map(([name, { backup }]) => ok(name, backup));
-  const { stored, swarm, externals, missingEntries, unused = [] } = found;
+export function describeFound({ found, drill }: Job): Row[] {
+  const { stored, swarm, externals } = found;
   return [
     ...[...new Set(stored.map(({ store }) => store.name))].map((name) => ok('store', `${name} can be read`)),
     ...stored.map((one) => {
@@ -44,8 +40,6 @@ export function describeFound({ found, drill }: Job, restored?: RestoreRecord['e
     ...(externals.length > 0
       ? [ok('external secrets and configs', `${count(externals.length, 'value')} can be read`)]
       : []),
-    ...missingEntries.map(({ text }) => note('not restored', `the drill has no entry for ${text}`)),
-    ...unused.filter(({ isNeeded }) => isNeeded).map((one) => note('not restored', describeUnused(one))),
   ];
 }
 

@@ -7,14 +7,17 @@ import { dockerOn, type Machine } from '../machine/machine.ts';
 import { readRecord } from '../machine/record.ts';
 import { hasPath } from '../machine/run-script.ts';
 import { describeDrills, describeFound } from './backup.ts';
+import { describeGaps, findGaps, type Gap } from './gaps.ts';
 import { type PlannedImage, planImages } from './images.ts';
 import type { Job } from './job.ts';
+import { judgeJob } from './judge-job.ts';
 import { judgePlaces, judgeUse } from './obstacles.ts';
 import { isReady, machinesOf, placeAllOn, placeInSwarm, type Placement } from './placement.ts';
 import { describePlace, listPlaces, type Place } from './places.ts';
+import { judgeRequirements } from './requirements.ts';
 import { judgeDisks, judgePorts } from './room.ts';
 import { note, ok, type Row, type Section, stop } from './row.ts';
-import { describeServices, startedServices } from './services.ts';
+import { startedServices } from './services.ts';
 import { type SeenMachine, type Survey, takeSurvey } from './survey.ts';
 import { judgeProjectFiles } from './project-files.ts';
 
@@ -32,6 +35,7 @@ export interface Plan {
   readonly placement: Placement;
   readonly survey: Survey;
   readonly machines: readonly MachinePlan[];
+  readonly gaps: readonly Gap[];
   /** For people. */
   readonly sections: readonly Section[];
 }
@@ -58,22 +62,24 @@ export async function makePlan(
   const placement = isManager
     ? await placeInSwarm(named, { job, places, before: (await readRecord(first))?.homes ?? {} })
     : placeAllOn(first, job);
-  const survey = await takeSurvey(job, places, placement);
+  const [survey, gaps, ofJob] = await Promise.all([
+    takeSurvey(job, places, placement),
+    findGaps(job),
+    judgeJob(job, places),
+  ]);
   const machines = await Promise.all(
     survey.machines.map((seen) =>
       planMachine({ job, places, placement }, seen, { isGuess: state !== undefined }),
     ),
   );
-  const restored = survey.isFilled ? survey.machines[0]?.record?.entries : undefined;
   const sections = [
-    { title: 'Backup', rows: [...describeFound(job, restored), ...(await describeDrills(job, reports))] },
+    {
+      title: 'Backup',
+      rows: [...describeFound(job), ...describeGaps(gaps), ...(await describeDrills(job, reports))],
+    },
     {
       title: 'Services',
-      rows: [
-        ...describeServices(job, places),
-        ...judgeProjectFiles(job, places, first),
-        ...(await judgeUse(job, survey, placement)),
-      ],
+      rows: [...ofJob, ...judgeProjectFiles(job, places, first), ...(await judgeUse(job, survey, placement))],
     },
     {
       title: 'Swarm',
@@ -92,6 +98,7 @@ export async function makePlan(
     placement,
     survey,
     machines,
+    gaps,
     sections: sections.filter(({ rows }) => rows.length > 0),
   };
 }
@@ -150,19 +157,24 @@ async function planMachine(
       machinesOf(place, placement).includes(machine) &&
       !seen.places.some(({ source }) => isWithin(place.source, source)),
   );
-  const [images, disks, ports, ofOthers] = await Promise.all([
+  const [images, disks, ports, requirements, ofOthers] = await Promise.all([
     planImages(job, machine, services),
     findDisks(
       machine,
       seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),
     ),
     judgePorts(seen, services),
+    judgeRequirements(job, machine, services),
     Promise.all(others.map((place) => describeOther(machine, place))),
   ]);
   const ofData = isGuess
     ? judgePlaces(job, seen).filter(({ state }) => state !== 'ok')
     : [...judgePlaces(job, seen), ...ofOthers.flat(), ...judgeDisks(job, seen, disks), ...ports];
-  const rows = [describeEngine(machine), ...ofData, ...images.map(({ row }) => row)];
+  // Until the nodes are known, a service may still run on another one.
+  const required = requirements.map((row) =>
+    isGuess && row.state === 'stop' ? note(row.subject, row.detail, row.fix) : row,
+  );
+  const rows = [describeEngine(machine), ...required, ...ofData, ...images.map(({ row }) => row)];
   return { machine, images, disks, section: { title: `On ${machine.name}`, rows } };
 }
 

@@ -3,13 +3,14 @@ import { dirname } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { nameOf } from '../../own-backup/compose/names.ts';
 import { fieldsOf, textOf } from '../../own-backup/compose/raw.ts';
-import { externalNetworksOf } from '../../own-backup/deploy/externals.ts';
+import { externalNetworksOf, listExternalValues } from '../../own-backup/deploy/externals.ts';
 import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
 import { isPerTask } from '../../own-backup/places/data.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { allServices, type Job } from './job.ts';
 import type { Place } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
+import { judgeVariables } from './variables.ts';
 import { powersOf } from '../../own-backup/compose/powers.ts';
 
 /** Returns the services that the restore starts. One of `leave-out` is among them if another can't run without its network. */
@@ -25,7 +26,7 @@ const isInNetworkOf = ({ inProject }: ServiceFacts, owner: ServiceFacts): boolea
 export const waitingServices = (job: Job): ServiceFacts[] =>
   allServices(job).filter((one) => !startedServices(job).includes(one));
 
-export function describeServices(job: Job, places: readonly Place[]): Row[] {
+export async function describeServices(job: Job, places: readonly Place[]): Promise<Row[]> {
   const { stacks } = job;
   const list = (services: readonly ServiceFacts[]): string =>
     services.map((one) => nameOf(one, stacks)).join(', ');
@@ -54,6 +55,7 @@ export function describeServices(job: Job, places: readonly Place[]): Row[] {
       [...new Set(unset)].join(', '),
       'Add them to `env:` in the drill, or the services get empty ones.',
     ),
+    ...(await judgeVariables(job)),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
 }
@@ -84,11 +86,11 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
           : [];
       }),
   );
-  const values = (areProjects(job) ? job.found.externals : []).map(({ kind, name }) =>
+  const values = (areProjects(job) ? listExternalValues(job.stacks) : []).map(({ kind, name }) =>
     stop(
       `${kind} ${name}`,
       'is external, which `docker compose` refuses',
-      'Give it a `file:` in the compose file.',
+      `Give it a \`file:\` in the compose file, and remove it from \`${kind}s:\` in the drill file.`,
     ),
   );
   return [...volumes, ...values];

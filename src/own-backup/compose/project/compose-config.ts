@@ -76,10 +76,14 @@ async function runConfig(files: ProjectFiles, { name, env }: ConfigOptions) {
     },
   );
   return {
-    config: mapTexts(JSON.parse(printed), (text) => text.replaceAll('$$', '$')) as Fields,
+    config: parseConfig(printed),
     unset: unsetIn(warnings),
   };
 }
+
+/** Parses the output of `docker compose config --format json`, in which each `$` is doubled. */
+export const parseConfig = (printed: string): Fields =>
+  mapTexts(JSON.parse(printed), (text) => text.replaceAll('$$', '$')) as Fields;
 
 const unsetIn = (warnings: string): string[] => [
   ...new Set([...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)].map(([, name = '']) => name)),

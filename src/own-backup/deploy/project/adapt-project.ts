@@ -2,7 +2,8 @@
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { type Fields, fieldsOf, listOf, textOf } from '../../compose/raw.ts';
 import type { AddedVolumes } from '../../drill-file/targets.ts';
-import { replacedVolume } from '../adapt.ts';
+import { needsOfReplaced, replacedVolume } from '../adapt.ts';
+import { manual, type Need, type ReportChange, requiredBy, type Requirement } from '../requirement.ts';
 import { SERVICE_LABEL } from '../../../swarm/service/containers.ts';
 import { adaptNetworks } from './adapt-networks.ts';
 import { withoutMachine } from './without-machine.ts';
@@ -27,6 +28,8 @@ export interface AdaptedProject {
   readonly volumes: readonly string[];
   /** What is not as in the user's files, one sentence each. */
   readonly differences: readonly string[];
+  /** What a real machine needs to run the files unchanged. */
+  readonly requirements: readonly Requirement[];
 }
 
 export function adaptProject(
@@ -34,18 +37,23 @@ export function adaptProject(
   { node, leftOut, addedVolumes }: AdaptOptions,
 ): AdaptedProject {
   const { name, services: written, secrets, configs } = stack.project?.config ?? {};
-  const { networks, readdressed, differences } = adaptNetworks(stack, node.subnets);
+  const { networks, readdressed, differences, requirements } = adaptNetworks(stack, node.subnets);
   const running = stack.services.filter(({ fullName }) => !leftOut.has(fullName));
   const volumes: Record<string, Fields> = {};
   for (const volume of stack.volumes) {
     const isInMemory = volume.driverOptions['type'] === 'tmpfs';
     volumes[volume.name] = isInMemory ? volume.fields : { name: volume.fullName, external: true };
     const replaced = replacedVolume(volume);
-    if (replaced !== undefined) differences.push(`${volume.name}: a volume of the lab, not ${replaced}`);
+    if (replaced === undefined) continue;
+    differences.push(`${volume.name}: a volume of the lab, not ${replaced}`);
+    requirements.push(...requiredBy('volume', volume.name, needsOfReplaced(volume)));
   }
   const services: Record<string, Fields> = {};
   for (const service of stack.services) {
-    const report = (difference: string): void => void differences.push(`${service.name}: ${difference}`);
+    const report: ReportChange = (difference, ...needs) => {
+      differences.push(`${service.name}: ${difference}`);
+      requirements.push(...requiredBy('service', service.name, needs));
+    };
     if (!running.includes(service)) {
       report('does not run, as the drill says');
       continue;
@@ -53,6 +61,7 @@ export function adaptProject(
     const added = addedVolumes?.get(service.fullName) ?? new Map<string, string>();
     for (const volume of added.keys()) volumes[volume] = { name: volume, external: true };
     const alone = withoutAbsent(fieldsOf(written), service.name, { running, report });
+    requirements.push(...requiredBy('service', service.name, externalAddressesOf(alone, stack)));
     const inLab = withoutMachine(withoutAddresses(alone, readdressed), node, report);
     services[service.name] = asDeployed(inLab, service, added);
   }
@@ -67,6 +76,7 @@ export function adaptProject(
     },
     volumes: Object.values(volumes).flatMap((one) => (one.external === true ? textOf(one.name) : [])),
     differences,
+    requirements,
   };
 }
 
@@ -113,7 +123,7 @@ function asDeployed(
 
 interface Others {
   readonly running: readonly ServiceFacts[];
-  readonly report: (difference: string) => void;
+  readonly report: ReportChange;
 }
 
 /** Returns the service without its ties to services that don't run, and to containers of other projects. */
@@ -126,7 +136,11 @@ function withoutAbsent(all: Fields, name: string, { running, report }: Others): 
     return kind === 'service' && !runs(other);
   };
   const owner = textOf(fields.network_mode).split(':')[1] ?? '';
-  if (isAbsent(fields.network_mode)) report(`has a network of its own, not that of ${owner}`);
+  if (isAbsent(fields.network_mode))
+    report(
+      `has a network of its own, not that of ${owner}`,
+      manual(`the running container ${owner}, whose network it shares`),
+    );
   return {
     ...fields,
     depends_on: Object.fromEntries(
@@ -150,6 +164,16 @@ const inPlaceOf = (owner: string, { networks = { default: null }, container_name
   Object.fromEntries(
     Object.keys(fieldsOf(networks)).map((network) => [network, { aliases: [owner, host].filter(Boolean) }]),
   );
+
+/** Returns the fixed addresses of a service in external networks, which `withoutAddresses` always removes. */
+const externalAddressesOf = (fields: Fields, { networks }: StackFacts): Need[] =>
+  networks
+    .filter(({ isExternal }) => isExternal)
+    .flatMap(({ name, fullName }) => {
+      const settings = fieldsOf(fieldsOf(fields.networks)[name]);
+      const addresses = [settings.ipv4_address, settings.ipv6_address].map(textOf).filter(Boolean);
+      return addresses.map((address): Need => ({ kind: 'fixed-address', network: fullName, address }));
+    });
 
 /** @param readdressed networks that have another subnet in the lab. No network has IPv6 there */
 function withoutAddresses(fields: Fields, readdressed: ReadonlySet<string>): Fields {

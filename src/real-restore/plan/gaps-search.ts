@@ -1,0 +1,110 @@
+// Looks in the backup for the data of a volume or bind mount that no entry restores.
+import { posix } from 'node:path';
+import type { StackFacts } from '../../own-backup/compose/facts.ts';
+import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
+import { hostPathOf } from '../../own-backup/locate/search/archive.ts';
+import { findPlace } from '../../own-backup/locate/search/folders.ts';
+import { listNight } from '../../own-backup/locate/search/look-into.ts';
+import { findOwnArchives, inOwnArchive } from '../../own-backup/locate/search/own-archives.ts';
+import { dumpFor, findDumps, seriesOf } from '../../own-backup/locate/search/stored-dumps.ts';
+import { bareNameOf, findTars, tarsAmong } from '../../own-backup/locate/search/tars.ts';
+import type { KeptPlace } from '../../own-backup/places/kept.ts';
+import { isWithin } from '../../own-backup/places/project.ts';
+import { isTar } from '../../store/archives/archives.ts';
+import type { StoredFile, StoredItem } from '../../store/store.ts';
+import { iterate } from '../../support/backports/backports.ts';
+import { once } from '../../support/once.ts';
+
+export interface FoundData {
+  /** The path in the backup, with `*` for a date. */
+  readonly pattern: string;
+  readonly isDump?: true;
+  /** The restore target in whose backup source it was found. */
+  readonly beside: StoredTarget;
+  /** Set if it is in another archive or snapshot of that source. */
+  readonly isSeparate?: boolean;
+}
+
+type Search = (place: KeptPlace) => Promise<FoundData | undefined>;
+
+const distinct = <T>(all: readonly T[], keyOf: (one: T) => unknown): T[] => [
+  ...new Map(all.map((one) => [JSON.stringify(keyOf(one)), one])).values(),
+];
+
+/** A directory that contains what is restored is the backup job's own, such as a volume for dumps. */
+const holdsRestored = (path: string, stored: readonly StoredTarget[]): boolean =>
+  stored.some(({ item }) => isWithin(item.path, path));
+
+/** Looks next to the restored paths and at the host path of a volume, which takes only a few directory listings. */
+export function searchNearby(stored: readonly StoredTarget[], stack: StackFacts): Search {
+  const parents = distinct(stored, ({ target, item }) => [
+    target.from,
+    posix.dirname(item.path.replace(/\/_data$/, '')),
+  ]).map((beside) => {
+    const up = beside.item.path.endsWith('/_data') ? '../' : '';
+    return { beside, up, list: once(() => listNear(beside.item, `${up}*`)) };
+  });
+  return async (place) => {
+    const volume = stack.volumes.find(({ name }) => name === place.name);
+    const names = [volume?.fullName, posix.basename(place.name)];
+    for (const { beside, up, list } of parents)
+      for (const { path, type, bytes } of await list()) {
+        const name = isTar(path)
+          ? bareNameOf(patternOf(path)).replace(/[-_.]*\*.*/, '')
+          : posix.basename(path);
+        if (!names.includes(name) || holdsRestored(path, stored)) continue;
+        const inner = up === '' ? '' : '/_data';
+        const hasData =
+          type === 'directory'
+            ? (await listNear(beside.item, `${up}${name}${inner}/*`)).length > 0
+            : type === 'file' && bytes > 0;
+        if (hasData) return { pattern: patternOf(path + inner), beside };
+      }
+    const onHost = volume && hostPathOf(place, stack);
+    if (onHost === undefined || holdsRestored(onHost, stored)) return undefined;
+    for (const beside of distinct(stored, ({ target, item }) => [target.from, item.pointName])) {
+      const toRoot = posix.relative(posix.dirname(beside.item.path), '/');
+      const [file] = await listNear(beside.item, posix.join(toRoot, onHost, '*'));
+      if (file) return { pattern: patternOf(posix.dirname(file.path)), beside };
+    }
+    return undefined;
+  };
+}
+
+const listNear = async (item: StoredItem, pattern: string): Promise<readonly StoredFile[]> =>
+  (await item.near?.(pattern)) ?? [];
+
+const patternOf = (path: string): string => seriesOf([path])[0] ?? path;
+
+/** Lists the whole newest backup on first use, and matches by the rules of `init`. */
+export function searchEverywhere(stored: readonly StoredTarget[], stack: StackFacts): Search {
+  const sources = distinct(stored, ({ target }) => target.from).map((beside) => ({
+    beside,
+    list: once(() => listNight(beside.store, stack, beside.target.from.host)),
+  }));
+  return async (place) => {
+    for (const { beside, list } of sources) {
+      const { files, lists } = await list();
+      const hasFiles = (path: string): boolean =>
+        iterate(files.values()).some(({ file }) => file.type === 'file' && isWithin(file.path, path));
+      const folder = findPlace(files, place, stack).find(
+        ({ path }) => !holdsRestored(path, stored) && hasFiles(path),
+      );
+      if (folder) return { pattern: folder.pattern, beside };
+      const archives = findOwnArchives(beside.target.from, lists);
+      const tars = await findTars([...archives, ...tarsAmong(files.values())], [place], stack);
+      const [packed] = tars.get(place.name)?.folders ?? [];
+      const own = packed && inOwnArchive(packed.pattern, archives);
+      if (packed)
+        return { pattern: own?.path ?? packed.pattern, beside, isSeparate: own?.from !== undefined };
+      const dump = place.server && dumpFor(place.server, stack, await findDumps(files.values(), stack));
+      // A replica that is left out matches the dump of its primary.
+      if (
+        dump &&
+        !stored.some(({ target, item }) => [target.path, patternOf(item.path)].includes(dump.pattern))
+      )
+        return { pattern: dump.pattern, isDump: true, beside };
+    }
+    return undefined;
+  };
+}

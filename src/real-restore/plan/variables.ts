@@ -1,0 +1,83 @@
+// Names the variables that production gets from the drill's `env`, which may hold passwords meant for the lab. No row contains a value.
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { hereOf, type StackFacts } from '../../own-backup/compose/facts.ts';
+import { readDotenv } from '../../own-backup/compose/project/dotenv.ts';
+import { readEnvFile } from '../../support/env-file.ts';
+import { escapeRegExp } from '../../support/escape-reg-exp.ts';
+import type { Job } from './job.ts';
+import { note, type Row, stop } from './row.ts';
+
+export async function judgeVariables(job: Job): Promise<Row[]> {
+  const conflicts = await Promise.all(job.stacks.map((stack) => compareWithDotenv(job, stack)));
+  return [...(await announceVariables(job)), ...conflicts.flat()];
+}
+
+export async function announceVariables(job: Job): Promise<Row[]> {
+  const names = new Set((await Promise.all(job.stacks.map((stack) => findUsed(job, stack)))).flat());
+  if (names.size === 0) return [];
+  return [
+    note(
+      'variables from the drill',
+      `the services get ${[...names].join(', ')} from \`env:\` in the drill file`,
+      "Replace any value that is only meant for the lab with production's before you restore.",
+    ),
+  ];
+}
+
+/** Compose does not tell which variables it has used, so this errs on the side of naming too many. */
+async function findUsed({ env }: Job, stack: StackFacts): Promise<string[]> {
+  const { files, envFiles, project, services } = stack;
+  const written = (await Promise.all([...files, ...envFiles].map((file) => contentsOf(stack, file)))).join(
+    '\n',
+  );
+  const resolved = JSON.stringify([
+    project?.config,
+    project?.values,
+    services.map(({ environment }) => environment),
+  ]);
+  const isUsed = (name: string, value: string): boolean =>
+    new RegExp(`\\$\\{?${escapeRegExp(name)}\\b`).test(written) ||
+    // The value may be passed through by name, or be used in a file that only Compose finds.
+    resolved.includes(value === '' ? `"${name}"` : JSON.stringify(value).slice(1, -1)) ||
+    (project !== undefined && name.startsWith('COMPOSE_'));
+  return Object.entries(env).flatMap(([name, value]) => (isUsed(name, value) ? name : []));
+}
+
+const contentsOf = (stack: StackFacts, file: string): Promise<string> =>
+  readFile(hereOf(stack, file), 'utf8').catch(() => '');
+
+async function compareWithDotenv(job: Job, stack: StackFacts): Promise<Row[]> {
+  const { project, name } = stack;
+  const file = join(project?.folder ?? dirname(stack.files[0] ?? ''), '.env');
+  const text = await contentsOf(stack, file);
+  const shared = (await findUsed(job, stack)).filter((one) => text.includes(one));
+  if (shared.length === 0) return [];
+  const here = hereOf(stack, file);
+  const subject = `.env of ${name}`;
+  // The error is dropped because it may quote a value.
+  const own = await (project ? readDotenv(here, shared, project.folder) : readEnvFile(here)).catch(
+    () => undefined,
+  );
+  if (!own)
+    return [
+      note(
+        subject,
+        `could not be compared with the drill's ${shared.join(', ')}`,
+        'Compare the values yourself.',
+      ),
+    ];
+  // An empty value is a placeholder, as in a committed template.
+  const names = shared.filter((one) => own[one] && own[one] !== job.env[one]).join(', ');
+  if (names === '') return [];
+  const remedy = project
+    ? `Remove ${names} from \`env:\` in the drill file, so that drill and restore both read .env. Where the drill runs without that file, as in CI, write a .env with lab values.`
+    : 'Set `env:` in the drill file to the path of that .env.';
+  return [
+    stop(
+      subject,
+      `the drill's \`env:\` would override ${names} with a different value in production`,
+      `${remedy} If the drill has production's value, correct .env instead.`,
+    ),
+  ];
+}
