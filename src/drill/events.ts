@@ -4,6 +4,7 @@ import type { ProofRow } from '../model/disaster.ts';
 import { count, duration, type Fact } from '../model/fact.ts';
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { PartFact } from '../model/part.ts';
+import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { RunbookFact } from '../model/runbook.ts';
 import type { TopologyNode } from '../swarm/inventory.ts';
 import type { StepCommand, StepOperation } from '../support/trace.ts';
@@ -200,6 +201,7 @@ export type JournalEvent = { readonly t: number } & (
   | { readonly event: 'adapted'; readonly differences: readonly string[] }
   /** The user's own runbook has ended, or was stopped. A second run that only tries something is no event. */
   | ({ readonly event: 'runbook' } & RunbookFact)
+  | ({ readonly event: 'restore-forecast' } & RestoreForecast)
   | ({ readonly event: 'part' } & PartFact)
   /** Time of the newest file that an entry of `restore` has brought, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }

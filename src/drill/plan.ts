@@ -145,9 +145,10 @@ export interface Conditions {
   /**
    * Looks at what the drill needs from outside, without a lab and within seconds: a run begins with it.
    * @returns what was found, a line each
+   * @param onFound gets what was found of a stored backup, which may be only a part
    * @throws DrillError `usage` for a mistake of the person who wrote the drill
    */
-  readonly check?: () => Promise<readonly CheckedNeed[]>;
+  readonly check?: (onFound?: (found: unknown) => void) => Promise<readonly CheckedNeed[]>;
   /** What it needs of the machine that it is started on, for those who write its jobs. Default: nothing. */
   readonly ofMachine?: () => Promise<MachineNeeds>;
   /** Where the swarm takes the subnets of its overlay networks from. Default: Docker's own pool, 10.0.0.0/8. */

@@ -2,6 +2,7 @@
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { EngineVersion } from '../lab/lab.ts';
 import type { Check } from '../model/check.ts';
+import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { Scope } from '../support/scope.ts';
 import type { AddressPool } from '../swarm/membership.ts';
 import type { Site } from '../swarm/site.ts';
@@ -75,6 +76,8 @@ export interface RunOptions {
   readonly rerunCommand: string;
   /** Set if this run has only a part of the selected drills. */
   readonly shard?: ShardFact | undefined;
+  /** Default: the report has no forecast. */
+  readonly forecastRestore?: ForecastRestore | undefined;
   /** The other drills on this machine; missing where they are not known. */
   readonly others?: OtherDrills | undefined;
   /** Errors that nobody waits for; missing where they are not known. */
@@ -114,3 +117,6 @@ export interface RunContext<P extends Conditions = Conditions> {
   /** Restores the stored backup on a swarm of its own, for checks that destroy what they look at. Default: they destroy what was restored. */
   readonly spare?: (found: unknown) => Promise<unknown>;
 }
+
+/** Plans a real restore of a restorable drill. @param found the result of its plan's `find` */
+export type ForecastRestore = (drill: Drill, found: unknown) => Promise<RestoreForecast>;

@@ -44,6 +44,7 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   const found = await step('look into the store', () =>
     plan.find({ at: run.options.at, reports: run.options.reports }),
   );
+  await recordForecast(run, found);
 
   enterPhase(run, 'provision');
   const site = (run.site ??= await step('open the site', () =>
@@ -65,4 +66,14 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   });
   journal.write({ event: 'adapted', differences: plan.differences({ restored }) });
   return { swarm, found, restored };
+}
+
+/** Runs before the disaster, so that it is not part of the recovery time. */
+async function recordForecast(
+  { drill, options: { forecastRestore }, journal }: RunContext,
+  found: unknown,
+): Promise<void> {
+  if (!drill.plan.isRestorable || !forecastRestore) return;
+  const forecast = await step('plan a real restore', () => forecastRestore(drill, found), { harness: true });
+  journal.write({ event: 'restore-forecast', ...forecast });
 }

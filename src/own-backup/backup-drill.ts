@@ -74,11 +74,12 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 
     // Before any node starts.
     ofMachine: () => findMachineNeeds(written, base, read.stacks),
-    check: async () => [
+    check: async (onFound) => [
       ...(await checkNeeds({
         ...read,
         options: findOptionsOf(read, opened.pop()),
         readExternals: (swarm) => readExternals(read, restorer, swarm),
+        onFound,
       })),
       ...(await restorer.check()),
       ...(await checkNumbers(file, drill)),

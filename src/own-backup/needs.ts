@@ -21,12 +21,14 @@ import { findOrigins } from './origins/find-origins.ts';
 import { describeEntry } from './origins/missing-entries.ts';
 import { findNamed } from './places/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from './restore/swarm/file.ts';
+import type { FoundBackup } from './restorer.ts';
 import { checkRoom, findRoom } from './room.ts';
 import { formatRoughly } from '../support/size.ts';
 import { FETCHED, isFetched, observe } from './locate/check-store.ts';
 import { type FindOptions, findTarget, type StoredTarget } from './locate/find-stored.ts';
+import { requireContainedLinks } from './locate/restored-links.ts';
 import { type Tops, topsOf } from './locate/top-folders.ts';
-import { adviseOnUnused, describeUnused, findUnused } from './locate/unused.ts';
+import { adviseOnUnused, describeUnused, findUnused, type Unused } from './locate/unused.ts';
 import { findEmptyParts } from './origins/came-back-empty.ts';
 import { USE_COMPOSE } from './compose/swarm-changes.ts';
 import { adviseOnLost, describeCopy, isLost } from './copies/describe.ts';
@@ -42,6 +44,8 @@ export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly options: FindOptions;
   /** Reads the values of external secrets and configs that the swarm file does not have. */
   readonly readExternals: (swarm: SwarmFile | undefined) => Promise<readonly unknown[]>;
+  /** Gets the restore targets that were found without running `fetch`, and no secret values. */
+  readonly onFound?: ((found: FoundBackup) => void) | undefined;
 }
 
 /** @throws DrillError `usage` for a name that no stack has, and for what Docker would refuse: nothing should start then */
@@ -71,12 +75,17 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     Promise.all([...stored, checkObjects(request)]),
     Promise.all(drill.runbook ? [] : stacks.map((stack) => checkStack(stack, request.env))),
   ]);
+  // To find the symlinks, a tar is read in full, and may turn out to be damaged.
+  const links = await observe('restore', () => requireContainedLinks(stacks, found).then(() => ''));
   const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
+  const unused = await findUnused(found, request);
+  const broughtAlong = { files: [], values: {}, secrets: [] };
+  request.onFound?.({ ...origins, stored: found, unused, externals: [], swarm: undefined, broughtAlong });
   return [
     ...ofStacks,
     ...(drill.runbook ? [] : stacks.flatMap(checkBreaking)),
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
-    ...(await checkGaps(found, request)),
+    ...checkGaps(found, unused, request),
     ...(drill.expect.length === 0
       ? [unproven('expect', 'none', 'Add an expectation that only the data can meet.')]
       : []),
@@ -90,6 +99,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     })),
     ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
     ...needs.flat(),
+    ...(links.state === 'ok' ? [] : [links]),
     ...(await checkCounts(found, request)),
     ...(await checkCopies(found, request)),
     ...checkRoom(found, request, await findRoom()),
@@ -111,14 +121,14 @@ const unproven = (subject: string, detail: string, fix: string): CheckedNeed => 
 });
 
 /** Names what is empty in the backup, and what it has that no entry restores. */
-async function checkGaps(found: readonly StoredTarget[], request: Needs): Promise<CheckedNeed[]> {
+function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], request: Needs): CheckedNeed[] {
   return [
     ...request.targets
       .flatMap((target) =>
         findEmptyParts(target, listedTops(found.find((one) => one.target === target)), request),
       )
       .map(({ name, advice }) => unproven(`restore.${name}`, 'is empty in the backup', advice)),
-    ...(await findUnused(found, request)).map((one): CheckedNeed => {
+    ...unused.map((one): CheckedNeed => {
       const detail = `no entry restores ${describeUnused(one)}`;
       const advice = adviseOnUnused(one);
       return one.isNeeded

@@ -40,6 +40,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
   const newestFiles = selectFacts(events, 'newest-file');
+  const restoreForecast = selectFacts(events, 'restore-forecast').at(-1);
   const nodesAt = (when: 'before' | 'after') =>
     selectEvents(events, 'topology').findLast((event) => event.when === when)?.nodes ?? [];
 
@@ -76,6 +77,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         ...(newestFiles.length > 0 && { newestFiles }),
         ...(plan.isProject && { isProject: true }),
         ...(plan.restoreCommand !== undefined && { restoreCommand: plan.restoreCommand }),
+        ...(restoreForecast && { restoreForecast }),
         ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),
       },
     }),

@@ -16,6 +16,7 @@ import { ArtifactFact } from '../model/artifact.ts';
 import { CheckResult } from '../model/check.ts';
 import { count, duration, utc } from '../model/fact.ts';
 import { PartFact } from '../model/part.ts';
+import { RestoreForecast } from '../model/restore-forecast.ts';
 import { RunbookFact } from '../model/runbook.ts';
 
 const Verdict = z.enum(VERDICTS);
@@ -142,6 +143,9 @@ export const Report = z.object({
         .describe('time of the newest file of each restored folder'),
       isProject: z.literal(true).optional().describe('set for a project of docker compose'),
       restoreCommand: z.string().optional().describe('command that does the same restore on a real engine'),
+      restoreForecast: RestoreForecast.optional().describe(
+        'what that command would say on an empty machine; it does not affect the verdict',
+      ),
       inParts: z.array(z.string()).optional().describe('the entries of which only a part is restored'),
       parts: z.array(PartFact).optional().describe('of those of them that the drill got to'),
     })

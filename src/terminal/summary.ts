@@ -9,6 +9,7 @@ import { buildFindings } from '../report/view/drill/findings-view.ts';
 import { formatLongDate, formatObjective, formatTime, NOT_MEASURED } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
+import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 
@@ -44,6 +45,7 @@ export function formatSummary(
 export function formatDrill(report: Report, colours: Palette, audience: Audience = EVERYBODY): string[] {
   const { name, verdict, reason } = report;
   const result = formatResult(report, colours);
+  const forecast = report.stored?.restoreForecast;
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -56,6 +58,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
           '  … may be a name, a row or a password: a terminal outside of CI shows it, and so does --in-full <file>',
         ]
       : []),
+    ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
     ...formatKept(report),
   ];
 }

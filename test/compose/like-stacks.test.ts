@@ -3,29 +3,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
-import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { Shop } from '../own-backup/support/shop.ts';
-import { outcome, postgres, type Project, PYTHON, web, writeProject } from './support/projects.ts';
+import { PROJECTS, SHOP } from './support/like-stacks.ts';
+import { outcome, writeProject } from './support/projects.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
-
-const media = { ...web, ports: ['8080:8080'], volumes: ['media:/media'] };
-const volumes = { db: null, media: null };
-const PICTURE = { http: ':8080/1.jpg', contains: 'picture 1' };
-const SHOP: Project = {
-  files: { 'compose.yml': { services: { db: postgres, web: media }, volumes } },
-  backup: { 'shop.sql': dumpOfShop(), 'media/1.jpg': 'picture 1' },
-  drill: {
-    restore: { db: { postgres: '/shop.sql' }, media: { files: '/media' } },
-    expect: [{ sql: 'select count(*) from orders', 'at-least': 500 }, PICTURE],
-  },
-};
-const onlyFiles = (services: object, drill: Project['drill'] = {}): Project => ({
-  files: { 'compose.yml': { services, volumes: { media: null } } },
-  backup: SHOP.backup,
-  drill: { restore: { media: { files: '/media' } }, expect: [PICTURE], ...drill },
-});
 
 const IN_TYPESCRIPT = `
 import { composeProject, disasters, drill, minutes, storedBackup, Swarm } from 'swarm-drill';
@@ -63,105 +46,6 @@ const OF_BACKUP = `
 import { backupDrill } from 'swarm-drill';
 
 export default backupDrill(${JSON.stringify({ compose: '../project/compose.yml', from: { directory: '../srv/project' }, ...SHOP.drill })});`;
-
-const RUNBOOK = `#!/bin/bash
-set -e
-cd /opt/runbook
-docker compose create
-docker compose cp /srv/media/. web:/media
-docker compose up --detach
-`;
-
-const idle = { image: PYTHON, init: true, command: ['sleep', 'infinity'] };
-const PROJECTS: Readonly<Record<string, Project>> = {
-  project: SHOP,
-  stack: { ...SHOP, drill: { ...SHOP.drill, stack: { project: '../stack/compose.yml' } } },
-  load: {
-    ...onlyFiles(
-      { web: { ...media, environment: { TO: '/media/1.jpg' } } },
-      { restore: { web: { load: '/media/1.jpg', with: 'cat >"$TO"', stopped: true } } },
-    ),
-  },
-  'left-out': onlyFiles(
-    {
-      vpn: { image: 'registry.example/vpn' },
-      web: { ...web, volumes: ['media:/media'], network_mode: 'service:vpn' },
-    },
-    { 'leave-out': { vpn: 'it needs its provider' }, expect: [{ ...PICTURE, http: 'web:8080/1.jpg' }] },
-  ),
-  'failed-job': onlyFiles(
-    {
-      job: { image: PYTHON, command: ['sh', '-c', 'echo permission denied >&2; exit 3'] },
-      slow: { ...idle, healthcheck: { test: 'true', interval: '8s' } },
-      web: { ...media, depends_on: { job: { condition: 'service_completed_successfully' } } },
-      other: { ...idle, depends_on: { slow: { condition: 'service_healthy' } } },
-    },
-    { expect: [PICTURE, { in: 'other', command: 'true' }] },
-  ),
-  runbook: {
-    files: { ...onlyFiles({ web: media }).files, 'restore.sh': RUNBOOK },
-    backup: SHOP.backup,
-    drill: {
-      restore: { '/srv/media': { files: '/media' } },
-      runbook: { run: '../runbook/restore.sh', place: { '/opt/runbook': '../runbook' } },
-      expect: [PICTURE],
-    },
-  },
-  several: {
-    files: {
-      'cache.yml': {
-        services: { cache: { ...web, networks: ['shared'] } },
-        networks: { shared: { name: 'shared' } },
-      },
-      'compose.yml': {
-        services: {
-          web: { ...media, networks: ['shared'], environment: { DB_HOST: 'cache', DB_PORT: '8080' } },
-        },
-        networks: { shared: { external: true } },
-        volumes: { media: { external: true } },
-      },
-    },
-    backup: SHOP.backup,
-    drill: {
-      ...onlyFiles({}).drill,
-      compose: { base: '../several/cache.yml', site: '../several/compose.yml' },
-    },
-  },
-  'host-name': onlyFiles(
-    {
-      cache: { ...web, container_name: 'shop-cache' },
-      web: { ...media, environment: { DB_HOST: 'shop-cache', DB_PORT: '8080' } },
-    },
-    { stack: { shop: '../host-name/compose.yml' } },
-  ),
-  tmpfs: onlyFiles(
-    {
-      web: {
-        ...media,
-        read_only: true,
-        tmpfs: ['/tmp'],
-        command: ['sh', '-c', 'echo >/tmp/pid && sleep infinity'],
-      },
-    },
-    { stack: { shop: '../tmpfs/compose.yml' }, rto: '40s' },
-  ),
-  quotes: {
-    files: {
-      'compose.yml': {
-        services: { db: { image: 'postgres:17', env_file: 'db.env', volumes: postgres.volumes } },
-        volumes: { db: null },
-      },
-      'db.env': 'POSTGRES_USER="shop"\nPOSTGRES_PASSWORD="tulip-secret"\n',
-    },
-    backup: SHOP.backup,
-    drill: {
-      stack: { shop: '../quotes/compose.yml' },
-      restore: { db: { postgres: '/shop.sql' } },
-      expect: [{ sql: 'select count(*) from orders', 'at-least': 1 }],
-      rto: '40s',
-    },
-  },
-};
 
 let reports: Readonly<Record<string, Report>>;
 const outcomeOf = (name: string): string => outcome(reports[name] as Report);

@@ -14,6 +14,10 @@ import { DEFAULT_REPORTS } from '../../support/project.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { requireStartable, selectDrills } from '../../runner/select/drill-files.ts';
 import { findMistyped } from '../../runner/ready.ts';
+import { forecastRestore } from '../../runner/restore-forecast.ts';
+import { formatForecast } from '../../terminal/forecast-view.ts';
+import { createPalette } from '../../terminal/palette.ts';
+import { wrapWords } from '../../terminal/wrap-words.ts';
 import { startTypeCheck } from '../../runner/types/type-check.ts';
 import { formatFinding } from './doctor.ts';
 import { jsonOption, offlineOption, redactOption } from './options.ts';
@@ -41,35 +45,48 @@ export const validateSubcommand = new Command('validate')
     await using opened = await findSource(drills.flatMap(({ plan }) => plan.images ?? []));
     const checked = await Promise.all(
       drills.map(async (drill, index) => {
-        const found = await checkDrill(drill, opened?.source);
+        let backup: unknown;
+        const found = await checkDrill(drill, opened?.source, (one) => (backup = one));
         const mistake = found.mistake ?? (await mistyped)[index];
-        return { ...found, ...(mistake && { mistake }) };
+        const restoreForecast =
+          drill.plan.isRestorable && !mistake ? await forecastRestore(drill, backup) : undefined;
+        return { ...found, restoreForecast, ...(mistake && { mistake }) };
       }),
     );
     requireStartable(checked);
     const history = await readLastResults(DEFAULT_REPORTS).catch(() => undefined);
-    const results = checked.map(({ name, needs, mistake }) => ({
+    const results = checked.map(({ name, needs, mistake, restoreForecast }) => ({
       name,
       needs: mistake
         ? [describeMistake(mistake)]
         : needs.map((need) => withLastTime(need, history?.get(name))),
+      restoreForecast,
     }));
     const { show } = audienceOf(process.stdout);
     if (json) console.log(JSON.stringify(results, undefined, 2));
     else
-      for (const { name, needs } of results)
+      for (const { name, needs, restoreForecast } of results) {
         console.log(
           [name, ...needs.map((need) => show(formatFinding(need)).replaceAll(/^/gm, '  '))].join('\n'),
         );
+        for (const line of restoreForecast
+          ? formatForecast(restoreForecast, createPalette(process.stdout))
+          : [])
+          console.log(wrapWords(show(line), process.stdout.columns));
+      }
     if (checked.some(({ mistake }) => mistake)) process.exitCode = EXIT.inconclusive;
     if (checked.some(({ needs }) => needs.some(({ state }) => state === 'missing')))
       process.exitCode = EXIT.finding;
   });
 
 /** A mistake in one drill says nothing about the others: they are checked all the same. */
-export async function checkDrill({ name, plan, file, mistake }: Drill, source: ImageSource | undefined) {
+export async function checkDrill(
+  { name, plan, file, mistake }: Drill,
+  source: ImageSource | undefined,
+  onFound?: (found: unknown) => void,
+) {
   const checked: readonly CheckedNeed[] | Error =
-    mistake ?? (await checkPlan(plan, file, source).catch((error: unknown) => error as Error));
+    mistake ?? (await checkPlan(plan, file, source, onFound).catch((error: unknown) => error as Error));
   if (checked instanceof Error) return { name, needs: [], mistake: checked };
   const { inOwnWords = (text: string): string => text } = plan;
   return { name, needs: checked.map((need) => ({ ...need, subject: inOwnWords(need.subject) })) };
@@ -93,8 +110,9 @@ async function checkPlan(
   { check, images = [] }: Pick<Plan, 'check' | 'images'>,
   file: string,
   source: ImageSource | undefined,
+  onFound: ((found: unknown) => void) | undefined,
 ): Promise<CheckedNeed[]> {
-  const needs = [...((await check?.()) ?? []), ...(await checkStores(file))];
+  const needs = [...((await check?.(onFound)) ?? []), ...(await checkStores(file))];
   const ofImages = images.filter(isNamed).map(async (image): Promise<CheckedNeed> => {
     const { isThere, ...reply } = await checkImage(image, source);
     return { subject: `image ${image.name}`, state: isThere ? 'ok' : 'missing', ...reply };

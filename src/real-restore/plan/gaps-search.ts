@@ -56,7 +56,7 @@ export function searchNearby(stored: readonly StoredTarget[], stack: StackFacts)
         const inner = up === '' ? '' : '/_data';
         const hasData =
           type === 'directory'
-            ? (await listNear(beside.item, `${up}${name}${inner}/*`)).length > 0
+            ? (await firstIn(beside.item, up + name + inner)) !== undefined
             : type === 'file' && bytes > 0;
         if (hasData) return { pattern: patternOf(path + inner), beside };
       }
@@ -64,7 +64,7 @@ export function searchNearby(stored: readonly StoredTarget[], stack: StackFacts)
     if (onHost === undefined || holdsRestored(onHost, stored)) return undefined;
     for (const beside of distinct(stored, ({ target, item }) => [target.from, item.pointName])) {
       const toRoot = posix.relative(posix.dirname(beside.item.path), '/');
-      const [file] = await listNear(beside.item, posix.join(toRoot, onHost, '*'));
+      const file = await firstIn(beside.item, posix.join(toRoot, onHost));
       if (file) return { pattern: patternOf(posix.dirname(file.path)), beside };
     }
     return undefined;
@@ -73,6 +73,10 @@ export function searchNearby(stored: readonly StoredTarget[], stack: StackFacts)
 
 const listNear = async (item: StoredItem, pattern: string): Promise<readonly StoredFile[]> =>
   (await item.near?.(pattern)) ?? [];
+
+/** As in a shell, `*` matches no hidden file. */
+const firstIn = async (item: StoredItem, directory: string): Promise<StoredFile | undefined> =>
+  (await listNear(item, `${directory}/*`))[0] ?? (await listNear(item, `${directory}/.*`))[0];
 
 const patternOf = (path: string): string => seriesOf([path])[0] ?? path;
 

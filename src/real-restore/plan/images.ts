@@ -30,12 +30,64 @@ export const planImages = (
   services: readonly ServiceFacts[],
 ): Promise<PlannedImage[]> =>
   Promise.all(
-    [...groupBy(services, ({ image }) => image).values()].map(async (same) => {
-      const service = (same.find(({ inProject }) => inProject?.built) ?? same[0]) as ServiceFacts;
-      const name = parseImageName(service.image, service.inProject?.platform);
-      return { name, service, ...(await findWay(job, machine, service, name)) };
-    }),
+    listImages(services).map(async ({ name, service }) => ({
+      name,
+      service,
+      ...(await findWay(job, machine, service, name)),
+    })),
   );
+
+/**
+ * Plans the images for an empty engine. It queries no registry: by definition, `images` in a drill file has those that no registry has.
+ * @returns `pulled`: the images that the new machine has to get from a registry
+ */
+export async function forecastImages(
+  job: Job,
+  services: readonly ServiceFacts[],
+): Promise<{ rows: Row[]; pulled: string[] }> {
+  const rows: Row[] = [];
+  const pulled: string[] = [];
+  for (const { name, service } of listImages(services)) {
+    if (service.inProject?.built) continue;
+    const { archived } = await searchArchives(job, name, platformOf(process.arch));
+    if (!archived) pulled.push(name.local);
+    else if (!canBeLoaded(name)) rows.push(refusePinned(name));
+  }
+  return { rows, pulled };
+}
+
+const listImages = (services: readonly ServiceFacts[]): Pick<PlannedImage, 'name' | 'service'>[] =>
+  [...groupBy(services, ({ image }) => image).values()].map((same) => {
+    const service = (same.find(({ inProject }) => inProject?.built) ?? same[0]) as ServiceFacts;
+    return { name: parseImageName(service.image, service.inProject?.platform), service };
+  });
+
+/** An engine knows the digest of an image only if it has pulled it. */
+const canBeLoaded = ({ digest }: ImageName): boolean => digest === undefined;
+
+const refusePinned = ({ local }: ImageName): Row =>
+  stop(
+    `image ${local}`,
+    'is pinned by digest and comes from an archive, but Docker resolves a digest only through a registry',
+    'Remove the digest from the compose file, or keep the image in its registry instead of the archive.',
+  );
+
+interface ArchiveSearch {
+  readonly archived?: { readonly path: string; readonly image: ArchivedImage };
+  /** Why each archive that was searched in vain lacks the image. */
+  readonly reasons: readonly string[];
+}
+
+async function searchArchives({ images }: Job, name: ImageName, platform: string): Promise<ArchiveSearch> {
+  const reasons: string[] = [];
+  for (const path of images[0]?.archives ?? []) {
+    const list = await listArchive(path).catch((error: DrillError) => error);
+    const found = findInArchive(name, path, list, platform);
+    if (typeof found !== 'string') return { archived: { path, image: found.image }, reasons };
+    reasons.push(found);
+  }
+  return { reasons };
+}
 
 async function findWay(
   job: Job,
@@ -47,15 +99,9 @@ async function findWay(
   const reference = referenceOf(name);
   if (await ignoreNotFound(engine.images.inspect(reference)))
     return { from: 'engine', row: ok(subject, 'the engine has it') };
-  const reasons: string[] = [];
-  // An engine knows the digest of an image only if it has pulled it.
-  for (const path of name.digest === undefined ? (job.images[0]?.archives ?? []) : []) {
-    const list = await listArchive(path).catch((error: DrillError) => error);
-    const found = findInArchive(name, path, list, platformOf(info.Architecture));
-    if (typeof found !== 'string')
-      return { from: 'archive', path, image: found.image, row: ok(subject, `will be loaded from ${path}`) };
-    reasons.push(found);
-  }
+  const { archived, reasons } = await searchArchives(job, name, platformOf(info.Architecture));
+  if (archived && canBeLoaded(name))
+    return { from: 'archive', ...archived, row: ok(subject, `will be loaded from ${archived.path}`) };
   const { built } = service.inProject ?? {};
   const answer =
     built?.mayBePulled === false ? undefined : await askFor(engine, info, reference, name.platform);
@@ -67,6 +113,7 @@ async function findWay(
       from: 'registry',
       row: note(subject, 'will be pulled: its registry does not say whether it has it'),
     };
+  if (archived) return { from: 'nowhere', row: refusePinned(name) };
   const load = `Give the engine access to its registry, or load the image with \`docker load\`${name.digest === undefined ? '' : ' and remove its digest from the compose file'}.`;
   const fix = answer.failure === 'unreachable' ? load : howToGet(answer.failure, [reference]);
   return { from: 'nowhere', row: stop(subject, [...reasons, answer.reason].join('; '), fix) };

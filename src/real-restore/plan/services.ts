@@ -5,6 +5,7 @@ import { nameOf } from '../../own-backup/compose/names.ts';
 import { fieldsOf, textOf } from '../../own-backup/compose/raw.ts';
 import { externalNetworksOf, listExternalValues } from '../../own-backup/deploy/externals.ts';
 import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
+import { copiesOf } from '../../own-backup/drill-file/targets.ts';
 import { isPerTask } from '../../own-backup/places/data.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { allServices, type Job } from './job.ts';
@@ -67,7 +68,9 @@ const describePowers = (service: ServiceFacts, { project }: StackFacts): string[
 
 function findImpossible(job: Job, places: readonly Place[]): Row[] {
   const isFilled = (volume: string): boolean =>
-    places.some(({ source, entries }) => source === volume && entries.length > 0);
+    places.some(({ source, entries }) => source === volume && entries.length > 0) ||
+    // `validate` does not look into a backup that has to be fetched first.
+    job.targets.flatMap(copiesOf).includes(volume);
   const volumes = job.stacks.flatMap(({ volumes, services }) =>
     volumes
       .filter(({ fullName }) => isFilled(fullName))

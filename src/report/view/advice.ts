@@ -3,6 +3,7 @@ import { listObjectives } from '../../drill/verdict/verdict.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import type { Report } from '../schema.ts';
+import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 
 const BACKUP_JOB = 'Look at the log of the backup job: it has made no backup in time.';
 
@@ -49,7 +50,7 @@ const REPAIR =
 
 export function adviseOn(report: Report): string {
   const { verdict, failure, checks, stored, complete } = report;
-  if (verdict === 'recovered') return adviseOnGreen(report);
+  if (verdict === 'recovered') return adviseOnRestore(report) ?? adviseOnGreen(report);
   const isRed = verdict === 'not-recovered';
   if (failure && (failure.blame === 'finding') === isRed)
     return (
@@ -78,6 +79,14 @@ export function adviseOn(report: Report): string {
   if (missed === 'RTO')
     return 'See in the report which step took longest, and make it faster. Or agree on a longer RTO.';
   return stored ? BACKUP_JOB : 'Back up more often, or agree on a longer RPO.';
+}
+
+function adviseOnRestore(report: Report): string | undefined {
+  if (refusalsOf(report).length > 0)
+    return 'No check has failed, but a real restore would refuse to start. Fix that now, and confirm it with `swarm-drill validate`.';
+  const gaps = openGapsOf(report);
+  const names = gaps.map(({ subject }) => subject).join(', ');
+  return gaps[0] && `No check has failed, but a real restore would skip ${names}. ${gaps[0].fix ?? ''}`;
 }
 
 /** While one of these is unproven, nobody knows whether the application is back. */

@@ -4,6 +4,7 @@ import { listObjectives } from '../../drill/verdict/verdict.ts';
 import { formatRpa } from '../../drill/writes/data-loss.ts';
 import type { Report } from '../schema.ts';
 import { adviseOn } from './advice.ts';
+import { refusalsOf } from './drill/restore-view.ts';
 import { formatInteger, formatObjective, formatTime, pluralize } from './format.ts';
 import { FINDING_SIGNS } from './verdict-view.ts';
 
@@ -15,6 +16,7 @@ const ORDER = { fail: 0, unproven: 1, pass: 2 };
 export function buildAnswers(report: Report) {
   const checks = report.checks.toSorted((a, b) => ORDER[a.result] - ORDER[b.result]);
   return {
+    refusals: refusalsOf(report),
     time: describeTime(report),
     missing: describeMissing(report),
     next: adviseOn(report),

@@ -9,6 +9,7 @@ import { endWithProgram } from './lifeline.ts';
 import { askForBackup } from '../../store/asked.ts';
 import { createRuntime } from './runtime.ts';
 import { drillOptions } from './settings.ts';
+import { forecastRestore } from '../restore-forecast.ts';
 import { loadDrills } from '../select/drill-files.ts';
 import { diedOf, type DrillEnd, type Start, type ToDrill, passOnLeftOut } from './messages.ts';
 import { watchUnhandled } from './unhandled.ts';
@@ -58,7 +59,7 @@ async function run(
   const drill = (await loadDrills({ name, file })).find((one) => one.name === name);
   if (!drill) throw new DrillError(`${file} declares no drill "${name}" any more`, { code: 'no-drill' });
   const runtime = createRuntime({ lab, run: settings.id, images: drill.plan.images, keep: settings.keep });
-  const options = { ...drillOptions(settings, name), signal, others, unhandled };
+  const options = { ...drillOptions(settings, name), signal, others, unhandled, forecastRestore };
   await runDrill(drill, runtime, options);
   const { verdict } = await writeDrillReport(options.dir);
   return { kind: 'reported', verdict };

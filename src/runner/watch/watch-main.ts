@@ -16,6 +16,7 @@ import {
   passOnLeftOut,
 } from '../jobs/messages.ts';
 import { createRuntime } from '../jobs/runtime.ts';
+import { forecastRestore } from '../restore-forecast.ts';
 import { drillOptions } from '../jobs/settings.ts';
 import { watchUnhandled, traceOrigins } from '../jobs/unhandled.ts';
 import { startTypeCheck } from '../types/type-check.ts';
@@ -63,7 +64,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
   let from: Part | undefined = 'lab';
   await using watched = new WatchedDrill({
     openRuntime,
-    run: { ...drillOptions(settings, name), reports: settings.directory, unhandled },
+    run: { ...drillOptions(settings, name), reports: settings.directory, unhandled, forecastRestore },
     // Of checks alone, the verdict says enough.
     listen: (event) => (from === 'checks' ? undefined : view.onEvent(tracker, event)),
   });

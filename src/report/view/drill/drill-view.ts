@@ -13,6 +13,7 @@ import { buildFigures } from './objectives-view.ts';
 import { buildParts } from './parts-view.ts';
 import { buildRecovery } from './recovery-view.ts';
 import { buildRehearsal } from './rehearsal-view.ts';
+import { buildRestore } from './restore-view.ts';
 import { buildRunbook } from './runbook-view.ts';
 import { buildWaterfall } from './timeline-view.ts';
 import type { CheckResult } from '../../../model/check.ts';
@@ -39,7 +40,7 @@ export function buildDrillView(report: Report) {
     },
     recovery: buildRecovery(report),
     rehearsals: (report.runbooks ?? []).map((runbook, index) => buildRehearsal(runbook, index + 1)),
-    restoreCommand: report.stored?.restoreCommand,
+    restore: buildRestore(report),
     runbook: report.stored?.restoreCommand === undefined ? buildRunbook(report) : null,
     runbookTitle: report.runbooks ? "The drill's commands" : 'Runbook',
     availability: buildAvailability(report),

@@ -3,6 +3,7 @@ import { describeGain } from '../../concurrency.ts';
 import { WORST_FIRST } from '../../failures.ts';
 import type { Report, Run } from '../../schema.ts';
 import { buildAnswers } from '../answers-view.ts';
+import { refusalsOf } from '../drill/restore-view.ts';
 import { capitalize, formatTime, pluralize } from '../format.ts';
 import { buildFailureTable } from './failures-view.ts';
 import { LEGEND, buildMatrixViews } from './matrix-view.ts';
@@ -34,7 +35,7 @@ export function buildRunView(run: Run, name: string) {
     first: only
       ? []
       : worstFirst
-          .filter(({ verdict }) => isFew || verdict !== 'recovered')
+          .filter((report) => isFew || report.verdict !== 'recovered' || refusalsOf(report).length > 0)
           .slice(0, SHOWN_DRILLS)
           .map(describeDrill),
     name,

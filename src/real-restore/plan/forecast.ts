@@ -1,0 +1,83 @@
+// Runs the restore's planner for an empty machine and a fresh clone, so that a drill or `validate` can tell whether `restore` would work.
+import type { Drill } from '../../drill/plan.ts';
+import type { ForecastRow, RestoreForecast } from '../../model/restore-forecast.ts';
+import { readOf } from '../../own-backup/backup-drill.ts';
+import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
+import { areProjects } from '../../own-backup/deploy/session.ts';
+import { findMachineNeeds } from '../../own-backup/machine-needs.ts';
+import type { ReadDrill } from '../../own-backup/read-drill.ts';
+import { namedIn } from '../../own-backup/restore/swarm/file.ts';
+import type { FoundBackup } from '../../own-backup/restorer.ts';
+import { hintOf, reasonOf } from '../../support/errors.ts';
+import { findGaps } from './gaps.ts';
+import { forecastImages } from './images.ts';
+import { type Job, requireRestorable } from './job.ts';
+import { judgeJob } from './judge-job.ts';
+import { listPlaces } from './places.ts';
+import { listRequirements } from './requirements.ts';
+import { startedServices } from './services.ts';
+import { announceVariables } from './variables.ts';
+
+/** Never throws, because it must not change a verdict. An error of the planner would stop `restore` too, so it counts as a refusal. */
+export async function forecastRestore(drill: Drill, found: FoundBackup): Promise<RestoreForecast> {
+  try {
+    return await forecastJob(await jobOf(drill.name, requireRestorable(drill.name, readOf(drill)), found));
+  } catch (error) {
+    const refusal = { subject: 'restore plan', detail: reasonOf(error), fix: hintOf(error) };
+    return { refusals: [refusal], requirements: [], gaps: [], warnings: [] };
+  }
+}
+
+async function forecastJob(job: Job): Promise<RestoreForecast> {
+  const services = startedServices(job);
+  const [rows, images, gaps, variables] = await Promise.all([
+    judgeJob(job, listPlaces(job)),
+    forecastImages(job, services),
+    findGaps(job),
+    announceVariables(job),
+  ]);
+  const inOwnWords = ownWordsOf(job.stacks);
+  const record = ({ subject, detail, fix }: ForecastRow): ForecastRow => ({
+    subject: inOwnWords(subject),
+    detail,
+    ...(fix !== undefined && { fix }),
+  });
+  return {
+    refusals: [...rows, ...images.rows].filter(({ state }) => state === 'stop').map(record),
+    requirements: [...listRequirements(job, services), ...requiredOfEngine(job, images.pulled)].map(record),
+    gaps: gaps.map(({ name, reason, fix, isDeclared }) => ({
+      subject: name,
+      detail: reason,
+      fix,
+      isDeclared,
+    })),
+    warnings: variables.map(record),
+  };
+}
+
+const requiredOfEngine = (job: Job, pulled: readonly string[]): ForecastRow[] =>
+  [
+    ...(areProjects(job) || namedIn(job.drill) ? [] : ['must be a swarm manager']),
+    ...(job.stacks.some(({ backedUp }) => backedUp)
+      ? ['must be on the machine that runs the command, because the compose files come from the backup']
+      : []),
+    ...(pulled.length > 0 ? [`must be able to pull ${pulled.join(', ')}`] : []),
+  ].map((detail) => ({ subject: 'engine', detail }));
+
+/** Like `findJob`, for a backup that was already found: a second search would run `fetch` again. */
+async function jobOf(name: string, read: ReadDrill, found: FoundBackup): Promise<Job> {
+  const { files, directories } = await findMachineNeeds(read.drill, read.base, read.stacks);
+  const ofStacks = read.stacks.flatMap((stack) => [
+    ...stack.files,
+    ...stack.envFiles,
+    ...[...stack.secrets, ...stack.configs].flatMap(({ file }) => file ?? []),
+  ]);
+  const needed = [
+    read.file,
+    ...ofStacks,
+    ...files,
+    ...directories,
+    ...found.ofProject.map(({ path }) => path),
+  ];
+  return { ...read, name, found, needed, setsAside: false };
+}

@@ -1,0 +1,126 @@
+// `validate` runs the restore's planner: refusals, requirements for the new machine, and data that would not be restored.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { RestoreForecast } from '../../src/model/restore-forecast.ts';
+import { postgres, type Project, writeProject } from '../compose/support/projects.ts';
+import { dumpOfShop } from '../own-backup/support/dump.ts';
+import { Shop } from '../own-backup/support/shop.ts';
+import {
+  EXTERNAL_SECRET,
+  galleryWith,
+  idle,
+  MACHINE_BOUND,
+  withPassword,
+  withRadio,
+} from '../restore/support/forecast-projects.ts';
+import { MAIN } from '../support/program.ts';
+
+const KEYS = { 'radio/.keys': 'keys' };
+const PROJECTS = {
+  bound: MACHINE_BOUND,
+  secret: EXTERNAL_SECRET,
+  conflict: withPassword('PW: tulip-of-production\n'),
+  same: withPassword('PW="tulip-$$of-the-lab" # as Compose quotes it\nUNUSED=other\n'),
+  'left-out': withRadio(KEYS),
+  elsewhere: withRadio({ 'host/volumes/elsewhere_radio/_data/keys': 'keys' }),
+  'no-data': withRadio({}),
+  restored: withRadio(KEYS, { radio: { files: '/radio' } }),
+  declared: withRadio(
+    { 'var/lib/docker/volumes/declared_radio/_data/keys': 'keys' },
+    { radio: { empty: 'paired again' } },
+  ),
+  'no-entry': galleryWith({
+    services: { app: { ...idle, volumes: ['notes:/notes'] } },
+    volumes: { notes: null },
+  }),
+  dump: galleryWith({
+    services: { db: postgres },
+    volumes: { db: null },
+    backup: { 'shop.sql': dumpOfShop() },
+    drill: { 'leave-out': { db: 'too large' } },
+  }),
+  stack: galleryWith({
+    services: { app: { ...idle, logging: { driver: 'journald' } } },
+    volumes: { media: { name: 'media-{{.Task.ID}}' } },
+    drill: {
+      stack: { shop: '../stack/compose.yml' },
+      from: { directory: '../srv/stack', fetch: 'touch fetched' },
+    },
+  }),
+} satisfies Record<string, Project>;
+
+describe('validate', () => {
+  let shop: Shop;
+  let results: readonly { name: string; restoreForecast: RestoreForecast }[];
+  const validate = (...args: string[]) =>
+    execa(process.execPath, [MAIN, 'validate', '--offline', ...args], { cwd: shop.path, reject: false });
+  const rowsOf = (name: keyof typeof PROJECTS, list: keyof RestoreForecast) =>
+    results.find((one) => one.name === name)?.restoreForecast[list];
+  const linesOf = (...which: Parameters<typeof rowsOf>) =>
+    rowsOf(...which)?.map(({ subject, detail }) => `${subject}: ${detail}`);
+
+  beforeAll(async () => {
+    shop = await Shop.open();
+    for (const [name, project] of Object.entries(PROJECTS)) await writeProject(shop, name, project);
+    results = JSON.parse((await validate('--json')).stdout) as typeof results;
+  });
+  afterAll(() => shop[Symbol.asyncDispose]());
+
+  test('lists what the lab adapts as requirements', () => {
+    expect(linesOf('bound', 'requirements')).toEqual([
+      'network lan: needs the subnet 10.88.0.0/24 to be free',
+      'network lan: needs the network driver macvlan',
+      'network lan: needs the network interface enp9s0',
+      'volume cloud: needs the volume driver rclone',
+      'service bound: needs the address 10.77.5.10 in the external network proxy',
+      'service bound: needs the log driver loki',
+      'service bound: needs access to its loki log server',
+      'service bound: needs the container runtime kata',
+      'service bound: needs the device /dev/radio-stick',
+      'service bound: needs at least 512 CPUs',
+      'service bound: needs the host address 192.0.2.7',
+      'engine: must be able to pull python:3.13-slim',
+    ]);
+    expect(linesOf('stack', 'requirements')).toContain('service app: needs the log driver journald');
+    expect(linesOf('left-out', 'requirements')?.join()).not.toContain('device');
+  });
+
+  test('refuses a variable only if the services get it and .env has another value', () => {
+    expect(linesOf('conflict', 'refusals')).toEqual([expect.stringContaining('would override PW with')]);
+    expect(linesOf('same', 'refusals')).toEqual([]);
+    expect(linesOf('same', 'warnings')).toEqual([expect.stringContaining('get PW from')]);
+  });
+
+  test('prints no value of a variable, secret or driver option', () => {
+    expect(JSON.stringify(results)).not.toContain('tulip');
+  });
+
+  test.each([
+    ['left-out', 'radio', false, 'radio: { files: /radio }'],
+    ['elsewhere', 'radio', false, '/host/volumes/elsewhere_radio/_data'],
+    ['declared', 'radio', true, '/var/lib/docker/volumes/declared_radio/_data'],
+    ['no-entry', 'notes', false, 'notes: { files:'],
+    ['dump', 'db', false, 'remove db from `leave-out`'],
+  ] as const)('%s: names %s as not restored, with the remedy', (name, subject, isDeclared, fix) => {
+    expect(rowsOf(name, 'gaps')).toMatchObject([{ subject, isDeclared, fix: expect.stringContaining(fix) }]);
+  });
+
+  test.each(['no-data', 'restored', 'bound'] as const)('%s: finds no gap', (name) => {
+    expect(rowsOf(name, 'gaps')).toEqual([]);
+  });
+
+  test('refuses a per-task volume without fetching the backup', async () => {
+    expect(rowsOf('stack', 'refusals')).toMatchObject([{ subject: 'volume media' }]);
+    await expect(readFile(join(shop.path, 'drills/fetched'))).rejects.toThrow('ENOENT');
+  });
+
+  test('prints a refusal with its remedy, and keeps its exit code', async () => {
+    const { stdout, exitCode } = await validate('secret');
+    expect(stdout).toMatch(
+      /would refuse to start:\n +secret key: is external.*\n +what to do: Give it a `file:`/,
+    );
+    expect(exitCode).toBe(0);
+  });
+});
