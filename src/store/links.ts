@@ -5,6 +5,10 @@ import type { RecoveryPoint } from './store.ts';
 export const ONLY_A_LINK = 'is a symbolic link, and the backup has only the link, not what it leads to';
 export const BACK_UP_TARGET =
   'Let the job back up the path that `realpath` prints for it in production, and name that path in the drill.';
+export const NAME_LOCAL_TARGET = `${BACK_UP_TARGET} If the symlink points to another backup directory, name that directory in \`from\`.`;
+
+export const remedyForLink = (point: RecoveryPoint): string =>
+  point.localPath ? NAME_LOCAL_TARGET : BACK_UP_TARGET;
 
 /** Returns the link that the path of the pattern goes through; undefined if there is none. */
 export async function findLinkAbove(point: RecoveryPoint, pattern: string): Promise<string | undefined> {
@@ -13,7 +17,7 @@ export async function findLinkAbove(point: RecoveryPoint, pattern: string): Prom
   const folders = partsOf(pattern).map((_, index, all) => pathOf(all.slice(0, index)));
   const above = parts.map((_, index) => pathOf(parts.slice(0, index + 1)));
   const listed = [...(await point.list(folders))];
-  // A directory follows its links, such as `latest`.
+  // A directory follows the symlinks that stay inside it, such as `latest`.
   const leadsNowhere = (link: string): boolean => !listed.some(({ path }) => path.startsWith(`${link}/`));
   return listed.find(({ path, type }) => type === 'symlink' && above.includes(path) && leadsNowhere(path))
     ?.path;

@@ -12,7 +12,7 @@ import { datePoints, missing, newestIn } from './match.ts';
 import { noBackupIn } from './unreadable.ts';
 import { findUnchanged } from './renewed.ts';
 import type { RecoveryPoint, Sought, Store, StoredItem } from './store.ts';
-import { BACK_UP_TARGET, findLinkAbove, ONLY_A_LINK } from './links.ts';
+import { findLinkAbove, ONLY_A_LINK, remedyForLink } from './links.ts';
 import type { LiveFile } from './age.ts';
 
 export interface PickOptions {
@@ -80,7 +80,8 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
     });
   if (!first) {
     const link = await findLinkAbove(of[0], outer);
-    if (link !== undefined) throw missing(`no ${pattern} in ${name}: ${link} ${ONLY_A_LINK}`, BACK_UP_TARGET);
+    if (link !== undefined)
+      throw missing(`no ${pattern} in ${name}: ${link} ${ONLY_A_LINK}`, remedyForLink(of[0]));
     const newest = of[0].takenAt ? `the newest, ${describePoint(of[0])},` : 'it';
     const has = `${newest} has ${await nearestIn(of[0], pattern, now)}`;
     throw missing(`no ${pattern}${host === undefined ? '' : ` of host ${host}`} in ${name}; ${has}`);
@@ -103,7 +104,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const { type, bytes } = match.file;
   const path = pathOf(match);
   const place = match.point.takenAt ? `${describePoint(match.point)} (${name})` : name;
-  if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, BACK_UP_TARGET);
+  if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, remedyForLink(match.point));
   if (type !== 'file' && type !== 'directory')
     throw missing(`${path}: neither a file nor a directory in ${place}`);
   if (type === 'file' ? bytes === 0 : iterate(item.entries).every((entry) => entry.type === 'directory'))

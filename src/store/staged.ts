@@ -4,12 +4,14 @@ import { lstat, mkdir, readdir, readlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type Pack, pack } from 'tar-stream';
+import { extract, type Pack, pack } from 'tar-stream';
 import { cacheDirectory } from '../support/cache-directory.mjs';
+import { finding } from '../support/errors.ts';
 import { createPrivateFolder } from '../support/private-folder.ts';
 import { runProgram } from '../support/program/command.ts';
 import { pathIn } from './entries.ts';
-import type { StoredFile } from './store.ts';
+import { requireInside } from './escaping-link.ts';
+import type { StoredFile, StoredItem } from './store.ts';
 
 export const STAGED_LACKS =
   'ACLs, extended attributes and hard links are not restored: the files went through a folder of this machine';
@@ -31,6 +33,7 @@ export async function tarOfStaged(
   try {
     await restore(folder.path);
     await runProgram('chmod', ['-R', 'u+rwX', folder.path]);
+    await requireInside(folder.path, join(folder.path, root), 'the backup');
   } catch (error) {
     await folder[Symbol.asyncDispose]();
     throw error;
@@ -44,6 +47,28 @@ export async function tarOfStaged(
     (error: unknown) => tar.destroy(error as Error),
   );
   return stream;
+}
+
+/**
+ * Returns the target of a symlink. Not every tool lists targets, so this restores that one entry.
+ * @param path relative to the directory @throws DrillError a finding if it can't be restored alone
+ */
+export async function readStoredLink(directory: StoredItem, path: string): Promise<string> {
+  const part = directory.inParts?.take(new Set([path]));
+  let target: string | null | undefined;
+  if (part) {
+    const name = posix.join((await part.packed()).root, path);
+    const entries = extract().on('entry', (header, content, next) => {
+      if (header.name === name) target = header.linkname;
+      content.on('end', next).resume();
+    });
+    await pipeline(await part.open(), entries);
+  }
+  if (target) return target;
+  throw finding(`${posix.join(directory.path, path)} in ${directory.pointName}: cannot read this symlink`, {
+    code: 'not-in-store',
+    hint: 'Let the backup job name only paths that pass through no symlink.',
+  });
 }
 
 /** @param file as bytes: not each name is UTF-8 */

@@ -75,7 +75,7 @@ export interface RecoveryPoint {
   /** Streams the bytes of a file, or a tar that has the directory. Fails with the tool's own reason. Nothing is staged in memory or on disk. */
   open(file: StoredFile): Promise<Readable>;
   /** Returns where this machine has the file as it is. */
-  localPath?(file: StoredFile): string;
+  localPath?(file: StoredFile): Promise<string>;
   /** What the tar of `open` never has, if `restoreTo` brings more. */
   readonly tarLacks?: string;
   /** Says so if that tar has no pipes and devices. */

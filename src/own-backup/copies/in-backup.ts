@@ -70,9 +70,9 @@ export async function* findCandidates(
   }
 }
 
-/** A directory of backups may have a link to the project, or the project itself. */
+/** A directory of backups may contain the project itself. */
 async function isItself({ path }: NeededFile, point: RecoveryPoint, found: StoredFile): Promise<boolean> {
-  const here = point.localPath?.(found);
+  const here = await point.localPath?.(found);
   return here !== undefined && (await realpath(here)) === (await realpath(path));
 }
 

@@ -9,12 +9,24 @@ import { runProgram } from '../../support/program/command.ts';
 const FOLDER = '.swarm-drill-unpacked';
 const KEEP = '--same-permissions --numeric-owner --acls --xattrs';
 
+/** A symlink on the way to the wanted directory, or in place of the temporary tar, would lead to files of this machine. */
+const REFUSE_LINKS = `
+refuse() { echo "$*" >&2; exit 1; }
+path=./$2
+while [ "$path" != . ]; do
+  [ ! -L "$1/${FOLDER}/$path" ] || refuse "\${path#.} is a symbolic link in the backup: name the directory that it points to"
+  path=\${path%/*}
+done
+path=$1/${FOLDER}/$2/${FOLDER}.tar
+[ ! -L "$path" ] && [ ! -e "$path" ] || refuse "${FOLDER}.tar is a reserved name: exclude it from the backup"`;
+
 /**
  * $1 is the volume, $2 the path of the wanted directory below the folder. Its owner, mode, attributes and time become those of the volume, which
  * changes last: the time of a directory is that of its last change.
  */
 const NOTE_TOP = `
 cd "$1/${FOLDER}/$2"
+rm -f "$1/${FOLDER}.tar"
 tar --create --file="$1/${FOLDER}.tar" --format=posix --no-recursion ${KEEP} .`;
 const TAKE_TOP = `
 cd "$1"
@@ -39,8 +51,9 @@ volume=$1 root=$2 owner=$3 mode=$4 time=$5
 shift 5
 ${ENTER}
 tar --extract --file=- ${KEEP} -- "$@"
-if [ "$mode" ]; then chown "$owner" "./$root"; chmod "$mode" "./$root"; touch --date="$time" "./$root"; fi
-set -- "$volume" "$root"`;
+set -- "$volume" "$root"
+${REFUSE_LINKS}
+if [ "$mode" ]; then chown "$owner" "./$root"; chmod "$mode" "./$root"; touch --date="$time" "./$root"; fi`;
 
 /** Returns the command that fills a volume from the tar in its standard input. */
 export const unpackCommand = (volume: string, { root, members, self }: Packed): string[] => [
@@ -68,7 +81,7 @@ export const toolCommand = (volume: string, { root }: Packed, tool: readonly str
   '-eo',
   'pipefail',
   '-c',
-  RUN_TOOL + NOTE_TOP + MOVE_UP + TAKE_TOP,
+  RUN_TOOL + REFUSE_LINKS + NOTE_TOP + MOVE_UP + TAKE_TOP,
   'bash',
   volume,
   root,
@@ -88,7 +101,7 @@ export async function fillDirectory(
   try {
     await runProgram('sh', ['-ec', `volume=$1${ENTER}`, 'sh', directory]);
     await unpack(folder);
-    await runProgram('sh', ['-ec', NOTE_TOP, 'sh', directory, root]);
+    await runProgram('sh', ['-ec', REFUSE_LINKS + NOTE_TOP, 'sh', directory, root]);
     await moveEntries(join(folder, root), directory);
     await runProgram('sh', ['-ec', TAKE_TOP, 'sh', directory]);
   } finally {

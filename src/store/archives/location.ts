@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { openDirectory } from '../directory/directory.ts';
+import { requireInside } from '../escaping-link.ts';
 import { findRemote, ONCE } from '../rclone.ts';
 import { askTool, readFromTool, resolvePath, type ToolEnvironment } from '../tool.ts';
 
@@ -41,6 +42,6 @@ async function localDirectory(directory: string): Promise<ArchiveLocation> {
       const files = [...((await point?.list(['/'])) ?? [])].filter(({ type }) => type === 'file');
       return files.map(({ path, changedAt }) => ({ name: posix.basename(path), changedAt }));
     },
-    open: async (file) => createReadStream(join(directory, file)),
+    open: async (file) => createReadStream(await requireInside(directory, join(directory, file), name)),
   };
 }

@@ -38,7 +38,8 @@ export async function listTar(tar: Readable): Promise<StoredFile[]> {
     const copy = (copies.get(name) ?? 0) + 1;
     copies.set(name, copy);
     const other = link === undefined ? undefined : files.get(pathOf(unquote(link)));
-    const kind = readMode(mode);
+    // A hard link to a symlink is a symlink, too.
+    const kind = { ...readMode(mode), ...(other?.type === 'symlink' && { type: other.type }) };
     files.set(pathOf(name), {
       path: Buffer.from(pathOf(name), 'latin1').toString(),
       uid: Number(uid),

@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { usage } from '../../support/errors.ts';
 import { streamProgram } from '../../support/program/command.ts';
 import { systemReason } from '../../support/system-error.ts';
+import { findEscapingLink, requireInside } from '../escaping-link.ts';
 import { FileList } from '../file-list.ts';
 import { gnuTar, AS_THEY_WERE, listOfNames, onlyListed } from '../gnu-tar.ts';
 import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
@@ -47,15 +48,20 @@ export async function openDirectory(
   const root = resolvePath(base, directory);
   const inside = (path: string): string =>
     join(root, `${path}/`.startsWith(`${root}/`) ? path.slice(root.length) : path);
+  const localPath = ({ path }: StoredFile): Promise<string> => requireInside(root, inside(path), name);
   const tool: Omit<Tool, 'program'> = { install: 'Install GNU tar.', store: name, env: {}, cwd: root };
-  const packFrom = (path: string, ...what: string[]): Readable =>
+  const packFrom = (local: string, ...what: string[]): Readable =>
     readFromTool({ ...tool, program: gnuTar() }, [
       '--create',
       '--format=posix',
       ...AS_THEY_WERE,
-      `--directory=${inside(path)}`,
+      `--directory=${local}`,
       ...what,
     ]);
+  const listBelow = async (path: string): Promise<FileList> =>
+    (await findEscapingLink(root, inside(path))) === undefined
+      ? contents(Buffer.from(inside(path)), path, { recursive: true })
+      : new FileList();
   /** The last listing: its age is asked for first, then what is in it. */
   let last: { readonly path: string; readonly files: Promise<FileList> } | undefined;
   const point: RecoveryPoint = {
@@ -67,7 +73,10 @@ export async function openDirectory(
     async list(paths) {
       const lists = await Promise.all(
         paths.map(async (path) => {
-          const self = await look(Buffer.from(inside(path)), path, stat);
+          // As in a snapshot, an escaping symlink is listed as a symlink, with nothing behind it.
+          const link = await findEscapingLink(root, inside(path));
+          if (link !== undefined && join(root, link) !== inside(path)) return [];
+          const self = await look(Buffer.from(inside(path)), path, link === undefined ? stat : lstat);
           if (self?.type !== 'directory') return self ? [self] : [];
           return [self, ...(await contents(Buffer.from(inside(path)), path))];
         }),
@@ -75,17 +84,17 @@ export async function openDirectory(
       return lists.flat();
     },
     listAll(path) {
-      if (last?.path !== path)
-        last = { path, files: contents(Buffer.from(inside(path)), path, { recursive: true }) };
+      if (last?.path !== path) last = { path, files: listBelow(path) };
       return last.files;
     },
-    async open({ path, type }) {
-      if (type !== 'directory') return createReadStream(inside(path));
-      return packFrom(path, '.');
+    async open(file) {
+      const local = await localPath(file);
+      return file.type === 'directory' ? packFrom(local, '.') : createReadStream(local);
     },
-    localPath: ({ path }) => inside(path),
-    restorePart({ directory, files }, folder) {
-      const start = Buffer.byteLength(join(inside(directory.path), '/'));
+    localPath,
+    async restorePart({ directory, files }, folder) {
+      const local = await localPath(directory);
+      const start = Buffer.byteLength(join(local, '/'));
       const names = files.map(
         ({ path, name = Buffer.from(inside(path)).toString('latin1') }) => `./${name.slice(start)}`,
       );
@@ -98,7 +107,7 @@ export async function openDirectory(
           `--directory=${folder}`,
         ];
         return finished(
-          streamProgram(gnuTar(), unpack, { input: packFrom(directory.path, ...onlyListed(list)) }).resume(),
+          streamProgram(gnuTar(), unpack, { input: packFrom(local, ...onlyListed(list)) }).resume(),
         );
       });
     },
