@@ -14,7 +14,7 @@ import { type FindOptions, findStored, storesOf } from './locate/find-stored.ts'
 import { findUnused } from './locate/unused.ts';
 import { findCopies } from './copies/find-copies.ts';
 import { listNeededFiles } from './copies/needed-files.ts';
-import { requireNoLinks } from './backed-up/allowed.ts';
+import { requireContainedLinks } from './locate/restored-links.ts';
 
 /** Returns how to look into the stores of the drill, which by default are opened anew. */
 export const findOptionsOf = ({ base, drill }: ReadDrill, open = storesOf(base)): FindOptions => ({
@@ -46,7 +46,7 @@ export async function findBackup(
     findStored(targets, { ...options, parts }),
     findSwarmFile(drill, options),
   ]);
-  requireNoLinks(read.stacks, stored);
+  await requireContainedLinks(read.stacks, stored);
   const externals = await readExternals(read, restorer, swarm);
   // Before the clock of the recovery starts.
   await requireHeaders(drill.expect, read.base);

@@ -201,6 +201,13 @@ describe('compose files in the backup', needs('root'), () => {
       expect(await outcome(withWeb({ env_file: 'out/private.env' }))).toMatch(/lacks it/);
     });
 
+    test('a symlink that the drill names in `env`', async () => {
+      await symlink(join(home, 'private.env'), join(home, 'bk/opt/shop/stack.env'));
+      const said = await outcome(withWeb({ image: '${LEAK}' }), { env: 'backup:/opt/shop/stack.env' });
+      expect(said).toMatch(/stack\.env in .* is a symbolic link/);
+      expect(said).not.toContain(OF_THIS_MACHINE);
+    });
+
     test('a path that the backup and this machine both have', async () => {
       await write({ [`bk${home}/private.env`]: 'LEAK=of-the-backup' });
       const files = withWeb({ env_file: `${home}/private.env` });
@@ -253,6 +260,8 @@ describe('compose files in the backup', needs('root'), () => {
       'compose.yml': { services: { web: { ...web, volumes: [...web.volumes, './data/out/etc:/e'] } } },
     };
     const plan = (await load(files)).plan as unknown as BackupPlan;
-    await expect(plan.find({ at: undefined })).rejects.toThrow(/has a link there: out/);
+    await expect(plan.find({ at: undefined })).rejects.toThrow(
+      'the symlink /opt/shop/data/out of the backup',
+    );
   });
 });

@@ -90,7 +90,15 @@ def read(database):
     return {"tables": tables, "definitions": definitions}
 
 
+def remove_temporary_files():
+    for name in [part, part + "-journal", part + "-wal", part + "-shm"]:
+        if os.path.lexists(name):
+            os.remove(name)
+
+
 try:
+    # The backup may have restored symlinks with these names.
+    remove_temporary_files()
     if kind == "sqlite":
         with open(part + "-wal", "wb") as file:
             file.write(sys.stdin.buffer.read(log))
@@ -109,13 +117,11 @@ try:
     os.replace(part, path)
     # All of it is in the file: the log of another one, as a copy of the volume has it, would be applied again.
     for name in [path + "-wal", path + "-shm", path + "-journal"]:
-        if os.path.exists(name):
+        if os.path.lexists(name):
             os.remove(name)
     print(json.dumps(contents))
 except (sqlite3.Error, UnicodeError) as error:
     print(reason(error), file=sys.stderr)
     sys.exit(REFUSED)
 finally:
-    for name in [part, part + "-journal", part + "-wal", part + "-shm"]:
-        if os.path.exists(name):
-            os.remove(name)
+    remove_temporary_files()
