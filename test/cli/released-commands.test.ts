@@ -50,7 +50,7 @@ function broken(old: CommandShape, today: CommandShape | undefined): string[] {
   ];
 }
 
-describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4'])('since %s', (commit) => {
+describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642'])('since %s', (commit) => {
   test('every command takes what it took', async () => {
     const before = await commandsOf(commit);
     const all = Object.entries(before).map(([words, old]) => [words, broken(old, now[words])]);

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readPlan } from '../../src/evidence/format/plan.ts';
 import { findCompose } from '../../src/lab/compose-program.ts';
+import { findWithoutDrill } from '../../src/own-backup/backed-up/without-drill.ts';
 import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
 import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
 import { scopeOf } from '../../src/own-backup/scope.ts';
@@ -88,6 +89,29 @@ test(
     expect(plan.scope?.stores).toBe((await readPlan(photos.path('reports/latest')))?.drills[0]?.stores);
   },
 );
+
+test(
+  'the drill of ad511642 finds its compose file and its data in the backup',
+  needs({ 'Docker Compose': (await findCompose().catch(() => undefined)) !== undefined }),
+  async () => {
+    await using shop = await openReleasedProject('ad511642');
+    const { plan } = await loadDrillFile(shop.path('drills/shop.drill.yml'));
+    const needs = (await plan.check?.()) ?? [];
+    expect(needs.filter(({ state }) => state === 'missing')).toEqual([]);
+    expect(needs.map(({ subject }) => subject)).toEqual(
+      expect.arrayContaining(['project shop', 'restore.db']),
+    );
+  },
+);
+
+test('without-drill.yml of ad511642 still exempts its project', async () => {
+  await using shop = await openReleasedProject('ad511642');
+  const drill = BackupDrill.parse(parse(await readFile(shop.path('drills/shop.drill.yml'), 'utf8')));
+  const find = () => findWithoutDrill([{ name: 'shop', drill }], shop.path('drills'));
+  expect(await find()).toEqual([]);
+  await shop.damage('drills/without-drill.yml', 'whoami', 'another');
+  expect(await find()).toEqual(['/opt/stacks/whoami/compose.yaml']);
+});
 
 test('the store of a drill has the digest that 3110a09c gave it, so that an upgrade names no other one', async () => {
   await using shop = await openReleasedProject('3110a09c');

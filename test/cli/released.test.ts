@@ -59,6 +59,13 @@ const RELEASES = [
       { directory: '2026-12-26T16-33-43Z', verdict: 'recovered' },
     ],
   },
+  {
+    commit: 'ad511642',
+    drill: 'shop',
+    run: '2026-12-29T20-14-12Z',
+    then: '2026-12-29T21:00:00Z',
+    runs: [{ directory: '2026-12-29T20-14-12Z', verdict: 'recovered' }],
+  },
 ] as const;
 
 /** The points of `verify` that pass as long as nobody changes what was stored. */
@@ -308,4 +315,22 @@ describe('what 3110a09c stored:', () => {
 test('status says how much of a backup in parts the drills of 1b8b5ce4 have restored', async () => {
   project = await openReleasedProject('1b8b5ce4');
   expect((await project.run('status')).stdout).toContain('photos: library: 52.3 % of 21.0 kB restored');
+});
+
+test('the restore reports of ad511642 count as no runs, and survive the removal of old runs', async () => {
+  project = await openReleasedProject('ad511642');
+  const list = () => readdir(project.path('reports/restores'), { recursive: true });
+  const before = await list();
+  expect(before.filter((file) => file.endsWith('report.json'))).toHaveLength(2);
+  expect(json(await project.run('history', '--json'))).toHaveLength(1);
+  const { exitCode, stderr } = await project.run(
+    'clean',
+    '--old-runs',
+    '--keep',
+    '1d',
+    '--signing-key',
+    'night.pem',
+  );
+  expect(exitCode, stderr).toBe(0);
+  expect(await list()).toEqual(before);
 });

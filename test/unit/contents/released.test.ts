@@ -99,3 +99,9 @@ test('a damaged file with what was accepted is refused', async () => {
   await writeFile(project.path('drills/shop.accepted.json'), '<<<<<<< HEAD\n');
   await expect(readAccepted(project.path('drills/shop.drill.yml'))).rejects.toMatchObject({ blame: 'usage' });
 });
+
+test('contents of ad511642 have the tables of a project whose compose file is in the backup', async () => {
+  await using shop = await openReleasedProject('ad511642');
+  const { db = [] } = await readContents(shop.path('reports/contents/shop.json'));
+  expect(db.map(({ amounts }) => amounts.tables)).toMatchObject([{ orders: 500 }]);
+});

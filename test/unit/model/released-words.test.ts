@@ -30,7 +30,7 @@ test('a reworded check closes the finding of its old name, and one of another su
   expect(less('db')).toMatchObject({ finding: OLD.name });
 });
 
-test.for(['31c85e4', '3849aa63', '3110a09c', '1b8b5ce4'] as const)(
+test.for(['31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642'] as const)(
   'each check that %s made of a stored backup has a kind, and keeps its name in the ledger',
   async (commit) => {
     await using project = await openReleasedProject(commit);
@@ -40,6 +40,8 @@ test.for(['31c85e4', '3849aa63', '3110a09c', '1b8b5ce4'] as const)(
       .flatMap((events) => selectEvents(events, 'check').map(({ check }) => check));
     expect(checks.length).toBeGreaterThan(10);
     expect(checks.filter((check) => !identifyCheck(check).kind).map(({ name }) => name)).toEqual([]);
-    expect(checks.map(nameInLedger)).toEqual(checks.map(({ name }) => name));
+    // ad511642 shows a bind mount by its relative path, and identifies it by its full path.
+    const names = checks.map(({ name }) => name.replace(/^\.\/media:/, '/opt/stacks/shop/media:'));
+    expect(checks.map(nameInLedger)).toEqual(names);
   },
 );
