@@ -18,11 +18,17 @@ import {
 import { MAIN } from '../support/program.ts';
 
 const KEYS = { 'radio/.keys': 'keys' };
+const CONFLICT = withPassword('PW: tulip-of-production\n');
 const PROJECTS = {
   bound: MACHINE_BOUND,
   secret: EXTERNAL_SECRET,
-  conflict: withPassword('PW: tulip-of-production\n'),
+  conflict: CONFLICT,
   same: withPassword('PW="tulip-$$of-the-lab" # as Compose quotes it\nUNUSED=other\n'),
+  'backed-up': {
+    files: {},
+    backup: { ...CONFLICT.files, ...CONFLICT.backup },
+    drill: { ...CONFLICT.drill, compose: 'backup:/compose.yml', copies: undefined },
+  },
   'left-out': withRadio(KEYS),
   elsewhere: withRadio({ 'host/volumes/elsewhere_radio/_data/keys': 'keys' }),
   'no-data': withRadio({}),
@@ -88,7 +94,8 @@ describe('validate', () => {
   });
 
   test('refuses a variable only if the services get it and .env has another value', () => {
-    expect(linesOf('conflict', 'refusals')).toEqual([expect.stringContaining('would override PW with')]);
+    for (const name of ['conflict', 'backed-up'] as const)
+      expect(linesOf(name, 'refusals')).toEqual([expect.stringContaining('would override PW with')]);
     expect(linesOf('same', 'refusals')).toEqual([]);
     expect(linesOf('same', 'warnings')).toEqual([expect.stringContaining('get PW from')]);
   });
