@@ -1,5 +1,6 @@
 // What psql reports of a script: which errors mean nothing, and what of the others can be shown. They quote rows, and passwords of roles.
 import { harmlessOfDatabase } from '../../../support/redaction/database.ts';
+import { noteGaps } from '../../../support/redaction/left-out.ts';
 
 const LINE = /^psql:(?:<stdin>:\d+:)? (ERROR|FATAL|PANIC|error|STATEMENT): +(?:([0-9A-Z]{5}): )?(.*)$/;
 
@@ -86,5 +87,7 @@ export function withoutRows(state: string, text: string): string {
   if (/^(?:22021|22P05)/.test(state))
     return harmlessOfDatabase(text.replace(/(?: with byte sequence|:) 0x[0-9a-f x]+/, ''));
   // Only the first line of an error is here, and a value may go on in the next one.
-  return harmlessOfDatabase(/^(?:22|42601)/.test(state) ? text.replace(/".*(?:"|$)/s, '"…"') : text);
+  const shown = harmlessOfDatabase(/^(?:22|42601)/.test(state) ? text.replace(/".*(?:"|$)/s, '"…"') : text);
+  noteGaps(text, shown);
+  return shown;
 }
