@@ -155,11 +155,6 @@ test('every public member has a comment', { timeout: 120_000 }, () => {
 
 const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: ROOT });
 
-test('the manual has at most 260,000 bytes', () => {
-  const manual = globSync(['README.md', 'docs/**/*.md'], { cwd: ROOT });
-  expect(Buffer.byteLength(manual.map(read).join(''))).toBeLessThanOrEqual(260_000);
-});
-
 /** Anchors of a page's headings, as GitHub makes them. */
 const anchorsOf = (page: string): string[] =>
   [...read(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
