@@ -30,11 +30,18 @@ export const readExternals = (
   swarm: SwarmFile | undefined,
 ): Promise<ReadValue[]> => readExternalValues(restorer.needingValues(swarm), { ...drill, base });
 
-/** @param context as `BackupPlan.find` gets it @throws DrillError also if the drill could not prove anything with what was found */
+interface Wanted {
+  readonly at: string | undefined;
+  readonly reports?: string | undefined;
+  /** Names of the targets to look for. Default: all. */
+  readonly only?: ReadonlySet<string> | undefined;
+}
+
+/** @throws DrillError also if the drill could not prove anything with what was found */
 export async function findBackup(
   read: ReadDrill,
   restorer: Restorer,
-  { at, reports }: { readonly at: string | undefined; readonly reports?: string | undefined },
+  { at, reports, only }: Wanted,
 ): Promise<FoundBackup> {
   const { drill, targets } = read;
   const options = { ...findOptionsOf(read), ...(at !== undefined && { at, rpo: undefined }) };
@@ -43,7 +50,10 @@ export async function findBackup(
     isKept: at === undefined,
   };
   const [stored, swarm] = await Promise.all([
-    findStored(targets, { ...options, parts }),
+    findStored(
+      targets.filter(({ name }) => only?.has(name) ?? true),
+      { ...options, parts },
+    ),
     findSwarmFile(drill, options),
   ]);
   await requireContainedLinks(read.stacks, stored);

@@ -14,13 +14,13 @@ import { isCalledZip } from '../store/archives/zip.ts';
 import { pathsIn } from './drill-file/known-paths.ts';
 import { isInBackup } from './drill-file/in-backup.ts';
 
-/** @param base directory of the drill file */
-export async function findMachineNeeds(
-  drill: BackupDrill,
-  base: string,
-  all: readonly StackFacts[] = [],
-): Promise<MachineNeeds> {
-  const stacks = all.filter(({ backedUp }) => !backedUp);
+/** Returns the files and directories of this machine that the fields of a drill name, committed or not. */
+export async function listLocalPaths(drill: BackupDrill, base: string): Promise<string[]> {
+  const { files, directories } = await findNamed(drill, base, []);
+  return [...files, ...directories];
+}
+
+async function findNamed(drill: BackupDrill, base: string, stacks: readonly StackFacts[]) {
   const sources = sourcesOf(drill);
   const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
   const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
@@ -45,6 +45,17 @@ export async function findMachineNeeds(
   ].filter((name) => name !== undefined);
   const files = [...needs.flatMap((one) => one.files), ...named.map((name) => resolvePath(base, name))];
   const directories = unique(needs.flatMap(({ path }) => path ?? []));
+  return { stores, needs, values, files, directories };
+}
+
+/** @param base directory of the drill file */
+export async function findMachineNeeds(
+  drill: BackupDrill,
+  base: string,
+  all: readonly StackFacts[] = [],
+): Promise<MachineNeeds> {
+  const stacks = all.filter(({ backedUp }) => !backedUp);
+  const { stores, needs, values, files, directories } = await findNamed(drill, base, stacks);
   const configs = stacks.flatMap((stack) => stack.configs.flatMap(({ file }) => file ?? []));
   const placed = Object.values(drill.runbook?.place ?? {}).filter((one) => typeof one === 'string');
   // Mostly committed, so they count only where git can be asked.

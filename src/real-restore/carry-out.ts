@@ -1,4 +1,4 @@
-// Carries out the plan of a restore. The data comes back through `restoreData`, as in each drill.
+// Carries out the plan of a restore. The data is restored by `restoreData`, as in each drill.
 import { ignoreNotFound } from '../lab/engine/errors.ts';
 import type { ImageFact } from '../lab/lab.ts';
 import { areProjects, type Session } from '../own-backup/deploy/session.ts';
@@ -6,56 +6,85 @@ import { helpersOf } from '../own-backup/drill-file/targets.ts';
 import { sessionOn } from '../own-backup/restore-backup.ts';
 import { patientLimit } from '../own-backup/restore/restore-stacks.ts';
 import { orAborted } from '../support/abort.ts';
-import { monotonic } from '../support/clock.ts';
-import { DrillError } from '../support/errors.ts';
+import { monotonic, utcNow } from '../support/clock.ts';
+import { DrillError, reasonOf } from '../support/errors.ts';
 import { currentSignal, step, withSignal } from '../support/trace.ts';
+import { stampOf } from '../swarm-backup/intent-log.ts';
+import { beginAttempt } from './aside/begin-attempt.ts';
+import { unlessNotModified } from './aside/containers.ts';
+import { makeWay } from './aside/make-way.ts';
+import { releaseClaims } from './aside/move-data.ts';
 import { createVolume } from './change/create-places.ts';
 import { dropCopies, fill } from './change/fill.ts';
-import { makeWay } from './change/make-way.ts';
+import { putBackFiles } from './change/project-files.ts';
 import { bringImages } from './deploy/images.ts';
+import { createNetworks } from './deploy/networks.ts';
 import { realProjects } from './deploy/projects.ts';
 import type { RealDeployment } from './deploy/real-deployment.ts';
 import { realStacks } from './deploy/stacks.ts';
 import { Helper } from './machine/helper.ts';
 import { RealSwarm } from './machine/real-swarm.ts';
-import { recordVolume } from './machine/record.ts';
+import { newRecord } from './machine/record.ts';
 import { startAndCheck } from './outcome/checks.ts';
 import { listLeftToDo } from './outcome/left-to-do.ts';
-import { judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
-import { describeAside } from './outcome/way-back.ts';
+import { isFinished, judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { judgePlaces, judgeUse } from './plan/obstacles.ts';
 import { homesOf } from './plan/placement.ts';
 import type { Plan } from './plan/plan.ts';
 import { requireNoStop } from './plan/row.ts';
-import { takeSurvey } from './plan/survey.ts';
-import { putBackFiles } from './change/project-files.ts';
+import { narrow } from './plan/scope.ts';
+import { type SeenMachine, takeSurvey } from './plan/survey.ts';
+import { describeAside, writeRollback } from './rollback/rollback.ts';
 
 const CLEAN_UP_MS = 120_000;
+
+interface Options {
+  /** The directory of all runs. */
+  readonly reports: string;
+  /** Is called before the first change, so that the path is known after a kill. */
+  readonly onRollback: (script: string) => void;
+}
 
 interface Begun {
   /** In the order of the plan's machines. */
   readonly helpers: Helper[];
   /** Set while the only containers are servers with half of their data. */
   loading?: RealDeployment | undefined;
+  rollback?: string | undefined;
 }
 
-/** No program of the restore runs on the machines afterwards. @throws DrillError `refused` and `busy`, before it has touched data */
-export async function carryOut(plan: Plan): Promise<Outcome> {
+/** Until it is disposed of, the machines know the restore as unfinished. */
+export interface CarriedOut extends AsyncDisposable {
+  readonly outcome: Outcome;
+}
+
+/** @throws DrillError `refused` and `busy`, before it has touched data */
+export async function carryOut(plan: Plan, options: Options): Promise<CarriedOut> {
   const begun: Begun = { helpers: [] };
+  const { helpers } = begun;
   const failed = new AbortController();
   const signal = AbortSignal.any([currentSignal(), failed.signal]);
-  try {
-    return await withSignal(signal, () => orAborted(signal, () => runSteps(plan, begun)));
-  } catch (error) {
-    failed.abort(error);
-    if (error instanceof DrillError && ['refused', 'busy'].includes(error.code)) throw error;
-    return stoppedBy(plan, error, await describeAside(plan, begun.helpers));
-  } finally {
-    await withSignal(AbortSignal.timeout(CLEAN_UP_MS), () => cleanUp(plan, begun));
-  }
+  const ended = await withSignal(signal, () => orAborted(signal, () => runSteps(plan, begun, options))).catch(
+    (error: unknown) =>
+      asCleanUp(async () => {
+        failed.abort(error);
+        if (error instanceof DrillError && ['refused', 'busy'].includes(error.code)) {
+          await Promise.allSettled(helpers.map((helper) => helper.stop()));
+          throw error;
+        }
+        await Promise.allSettled([begun.loading?.hold(), ...helpers.map((helper) => helper.stopTools())]);
+        return { ...stoppedBy(plan, error), remarks: describeStillStopped(helpers) };
+      }),
+  );
+  const aside = await asCleanUp(() => describeAside(plan, helpers, begun.rollback));
+  const outcome = { ...ended, rollback: begun.rollback, leftToDo: [...ended.leftToDo, ...aside] };
+  return { outcome, [Symbol.asyncDispose]: () => asCleanUp(() => conclude(helpers, outcome)) };
 }
 
-async function runSteps(agreed: Plan, begun: Begun): Promise<Outcome> {
+const asCleanUp = <T>(work: () => Promise<T>): Promise<T> =>
+  withSignal(AbortSignal.timeout(CLEAN_UP_MS), work);
+
+async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Options): Promise<Outcome> {
   const { job } = agreed;
   const { helpers } = begun;
   const limit = patientLimit(job.drill.rto);
@@ -63,42 +92,71 @@ async function runSteps(agreed: Plan, begun: Begun): Promise<Outcome> {
     step('get the tools', () => bringTools(agreed)),
     ...agreed.machines.map((one) => bringImages(job, one)),
   ]);
-  for (const machine of agreed.placement.machines) helpers.push(await Helper.start(machine));
-  const plan = await lookAgain(agreed);
-  const swarm = new RealSwarm(helpers, images);
-  const { session, deployment } = openSession(plan, swarm);
+  const { reference } = images.find(({ role }) => role === 'tools') as ImageFact;
+  for (const machine of agreed.placement.machines) helpers.push(await Helper.start(machine, reference));
+  const whole = await lookAgain(agreed);
 
   const began = monotonic();
-  const remarks: string[] = [];
-  if (plan.survey.isFilled)
-    for (const [index, helper] of helpers.entries())
-      await helper.write({ ...plan.survey.machines[index]?.record });
-  else {
-    await makeWay(plan, helpers, deployment);
-    await putBackFiles(plan);
-    begun.loading = deployment;
-    remarks.push(...(await fill(plan, { ...session, swarm }, helpers[0] as Helper, limit)));
-    currentSignal().throwIfAborted();
-    begun.loading = undefined;
-  }
+  const id = stampOf(utcNow());
+  const seenOn = (index: number): SeenMachine => whole.survey.machines[index] as SeenMachine;
+  await Promise.all(helpers.map((helper, index) => beginAttempt(whole, helper, seenOn(index), id)));
+  begun.rollback = await writeRollback(whole, helpers, reports);
+  if (begun.rollback !== undefined) onRollback(begun.rollback);
+
+  const ran = helpers.flatMap(ranBefore).map(({ service }) => service);
+  const plan = { ...whole, job: narrow(job, whole.survey.scope, new Set(ran)) };
+  const swarm = new RealSwarm(helpers, images);
+  const { session, deployment } = openSession(whole, plan, swarm);
+  const complete = await makeWay(whole, helpers, deployment);
+  await putBackFiles(plan);
+  await createNetworks(plan);
+  begun.loading = deployment;
+  const destinations = helpers.map((helper, index) => ({
+    helper,
+    seen: seenOn(index),
+    complete: complete[index] ?? [],
+  }));
+  const { entries, differences } = await fill(plan, { ...session, swarm }, destinations, limit);
+  currentSignal().throwIfAborted();
+  begun.loading = undefined;
   for (const helper of helpers) await helper.write({ stage: 'starting' });
   await dropCopies(plan, deployment);
+  const notRestarted = await Promise.all(
+    helpers.map((helper, index) => restartWriters(helper, seenOn(index))),
+  );
 
-  const entries = new Map(
-    Object.entries(helpers[0]?.record.entries ?? {}).map(([name, { entry }]) => [name, entry]),
-  );
-  const checks = await startAndCheck(
-    job,
-    { session, data: { entries, differences: [] }, seconds: monotonic() - began },
-    limit,
-  );
+  const filled = { session, data: { entries, differences: [] }, seconds: monotonic() - began };
+  const checks = await startAndCheck(whole, plan.job, filled, limit);
   await deployment.settle();
+  const verdict = judgeChecks(whole, checks);
   return {
-    plan,
-    ...judgeChecks(checks),
-    remarks,
-    leftToDo: [...(await listLeftToDo(plan)), ...(await describeAside(plan, helpers))],
+    plan: whole,
+    ...verdict,
+    remarks: [...differences, ...notRestarted.flat()],
+    leftToDo: await listLeftToDo(whole, verdict.result, helpers.flatMap(ranBefore)),
   };
+}
+
+const ranBefore = ({ record }: Helper) =>
+  record.attempts.flatMap(({ containers }) => containers.filter(({ ran }) => ran));
+
+function describeStillStopped(helpers: readonly Helper[]): string[] {
+  const names = new Set(
+    helpers.flatMap(ranBefore).flatMap(({ service, name }) => (service === '' ? name : [])),
+  );
+  return names.size === 0
+    ? []
+    : [`stopped for the restore, and possibly still down: ${[...names].join(', ')}`];
+}
+
+/** Starts the containers of other projects that were stopped because they write to a target. @returns a remark for each failure */
+async function restartWriters(helper: Helper, { machine, strangers }: SeenMachine): Promise<string[]> {
+  const remarks: string[] = [];
+  for (const { id, name } of ranBefore(helper).filter(({ id }) => strangers.some(({ Id }) => Id === id)))
+    await ignoreNotFound(machine.engine.containers.start(id))
+      .catch(unlessNotModified)
+      .catch((error: unknown) => remarks.push(`${name} did not start again: ${reasonOf(error)}`));
+  return remarks;
 }
 
 /** The code of a drill calls an image by one name on all nodes, so the others get those of the first machine. */
@@ -128,10 +186,17 @@ async function lookAgain(plan: Plan): Promise<Plan> {
   return { ...plan, survey };
 }
 
-function openSession(plan: Plan, swarm: RealSwarm): { session: Session; deployment: RealDeployment } {
+/** @param plan `whole`, narrowed to what `--only` selects */
+function openSession(
+  whole: Plan,
+  plan: Plan,
+  swarm: RealSwarm,
+): { session: Session; deployment: RealDeployment } {
   const { job, placement } = plan;
   const asInDrill = {
-    ...sessionOn(job, { swarm, found: job.found }),
+    // A new container needs the added volumes of the other targets, too.
+    ...sessionOn(whole.job, { swarm, found: job.found }),
+    leftOut: job.leftOut,
     nodes: { ...job.nodes, homes: homesOf(placement) },
   };
   const deployment = (areProjects(job) ? realProjects : realStacks)(plan, asInDrill);
@@ -139,14 +204,17 @@ function openSession(plan: Plan, swarm: RealSwarm): { session: Session; deployme
 }
 
 /** Never fails: the engine may be what has stopped the restore, and the next one removes what is left. */
-async function cleanUp({ survey }: Plan, { helpers, loading }: Begun): Promise<void> {
-  await loading?.hold().catch(() => undefined);
+async function conclude(helpers: readonly Helper[], outcome: Outcome): Promise<void> {
   await Promise.allSettled(
-    helpers.map(async (helper, index) => {
-      const { machine } = helper;
-      await helper.stop();
-      if (!helper.hasBegun && !survey.machines[index]?.record)
-        await ignoreNotFound(machine.engine.volumes.remove(recordVolume(machine)));
+    helpers.map(async (helper) => {
+      try {
+        helper.machine.images.areNeeded = !isFinished(outcome);
+        if (!isFinished(outcome)) return;
+        await releaseClaims(helper);
+        await helper.write({ ...newRecord(), stage: 'done', filled: helper.record.filled });
+      } finally {
+        await helper.stop();
+      }
     }),
   );
 }

@@ -8,87 +8,129 @@ import { carryOut } from './carry-out.ts';
 import { planState, restoreState, type WithManager } from './change/swarm-state.ts';
 import { findDeployOptions } from './deploy/users-docker.ts';
 import { type Machine, openMachine } from './machine/machine.ts';
-import { recordVolume } from './machine/record.ts';
-import { type Outcome, stoppedBy } from './outcome/outcome.ts';
-import { findJob, requireRestorable } from './plan/job.ts';
+import { requireAlone } from './machine/helper.ts';
+import { findProviders, inDependencyOrder } from './plan/projects.ts';
+import { isFinished, type Outcome, stoppedBy } from './outcome/outcome.ts';
+import { findJob, type Job, type JobOptions, requireRestorable } from './plan/job.ts';
 import { provideNodes } from './plan/missing-nodes.ts';
 import { makePlan, type Plan } from './plan/plan.ts';
 import { note, requireNoStop, type Row } from './plan/row.ts';
 
-export interface RestoreRequest {
-  readonly name: string;
-  /** Undefined if the drill is not one of a stored backup. */
-  readonly drill: ReadDrill | undefined;
+export interface RestoreRequest extends JobOptions {
+  /** By name. Undefined for a drill that is not one of a stored backup. */
+  readonly drills: ReadonlyMap<string, ReadDrill | undefined>;
   readonly engine: string | undefined;
   /** The engines of the other nodes of a swarm. */
   readonly nodes: readonly string[];
-  readonly at: string | undefined;
-  readonly setsAside: boolean;
-  /** The directory of all runs. */
-  readonly reports: string;
   readonly withManager: WithManager;
+  /** Runs work whose steps belong to this drill. */
+  readonly follow: <T>(name: string, work: () => Promise<T>) => Promise<T>;
   readonly show: (plan: Plan) => void;
-  /** Returns false if only the plan is wanted. */
-  readonly ask: (plan: Plan) => Promise<boolean>;
-  /** Is awaited before the machines forget the restore: if it is killed now, the next one tells the way back. */
+  /** Returns false if only the plans are wanted. */
+  readonly ask: (plans: readonly Plan[]) => Promise<boolean>;
+  readonly onRollback: (script: string) => void;
+  /** Is awaited before the machines forget the restore: if it is killed now, the next one prints the rollback. */
   readonly tell: (outcome: Outcome) => Promise<void>;
 }
 
+type Opened = InstanceType<typeof AsyncDisposableStack>;
+
+interface Project {
+  readonly job: Job;
+  readonly machines: Plan['placement']['machines'];
+  /** A row for each node that does not answer. */
+  readonly silent: readonly Row[];
+}
+
+interface Planned extends Project {
+  readonly plan: Plan;
+  /** Whether the state of the swarm has to be restored first. */
+  readonly needsState: boolean;
+}
+
 /**
- * 1. Finds the backup as a drill does, looks at the machines, shows the plan, and asks.
- * 2. Restores the state of a swarm, with its services held back, and plans again: only now are its nodes known.
- * 3. Carries the plan out, unless a node is missing.
+ * 1. Finds the backup of each project as a drill does, looks at the machines, shows all plans, and asks.
+ * 2. Restores the projects in dependency order, until one does not finish.
  * @throws DrillError if it has changed nothing
  */
 export async function restoreForReal(request: RestoreRequest): Promise<void> {
-  const { name, reports, withManager, tell } = request;
-  const read = requireRestorable(name, request.drill);
+  const { follow } = request;
+  const drills = inDependencyOrder(
+    [...request.drills].map(([name, drill]) => ({ ...requireRestorable(name, drill), name })),
+  );
+  if (request.nodes.length > 0 && drills.every(areProjects))
+    throw usage('--node: a project runs on one machine', 'Name that with --engine.');
+  // The projects count as unfinished until the end: after a kill, the same command can run again.
   await using opened = new AsyncDisposableStack();
-  const { machines, silent } = await openMachines(request, read, opened);
-  const [first] = machines;
-  const job = await step('look into the store', () => findJob(name, read, request));
-  const file = job.found.swarm;
-  const state = file && (await step('look at the swarm', () => planState(first, file, withManager)));
-  const showPlan = async (ofState?: Row): Promise<Plan> => {
-    const made = await step('look at the machine', () =>
-      makePlan(job, machines, { reports, state: ofState, silent }),
+  const restoredInThisRun: Job['restoredInThisRun'] = new Map();
+  const projects: Planned[] = [];
+  for (const read of drills)
+    await follow(read.name, async () => {
+      const { machines, silent } = await openMachines(request, read, opened);
+      const found = await step('look into the store', () => findJob(read.name, read, request));
+      const providers = await findProviders(
+        machines[0],
+        read.stacks,
+        drills.flatMap(({ stacks }) => stacks),
+      );
+      projects.push(
+        await showPlan(request, { job: { ...found, providers, restoredInThisRun }, machines, silent }),
+      );
+    });
+  requireNoStop(projects.flatMap(rowsOf), 'Nothing was changed.');
+  if (!(await request.ask(projects.map(({ plan }) => plan)))) return;
+
+  for (const [index, project] of projects.entries()) {
+    const [name = '', ...later] = drills.slice(index).map((one) => one.name);
+    const job = { ...project.job, remaining: index === 0 ? undefined : [name, ...later] };
+    const outcome = await follow(name, () =>
+      restoreProject(request, { ...project, job, plan: { ...project.plan, job } }, opened),
     );
-    request.show(made);
-    return made;
-  };
+    const skipped =
+      isFinished(outcome) || later.length === 0 ? [] : [`not restored yet: ${later.join(', ')}`];
+    await request.tell({ ...outcome, remarks: [...outcome.remarks, ...skipped] });
+    if (!isFinished(outcome)) return;
+  }
+}
 
-  let plan = await showPlan(state);
-  const rows = (): Row[] => plan.sections.flatMap((section) => section.rows);
-  requireNoStop(rows(), 'Nothing was changed.');
-  if (!(await request.ask(plan))) return;
-  if (file && state)
-    try {
-      await restoreState(job, first, file, withManager);
-      plan = await showPlan();
-      requireNoStop(rows(), 'The state of the swarm is restored, and its services are held back.');
-      if (plan.placement.homeless.length === 0) await request.ask(plan);
-    } catch (error) {
-      return await tell(stoppedBy(plan, error));
+const rowsOf = ({ plan }: Planned): Row[] => plan.sections.flatMap(({ rows }) => rows);
+
+async function showPlan({ reports, withManager, show }: RestoreRequest, project: Project): Promise<Planned> {
+  const { job, machines, silent } = project;
+  const file = job.only ? undefined : job.found.swarm;
+  const state = file && (await step('look at the swarm', () => planState(machines[0], file, withManager)));
+  const plan = await step('look at the machine', () => makePlan(job, machines, { reports, state, silent }));
+  for (const { machine, record } of plan.survey.machines) machine.images.areNeeded = record !== undefined;
+  show(plan);
+  return { ...project, plan, needsState: state !== undefined };
+}
+
+/** Restores the state of a swarm first, with its services held back, and plans again: only then are its nodes known. */
+async function restoreProject(request: RestoreRequest, agreed: Planned, opened: Opened): Promise<Outcome> {
+  const { job, machines, needsState } = agreed;
+  let { plan } = agreed;
+  try {
+    if (needsState && job.found.swarm) {
+      // An earlier project of this command may have restored it.
+      if (!job.remaining || (await planState(machines[0], job.found.swarm, request.withManager)))
+        await restoreState(job, machines[0], job.found.swarm, request.withManager);
+      const planned = await showPlan(request, agreed);
+      ({ plan } = planned);
+      requireNoStop(rowsOf(planned), 'The state of the swarm is restored, and its services are held back.');
+      if (plan.placement.homeless.length === 0) await request.ask([plan]);
     }
-  if (plan.placement.homeless.length > 0) return await tell(waitForNodes(plan));
-
-  const outcome = await carryOut(plan);
-  await tell(outcome);
-  if (outcome.result === 'unfinished') return;
-  for (const machine of plan.placement.machines.toReversed()) {
-    await machine.images.remove();
-    await machine.engine.volumes.remove(recordVolume(machine));
+    if (plan.placement.homeless.length > 0) return waitForNodes(plan);
+    return opened.use(await carryOut(plan, request)).outcome;
+  } catch (error) {
+    // The exit code of a refusal promises that nothing has changed.
+    if (!needsState && !job.remaining) throw error;
+    return stoppedBy(plan, error);
   }
 }
 
 /** A node that does not answer is left for a second run. */
-async function openMachines(
-  { engine, nodes }: RestoreRequest,
-  read: ReadDrill,
-  opened: InstanceType<typeof AsyncDisposableStack>,
-) {
+async function openMachines({ engine, nodes }: RestoreRequest, read: ReadDrill, opened: Opened) {
   if (!areProjects(read)) await findDeployOptions();
-  else if (nodes.length > 0) throw usage('--node: a project runs on one machine', 'Name that with --engine.');
   const subject = read.stacks
     .map(({ name }) => name)
     .sort()
@@ -100,7 +142,7 @@ async function openMachines(
   };
   const machines: [Machine, ...Machine[]] = [await open(engine)];
   const silent: Row[] = [];
-  for (const address of nodes)
+  for (const address of areProjects(read) ? [] : nodes)
     try {
       machines.push(await open(address));
     } catch (error) {
@@ -110,10 +152,10 @@ async function openMachines(
   return { machines, silent };
 }
 
-/** An unfinished restore needs them again. */
+/** @throws DrillError `busy` if another restore needs them */
 async function removeImages(machine: Machine): Promise<void> {
-  const volumes = await machine.engine.volumes.list();
-  if (!volumes.some(({ Name }) => Name === recordVolume(machine))) await machine.images.remove();
+  await requireAlone(machine);
+  await machine.images.remove();
 }
 
 const waitForNodes = (plan: Plan): Outcome => ({

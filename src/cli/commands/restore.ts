@@ -10,6 +10,8 @@ Examples:
   swarm-drill restore shop --dry-run               show the plan, and change nothing
   swarm-drill restore shop                         restore on this machine
   swarm-drill restore shop --engine ssh://me@new   restore on another one
+  swarm-drill restore shop --only db --set-aside   restore the database, and leave the other data alone
+  swarm-drill restore --all                        restore every project, in dependency order
 
 It never removes or overwrites data, and the same command goes on after an interruption. docs/restore.md has the steps.
 
@@ -17,7 +19,13 @@ Exit codes: 0 restored, 1 a check failed or the backup does not restore, 2 not f
 
 export const restoreSubcommand = new Command('restore')
   .description('restore the backup of a drill for real: fill volumes and databases, and start the services')
-  .argument('<drill>', 'name of a drill of your own backup, or the path of its file')
+  .argument('[drill...]', 'names of drills of your own backups, or the paths of their files')
+  .option('--all', 'restore the backups of all drills')
+  .addOption(
+    new Option('--only <target>', "restore only this entry of the drill's `restore` (repeatable)").argParser(
+      repeated(String),
+    ),
+  )
   .option(
     '--engine <host>',
     'the engine to restore on: ssh://user@host, unix://…, or a docker context (default: that of the docker CLI)',
@@ -25,7 +33,7 @@ export const restoreSubcommand = new Command('restore')
   .option('--at <day or name>', 'restore an older backup: the last one until this day or time, or a snapshot')
   .option('--dry-run', 'show the plan, and end')
   .option('--yes', 'do not ask')
-  .option('--set-aside', 'stop what runs there, keep its data under other names, and print the way back')
+  .option('--set-aside', 'stop what runs there, keep its data under other names, and write a rollback script')
   .option('--print-env', "only print the variables of the drill's `env` for a shell, with their passwords")
   .option('--reports <directory>', 'where the reports of the drills are', DEFAULT_REPORTS)
   .addOption(offlineOption())
@@ -39,9 +47,9 @@ export const restoreSubcommand = new Command('restore')
   .option('--address-is-free', 'as for `swarm restore`')
   .option('--new-unlock-key-file <file>', 'as for `swarm restore`')
   .addHelpText('after', more)
-  .action(async (name: string, options: RestoreOptions) => {
+  .action(async (names: string[], options: RestoreOptions) => {
     const { runRestore } = await import('../restore/run-restore.ts');
-    await runRestore(name, options);
+    await runRestore(names, options);
   });
 
 for (const option of managerOptions({

@@ -5,7 +5,7 @@ import { usage } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
 
 /** @throws DrillError `usage` unless somebody at a terminal types yes */
-export async function requireYes({ job, placement }: Plan): Promise<void> {
+export async function requireYes(plans: readonly Plan[]): Promise<void> {
   if (!process.stdin.isTTY)
     throw usage(
       'there is no terminal to ask at',
@@ -14,7 +14,8 @@ export async function requireYes({ job, placement }: Plan): Promise<void> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   // Ctrl-C and Ctrl-D close it.
   const closed = new Promise<string>((done) => terminal.once('close', () => done('')));
-  const question = `Restore ${job.name} on ${placement.machines.map(({ name }) => name).join(', ')}? Type yes: `;
+  const machines = new Set(plans.flatMap(({ placement }) => placement.machines.map(({ name }) => name)));
+  const question = `Restore ${plans.map(({ job }) => job.name).join(', ')} on ${[...machines].join(', ')}? Type yes: `;
   const answer = await Promise.race([
     terminal.question(question, { signal: currentSignal() }).catch(() => ''),
     closed,

@@ -7,10 +7,11 @@ import type { WithManager } from '../../real-restore/change/swarm-state.ts';
 import type { Outcome } from '../../real-restore/outcome/outcome.ts';
 import { type TimedStep, writeReport } from '../../real-restore/outcome/report.ts';
 import { restoreForReal, type RestoreRequest } from '../../real-restore/restore.ts';
-import { selectDrills } from '../../runner/select/drill-files.ts';
-import { DrillError, hintOf, labFailure, reasonOf, usage } from '../../support/errors.ts';
+import { AsyncDisposableStack } from '../../support/backports/backports.ts';
+import { type Selection, selectToRestore } from './select.ts';
+import { DrillError, hintOf, labFailure, reasonOf } from '../../support/errors.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
-import { withTrace } from '../../support/trace.ts';
+import { withSignal, withTrace } from '../../support/trace.ts';
 import { asDrillError } from '../../terminal/command-outcome.ts';
 import { EXIT, exitCodeOf } from '../../terminal/exit-codes.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
@@ -28,32 +29,36 @@ import { requireYes } from './ask.ts';
 import { toShellExports } from '../../method/stack/git-stack/dotenv.ts';
 import { askForBackup } from '../../store/asked.ts';
 
-export interface RestoreOptions extends Omit<ManagerOptions, 'node'> {
+export interface RestoreOptions extends Omit<ManagerOptions, 'node'>, Selection {
   readonly node?: readonly string[];
   readonly at?: string;
   readonly dryRun?: true;
   readonly yes?: true;
-  readonly printEnv?: true;
   readonly setAside?: true;
   readonly reports: string;
   readonly addressIsFree?: true;
   readonly newUnlockKeyFile?: string;
 }
 
-export async function runRestore(written: string, options: RestoreOptions): Promise<void> {
-  const { engine, node: nodes = [], at, reports, dryRun, yes, setAside = false } = options;
+export async function runRestore(names: readonly string[], options: RestoreOptions): Promise<void> {
+  const { engine, node: nodes = [], at, reports, dryRun, yes, only = [], setAside = false } = options;
   endChildrenWithThisProcess();
   // V8 counts the bytes that pass through against a small heap: it would search all of that after each 15 MB of a dump.
   setFlagsFromString('--heap-growing-percent=300');
   askForBackup(at);
-  const [drill, ...others] = await selectDrills([written]);
-  if (!drill || others.length > 0) throw usage(`${written} has several drills`, 'Name one of them.');
-  if (options.printEnv) return void process.stdout.write(toShellExports(readOf(drill)?.env ?? {}));
-  const { name } = drill;
+  const drills = await selectToRestore(names, options);
+  if (options.printEnv)
+    return void process.stdout.write(
+      drills.map((drill) => toShellExports(readOf(drill)?.env ?? {})).join(''),
+    );
   const times = await readLastResults(reports)
-    .then((history) => readLastTimes(reports, [drill], history))
+    .then((history) => readLastTimes(reports, drills, history))
     .catch(() => undefined);
-  using trace = followRestore(drill, times?.get(name));
+  await using following = new AsyncDisposableStack();
+  const traces = new Map(
+    drills.map((drill) => [drill.name, following.use(followRestore(drill, times?.get(drill.name)))]),
+  );
+  const traceOf = (name: string) => traces.get(name) as ReturnType<typeof followRestore>;
   const stopped = new AbortController();
   using _listening = onInterrupt({
     stopGracefully() {
@@ -66,28 +71,31 @@ export async function runRestore(written: string, options: RestoreOptions): Prom
     },
   });
   const request: RestoreRequest = {
-    name,
-    drill: readOf(drill),
+    drills: new Map(drills.map((drill) => [drill.name, readOf(drill)])),
+    only,
     engine,
     nodes,
     at,
     reports,
     setsAside: setAside,
     withManager: managerOf(options),
+    follow: (name, work) =>
+      withTrace(traceOf(name), stopped.signal, () =>
+        withProgress((doing: string) => console.error(`${name}:   ${doing}`), work),
+      ),
     show: printPlan,
-    async ask(plan) {
+    onRollback: (script) => console.log(`rollback script: ${script}`),
+    async ask(plans) {
+      if (plans.length > 1) console.log(`Order: ${plans.map(({ job }) => job.name).join(', ')}`);
       if (dryRun) console.log('Nothing was changed. Without --dry-run, this plan is carried out.');
-      else if (!yes) await requireYes(plan);
+      else if (!yes) await withSignal(stopped.signal, () => requireYes(plans));
       return !dryRun;
     },
-    tell: (outcome) => tell(outcome, reports, trace.steps),
+    tell: (outcome) => tell(outcome, reports, traceOf(outcome.plan.job.name).steps),
   };
-  const progress = (doing: string): void => console.error(`${name}:   ${doing}`);
-  await withTrace(trace, stopped.signal, () => withProgress(progress, () => restoreForReal(request))).catch(
-    (error: unknown) => {
-      throw inFull(asDrillError(error));
-    },
-  );
+  await restoreForReal(request).catch((error: unknown) => {
+    throw inFull(asDrillError(error));
+  });
 }
 
 const managerOf =
@@ -109,7 +117,9 @@ const EXITS = {
 
 async function tell(outcome: Outcome, reports: string, steps: readonly TimedStep[]): Promise<void> {
   printOutcome(outcome);
-  process.exitCode = outcome.error ? exitCodeOf(outcome.error) : EXITS[outcome.result];
+  const code = outcome.error ? exitCodeOf(outcome.error) : EXITS[outcome.result];
+  // A later project must not hide that an earlier one is unproven.
+  if (code !== 0) process.exitCode = code;
   const report = await writeReport(reports, outcome, steps).catch(
     (error: unknown) => `not written: ${reasonOf(error)}`,
   );

@@ -173,6 +173,8 @@ export interface ServiceSpec {
 }
 
 export interface ServiceInspection {
+  /** UTC. */
+  readonly CreatedAt?: string;
   readonly ID: string;
   readonly Version: ObjectVersion;
   readonly Spec: ServiceSpec;

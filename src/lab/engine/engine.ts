@@ -188,6 +188,8 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
         remove(`/containers/${container}`, { force: true, ...(!keepVolumes && { v: true }) }),
       /** Files that it changed outside of mounts. */
       changes: (container: string) => list<api.LayerChange>(`/containers/${container}/changes`),
+      /** Saves its file system, without mounts, as an image. @param repo the name, with its tag */
+      commit: (container: string, repo: string) => post('/commit', {}, { container, repo }),
       /** Time that its programs have computed since it started, on all cores together. */
       cpuSeconds: async (container: string) => {
         const query = { stream: false, 'one-shot': true };

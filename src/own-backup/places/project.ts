@@ -93,7 +93,7 @@ const below = ({ files, lacks, empty }: Clone, path: string): Clone => ({
 });
 
 /** Git keeps no empty folder: projects have one of these files in it. */
-const PLACEHOLDER = /^\.(?:git)?(?:keep|ignore)$/;
+export const PLACEHOLDER = /^\.(?:git)?(?:keep|ignore)$/;
 
 /** Whether there is anything at this path that a service could read. @param path as `look` was asked */
 export function hasContent({ real, type, clone }: MountedPath): boolean {

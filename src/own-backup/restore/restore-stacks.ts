@@ -7,7 +7,7 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import { type ReadValue } from '../deploy/externals.ts';
 import { homeOf, type Session, areProjects } from '../deploy/session.ts';
 import type { LoadTarget } from '../drill-file/load-target.ts';
-import type { DumpTarget } from '../drill-file/targets.ts';
+import type { DumpTarget, FilesTarget } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { type OnArtifact, type StoredTarget, withRecord } from '../locate/find-stored.ts';
@@ -16,7 +16,7 @@ import { deploymentOf } from '../deploy/deployment.ts';
 import { listOwn, listStarted } from '../deploy/containers.ts';
 import { putPart } from './bring-part.ts';
 import { putDump } from './load-dumps.ts';
-import { compareArrived, createDestination } from './files.ts';
+import { type Arrived, compareArrived, createDestination } from './files.ts';
 import { fillServers } from './fill-servers.ts';
 import { putFiles } from './bring-files.ts';
 import type { RestoredData, RestoredEntry } from './restored-data.ts';
@@ -102,8 +102,8 @@ interface RestoreOptions {
   readonly hasDigests?: boolean;
   /** How long database servers may take to start. */
   readonly limit: Seconds;
-  /** Is awaited as soon as the files of an entry have arrived. */
-  readonly onFiles?: (name: string, entry: RestoredEntry) => Promise<void>;
+  /** Restores and compares the files of an entry. Default: `putFiles`, which needs an empty directory. */
+  readonly restoreFiles?: (one: StoredTarget<FilesTarget>) => Promise<Arrived>;
   /** Is awaited before the first service starts. @param unfilled volumes and folders that no server needs, and that may not be filled yet */
   readonly beforeServers?: (unfilled: readonly string[]) => Promise<unknown>;
 }
@@ -130,7 +130,13 @@ export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
 export async function restoreData(
   session: Session,
   { stored, externals, swarm }: FoundInStores,
-  { onArtifact, hasDigests = true, limit, onFiles, beforeServers }: RestoreOptions,
+  {
+    onArtifact,
+    hasDigests = true,
+    limit,
+    restoreFiles = (one) => putFiles(session, one),
+    beforeServers,
+  }: RestoreOptions,
 ): Promise<RestoredData> {
   const entries = new Map<string, RestoredEntry>();
   const servers: StoredTarget<DumpTarget>[] = [];
@@ -161,13 +167,9 @@ export async function restoreData(
       filling.set(
         target.source,
         step(`restore ${name}`, async () => {
-          const put = () => putFiles(session, { ...one, target });
-          const entry = {
-            ...(await (loadsBeside(target.source) ? inBackground(put) : put())),
-            kind: 'files',
-          } as const;
-          entries.set(name, entry);
-          await onFiles?.(name, entry);
+          const put = () => restoreFiles({ ...one, target });
+          const arrived = await (loadsBeside(target.source) ? inBackground(put) : put());
+          entries.set(name, { ...arrived, kind: 'files' });
         }),
       );
     else if (target.kind === 'load') loads.push({ ...one, target });

@@ -1,9 +1,7 @@
 // The state of a swarm, restored with the code of `swarm restore`. Its services would start at once, on empty volumes: so its nodes take no
 // task from its first moment on, until each service is held back.
-import type { Member, MemberSpec, ServiceSpec } from '../../lab/engine/api.ts';
+import type { Member, MemberSpec } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
-import { startConstraint } from '../../own-backup/deploy/adapt.ts';
-import { withHold } from '../../own-backup/deploy/deploy.ts';
 import type { SwarmFile } from '../../own-backup/restore/swarm/file.ts';
 import { minutes } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
@@ -22,7 +20,7 @@ import {
 } from '../../swarm-backup/preflight/restore.ts';
 import { restore } from '../../swarm-backup/restore.ts';
 import { editMember } from '../../swarm/membership.ts';
-import { editService } from '../../swarm/service/edit-service.ts';
+import { holdService } from '../deploy/hold-service.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
 import { allServices, type Job } from '../plan/job.ts';
 import { listRunning } from '../plan/placement.ts';
@@ -42,13 +40,13 @@ const isPaused = ({ Spec }: Member): boolean => PAUSED in (Spec.Labels ?? {});
 
 /** Returns undefined if the machine manages the swarm of the file already. */
 export async function planState(
-  { engine, info }: Machine,
+  { engine }: Machine,
   file: SwarmFile,
   withManager: WithManager,
 ): Promise<Row | undefined> {
   const { manifest, unlockKey } = file;
   const goesOn = note('state', 'an unfinished restore has begun with it, and will be finished');
-  if (info.Swarm.Cluster?.ID === manifest.cluster.id)
+  if ((await engine.info()).Swarm.Cluster?.ID === manifest.cluster.id)
     return (await engine.nodes.list()).some(isPaused) ? goesOn : undefined;
   try {
     return await withManager(async (manager, options) => {
@@ -106,7 +104,8 @@ export async function restoreState(
     const alive = await findSurvivors(engine, self);
     if (!job.setsAside && alive.some((name) => own.includes(name))) throw await stillRunning(machine, alive);
     for (const { ID, Spec } of await engine.services.list()) {
-      if (alive.includes(Spec.Name) && !own.includes(Spec.Name)) continue;
+      // Tasks that still run end only after the next plan, when their data can be set aside.
+      if (alive.includes(Spec.Name)) continue;
       // The compose files define them again.
       await (own.includes(Spec.Name) ? engine.services.remove(ID) : holdService(engine, Spec));
     }
@@ -160,27 +159,7 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
     `the state of the swarm is restored, and other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
     {
       code: 'nodes-alive',
-      hint: `To restore the backup anyway, add --set-aside: these tasks end then, and Swarm removes their volumes without a name. If no data is lost, let the nodes take tasks again: ${resume.join('; ')}`,
+      hint: `To restore the backup anyway, add --set-aside. If no data is lost, let the nodes take tasks again: ${resume.join('; ')}`,
     },
   );
-}
-
-/** An update replaces one task after the other, and would wait for ever for the first: the others would start without the constraint. */
-async function holdService(engine: Engine, { Name, UpdateConfig, Mode }: ServiceSpec): Promise<void> {
-  const isJob = Mode?.ReplicatedJob !== undefined || Mode?.GlobalJob !== undefined;
-  const atOnce = isJob ? undefined : { Parallelism: 0, Order: 'stop-first', FailureAction: 'continue' };
-  await editService(engine, Name, (spec) => ({ ...withHold(spec, true), UpdateConfig: atOnce }));
-  await waitUntil(`the tasks of ${Name}`, async () => {
-    const free = (await engine.tasks.list({ service: [Name] })).filter(
-      ({ DesiredState, Spec, Status }) =>
-        ['ready', 'running'].includes(DesiredState) &&
-        ['new', 'pending'].includes(Status.State) &&
-        !Spec.Placement?.Constraints?.includes(startConstraint(Name)),
-    );
-    // Swarm does not update the task of a global service on a paused node.
-    return free.length === 0 || Mode?.Global
-      ? { done: true }
-      : { notYet: `${free.length} are not held back yet` };
-  });
-  if (!isJob) await editService(engine, Name, (spec) => ({ ...spec, UpdateConfig }));
 }

@@ -1,19 +1,18 @@
 // Projects on a real engine: started in the order of a drill, by the user's Compose, so that `docker compose` in their folders knows them afterwards.
-import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
-import { externalNetworksOf } from '../../own-backup/deploy/externals.ts';
 import { projectDeployment } from '../../own-backup/deploy/project/project-deployment.ts';
 import type { ComposeUp, Session } from '../../own-backup/deploy/session.ts';
 import { DrillError } from '../../support/errors.ts';
 import { type Job, stackOf } from '../plan/job.ts';
 import type { Plan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
-import { overlayOf, type RealDeployment } from './real-deployment.ts';
+import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
 import { compose } from './users-docker.ts';
 
 export function realProjects(
   {
     job,
+    survey,
     placement: {
       machines: [machine],
     },
@@ -48,14 +47,10 @@ export function realProjects(
   return {
     ...asInDrill,
     composeUp,
-    async deploy() {
-      for (const Name of externalNetworksOf(job.stacks))
-        if (!(await ignoreNotFound(engine.networks.inspect(Name))))
-          await engine.networks.create({ Name, Driver: 'bridge' });
-      return [];
-    },
+    deploy: async () => [],
     describeChanges: async () => [],
-    discard: () => asInDrill.hold(),
+    hold: () => projectDeployment({ ...session, leftOut: notLoading(job, survey) }).hold(),
+    discard: async () => {},
     unmount: (server, volume) =>
       up(stackOf(server, job), ['--no-start', ...withDependencies(job, [server])], volume),
     settle: async () => {},

@@ -2,16 +2,27 @@
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import type { ComposeUp, Deployment } from '../../own-backup/deploy/session.ts';
 import type { AddedVolumes } from '../../own-backup/drill-file/targets.ts';
+import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { allServices, type Job } from '../plan/job.ts';
+import type { Survey } from '../plan/survey.ts';
 
 export interface RealDeployment extends Deployment {
   readonly composeUp?: ComposeUp;
-  /** Removes the services, and returns when their containers are gone. */
+  /** Ends the tasks of a stack, and returns when they are gone. */
   discard(): Promise<void>;
   /** Shuts the server down in order, and lets it run without this volume from its next start on. */
   unmount(server: ServiceFacts, volume: string): Promise<void>;
   /** Removes what has held the services back, once they run. */
   settle(): Promise<void>;
 }
+
+/** Returns the services that `hold` has to spare. It may remove only the servers that this run has created to load a backup. */
+export const notLoading = (job: Job, { scope }: Survey): Set<string> =>
+  new Set(
+    allServices(job)
+      .map(({ fullName }) => fullName)
+      .filter((name) => !earlyServices(job).has(name) || !scope.replaced.has(name)),
+  );
 
 /** Returns a compose file, as data, with the volumes that the restore fills and the user's files don't name. */
 export function overlayOf(

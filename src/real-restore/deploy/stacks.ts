@@ -1,4 +1,5 @@
 // Stacks on a real swarm. As in a drill, a constraint holds each service back until a label of its node says that the data is there.
+import type { ServiceSpec } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
@@ -10,13 +11,14 @@ import { minutes } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { listObjects } from '../../swarm-backup/engine/probe.ts';
 import { editMember } from '../../swarm/membership.ts';
-import { listOfService } from '../../swarm/service/containers.ts';
+import { listOfService, serviceOf } from '../../swarm/service/containers.ts';
 import { editService } from '../../swarm/service/edit-service.ts';
-import { allServices } from '../plan/job.ts';
+import { addedVolumes } from '../../own-backup/drill-file/targets.ts';
+import { holdService } from './hold-service.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isDefined } from '../plan/survey.ts';
-import { overlayOf, type RealDeployment } from './real-deployment.ts';
+import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
 import { deployStack } from './users-docker.ts';
 import { isAlive } from '../../own-backup/deploy/containers.ts';
 
@@ -30,6 +32,7 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
   const homes = new Map([...homesOf(placement)].filter(([service]) => hasLocalData(plan, service)));
   return {
     async deploy(values) {
+      if (job.only) return mountAdded(plan, session).then(() => []);
       const known = await listObjects(machine.engine);
       const lacking = values.filter(({ kind, name }) => !known[`${kind}s`].some((one) => one.name === name));
       await createExternals(swarm, withoutKnown(job.stacks, known), lacking);
@@ -39,8 +42,8 @@ export function realStacks(plan: Plan, session: Session): RealDeployment {
     describeChanges: async () => [],
     release: (_limit, services = servicesOf(job).map(({ fullName }) => fullName)) =>
       releaseOn(session, services, homes),
-    hold: () => holdServices(session),
-    discard: () => removeServices(plan, session),
+    hold: () => holdServices({ ...session, leftOut: notLoading(job, plan.survey) }),
+    discard: () => endTasks(plan, session),
     unmount: (server, volume) => unmount(session, server, volume),
     settle() {
       const untouched = [...job.leftOut, ...tiedServices(plan).map(({ fullName }) => fullName)];
@@ -70,15 +73,37 @@ function heldBack(stack: StackFacts, { addedVolumes }: Session): object {
   return { version: stack.version, services: Object.fromEntries(held), volumes };
 }
 
-async function removeServices({ job, placement: { machines } }: Plan, { swarm }: Session): Promise<void> {
+/** With `--only`, no stack is deployed: that would update the other services, too. */
+async function mountAdded({ job }: Plan, { swarm }: Session): Promise<void> {
+  for (const [service, added] of addedVolumes(job.targets))
+    await editMounts(swarm, service, (mounts) => [
+      ...mounts.filter(({ Target }) => ![...added.values()].some((path) => path === Target)),
+      ...[...added].map(([Source, Target]) => ({ Type: 'volume' as const, Source, Target })),
+    ]);
+}
+
+type Mounts = NonNullable<NonNullable<ServiceSpec['TaskTemplate']['ContainerSpec']>['Mounts']>;
+
+const editMounts = (
+  swarm: Session['swarm'],
+  service: string,
+  edit: (mounts: Mounts) => Mounts,
+): Promise<unknown> =>
+  editService(swarm, service, ({ TaskTemplate: { ContainerSpec, ...task }, ...spec }) => ({
+    ...spec,
+    TaskTemplate: { ...task, ContainerSpec: { ...ContainerSpec, Mounts: edit(ContainerSpec?.Mounts ?? []) } },
+  }));
+
+/** With `--only`, the services stay, and are held back. */
+async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm }: Session): Promise<void> {
   const { services, nodes } = machines[0].engine;
-  const names = allServices(job).map(({ fullName }) => fullName);
+  const names = [...survey.scope.stopped];
   for (const { ID, Spec } of await services.list()) {
     // A killed restore may have left the task that reads the secrets for a tool.
     const isReader =
       Spec.TaskTemplate.ContainerSpec?.Image === swarm.imageOf('tools') &&
       names.some((name) => Spec.Name.startsWith(name));
-    if (names.includes(Spec.Name) || isReader) await ignoreNotFound(services.remove(ID));
+    if (names.includes(Spec.Name) ? !job.only : isReader) await ignoreNotFound(services.remove(ID));
   }
   const isOwn = (label: string): boolean => names.map(startLabel).includes(label);
   for (const { ID, Spec } of await nodes.list())
@@ -87,11 +112,13 @@ async function removeServices({ job, placement: { machines } }: Plan, { swarm }:
         ...spec,
         Labels: Object.fromEntries(Object.entries(Labels).filter(([label]) => !isOwn(label))),
       }));
+  for (const { Spec } of job.only ? await services.list() : [])
+    if (names.includes(Spec.Name)) await holdService(machines[0].engine, Spec);
   await waitUntil(
     'the tasks to end',
     async () => {
       const all = (await Promise.all(machines.map(({ engine }) => listOfService(engine)))).flat();
-      const left = all.filter((one) => isDefined(one, job) && isAlive(one));
+      const left = all.filter((one) => isDefined(one, job) && names.includes(serviceOf(one)) && isAlive(one));
       return left.length === 0 ? { done: true } : { notYet: `${left.length} still run` };
     },
     TO_STOP,
@@ -106,10 +133,7 @@ async function unmount(session: Session, { fullName }: ServiceFacts, volume: str
   const isDown = async () =>
     (await listOfService(engine, fullName)).some(isAlive) ? { notYet: 'it still runs' } : { done: true };
   await waitUntil(`${fullName} to shut down`, isDown, TO_STOP);
-  await editService(swarm, fullName, ({ TaskTemplate: { ContainerSpec, ...task }, ...spec }) => {
-    const Mounts = (ContainerSpec?.Mounts ?? []).filter(({ Source }) => Source !== volume);
-    return { ...spec, TaskTemplate: { ...task, ContainerSpec: { ...ContainerSpec, Mounts } } };
-  });
+  await editMounts(swarm, fullName, (mounts) => mounts.filter(({ Source }) => Source !== volume));
   for (const { Id } of await listOfService(engine, fullName))
     await ignoreNotFound(engine.containers.remove(Id));
 }

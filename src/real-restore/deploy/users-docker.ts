@@ -21,6 +21,9 @@ export interface Deployed {
 
 const folderOf = ({ project, files: [file = ''] }: StackFacts): string => project?.folder ?? dirname(file);
 
+/** JSON is YAML. Docker fills in variables here, too. */
+const asFile = (overlay: object): string => JSON.stringify(overlay).replaceAll('$', '$$$$');
+
 /** @param overlay one more compose file, as data, on the standard input */
 const run = (
   { job, machine, stack }: Deployed,
@@ -32,15 +35,21 @@ const run = (
     extendEnv: false,
     env: { ...environmentIn(folderOf(stack), job.env), ...engineEnvironment(machine.host) },
     cancelSignal: currentSignal(),
-    // JSON is YAML. Docker fills in variables here, too.
-    ...(overlay && { input: JSON.stringify(overlay).replaceAll('$', '$$$$') }),
+    ...(overlay && { input: asFile(overlay) }),
   });
 
 /** @throws DrillError `command-failed` */
 export async function compose(deployed: Deployed, words: readonly string[], overlay?: object): Promise<void> {
-  const { options = [], foundFiles = [] } = deployed.stack.project ?? {};
-  const files = (overlay ? [...foundFiles, '-'] : []).flatMap((file) => ['--file', file]);
-  await run(deployed, [...(await findCompose()), '--ansi', 'never', ...options, ...files, ...words], overlay);
+  await run(
+    deployed,
+    [...(await findCompose()), '--ansi', 'never', ...optionsOf(deployed, overlay), ...words],
+    overlay,
+  );
+}
+
+function optionsOf({ stack }: Deployed, overlay?: object): string[] {
+  const { options = [], foundFiles = [] } = stack.project ?? {};
+  return [...options, ...(overlay ? [...foundFiles, '-'] : []).flatMap((file) => ['--file', file])];
 }
 
 const deployWords = ({ name, files }: StackFacts, options: readonly string[]): string[] => [
@@ -65,7 +74,7 @@ export async function deployStack(deployed: Deployed, overlay: object): Promise<
 }
 
 /** Returns a line that works in any folder. It has no value of the drill's variables, and gets them from the drill. */
-function typed({ job, machine, stack }: Deployed, argv: readonly string[]): string {
+function typed({ job, machine, stack }: Deployed, argv: readonly string[], overlay?: object): string {
   const print = `${programFrom(PROJECT)} ${commandLine(['restore', relative(PROJECT, job.file), '--print-env'])}`;
   const values =
     Object.keys(job.env).length === 0
@@ -74,13 +83,17 @@ function typed({ job, machine, stack }: Deployed, argv: readonly string[]): stri
   const parts = new Set([
     ...values,
     commandLine(['cd', folderOf(stack)]),
-    machine.selector + commandLine(argv),
+    machine.selector + commandLine(argv) + (overlay ? ` <<<${commandLine([asFile(overlay)])}` : ''),
   ]);
   return `(${[...parts].join(' && ')})`;
 }
 
-export const typedCompose = async (deployed: Deployed, ...words: readonly string[]): Promise<string> =>
-  typed(deployed, [...(await findCompose()), ...(deployed.stack.project?.options ?? []), ...words]);
+export const typedCompose = async (
+  deployed: Deployed,
+  words: readonly string[],
+  overlay?: object,
+): Promise<string> =>
+  typed(deployed, [...(await findCompose()), ...optionsOf(deployed, overlay), ...words], overlay);
 
 export const typedDeploy = (deployed: Deployed): string =>
   typed(deployed, deployWords(deployed.stack, ['--with-registry-auth']));

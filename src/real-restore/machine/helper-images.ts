@@ -18,6 +18,8 @@ import { once } from '../../support/once.ts';
 const SHELL: ImageRecipe = { ...toolsRecipe, registry: baseOf(toolsRecipe) };
 
 export class HelperImages {
+  /** Set while a restore is unfinished on the engine: its next attempt needs them. */
+  areNeeded = false;
   readonly #engine: Engine;
   readonly #recipes = new Set([toolsRecipe]);
 
@@ -64,6 +66,7 @@ export class HelperImages {
 
   /** Leaves an image that a container uses, and all of them on an engine that also runs drills. */
   async remove(): Promise<void> {
+    if (this.areNeeded) return;
     const cached = await this.#engine.volumes.list({ label: [CACHE_LABEL] });
     if (cached.some(({ Labels }) => Labels?.[CACHE_LABEL] !== 'use')) return;
     const names = [registryReference, localReference, baseOf].flatMap((nameOf) =>

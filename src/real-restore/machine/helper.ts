@@ -10,50 +10,57 @@ import { labFailure } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { withSignal } from '../../support/trace.ts';
 import { dockerOn, type Machine, RESTORE_LABEL } from './machine.ts';
-import {
-  BOOT_OF_RECORD,
-  NEW_RECORD,
-  RECORD_FILE,
-  RECORD_FOLDER,
-  recordVolume,
-  type RestoreRecord,
-} from './record.ts';
 import { BOOT } from './look.ts';
+import {
+  type Filled,
+  helperName,
+  newRecord,
+  RECORD_FILE,
+  type RestoreRecord,
+  stateDirectory,
+} from './record.ts';
+
+/** Where the helper mounts the file system of the machine. A rename needs both paths in one mount. */
+export const HOST = '/host';
+const STATE = '/state';
+const RECORD = `${STATE}/${RECORD_FILE}`;
 
 /** Touches the record each second, once this restore has written it: its time then tells when the restore has ended. */
-const LIVE = `while read -r -t 1; [ $? -gt 128 ]; do grep -qsF "$0" ${RECORD_FILE} && touch ${RECORD_FILE}; done`;
+const LIVE = `while read -r -t 1; [ $? -gt 128 ]; do grep -qsF "$0" ${RECORD} && touch -c ${RECORD}; done`;
 
 /** The input of a killed process ends early. */
-const WRITE = `cat >"$0.new"; [ "$(stat --format=%s "$0.new")" = "$1" ]; sync "$0.new"; mv "$0.new" "$0"; sync ${RECORD_FOLDER}
-cat ${BOOT} >${BOOT_OF_RECORD}`;
+const WRITE = `chmod 700 ${STATE}; cat >"$0.new"; [ "$(stat --format=%s "$0.new")" = "$1" ]; sync "$0.new"; mv "$0.new" "$0"; sync ${STATE}`;
 
 export class Helper {
   readonly machine: Machine;
-  /** Of its container, which sees the processes of the machine, and none of its files. */
+  /** Its container sees the processes of the machine, and its files below `HOST`. */
   readonly id: string;
+  /** The image with the tools. */
+  readonly image: string;
   readonly #token: string;
-  #record = NEW_RECORD;
+  #record = newRecord();
   #written: Promise<unknown> = Promise.resolve();
 
-  private constructor(machine: Machine, id: string, token: string) {
+  private constructor(machine: Machine, id: string, image: string, token: string) {
     this.machine = machine;
     this.id = id;
+    this.image = image;
     this.#token = token;
   }
 
   /** Also removes the helpers and tools that a killed restore has left. @throws DrillError `busy` */
-  static async start(machine: Machine): Promise<Helper> {
-    const { engine, images } = machine;
-    const [name, token] = [recordVolume(machine), randomUUID()];
+  static async start(machine: Machine, image: string): Promise<Helper> {
+    const { engine } = machine;
+    const [name, token] = [helperName(machine), randomUUID()];
     const left = await requireAlone(machine);
     if (left !== undefined) await removeOwn(machine, (id) => id === left);
     const id = await createTool(
       engine,
-      { image: await images.shell(), argv: ['bash', '-c', LIVE, token], volumes: { [name]: RECORD_FOLDER } },
+      { image, argv: ['bash', '-c', LIVE, token], volumes: { [stateDirectory(machine)]: STATE, '/': HOST } },
       {
         name,
         Labels: { [TOOL_LABEL]: '', [OWNER_LABEL]: ownerOf(process.pid) },
-        HostConfig: { PidMode: 'host', AutoRemove: true },
+        HostConfig: { PidMode: 'host', AutoRemove: true, SecurityOpt: ['label=disable'] },
       },
     ).catch((error: unknown) => {
       throw isConflict(error) ? busy(machine) : error;
@@ -64,38 +71,44 @@ export class Helper {
     );
     io.on('error', () => undefined).resume();
     await removeOwn(machine, (other) => other !== id);
-    return new Helper(machine, id, token);
+    return new Helper(machine, id, image, token);
   }
 
   get record(): RestoreRecord {
     return this.#record;
   }
 
-  /** Whether this restore has written a record: it changes nothing of the user's before that. */
-  get hasBegun(): boolean {
-    return this.#record !== NEW_RECORD;
+  async readClock(): Promise<Pick<Filled, 'at' | 'boot'>> {
+    const argv = ['sh', '-ec', `date +%s.%N; cat ${BOOT}`];
+    const [at, boot = ''] = (await execInContainer(this.machine.engine, this.id, argv)).split('\n');
+    return { at: Number(at), boot };
   }
 
   /** Returns when the change is on the disk. */
   async write(change: Partial<RestoreRecord>): Promise<void> {
     this.#record = { ...this.#record, ...change };
-    const input = Buffer.from(JSON.stringify({ token: this.#token, ...this.#record }));
-    const argv = ['sh', '-ec', WRITE, RECORD_FILE, String(input.length)];
+    const input = Buffer.from(JSON.stringify({ writer: this.#token, ...this.#record }));
+    const argv = ['sh', '-ec', WRITE, RECORD, String(input.length)];
     await (this.#written = this.#written.then(() =>
       execInContainer(this.machine.engine, this.id, argv, { input }),
     ));
   }
 
-  /** Ends all programs of the restore on the machine. The record stays. */
-  async stop(): Promise<void> {
+  /** Ends all other programs of the restore on the machine. */
+  async stopTools(): Promise<void> {
     await removeOwn(this.machine, (id) => id !== this.id);
+  }
+
+  /** The record stays. */
+  async stop(): Promise<void> {
+    await this.stopTools();
     await removeOwn(this.machine, (id) => id === this.id);
   }
 }
 
 /** @returns the id of the helper that a killed restore has left @throws DrillError `busy` */
 export async function requireAlone(machine: Machine): Promise<string | undefined> {
-  const other = await ignoreNotFound(machine.engine.containers.inspect(recordVolume(machine)));
+  const other = await ignoreNotFound(machine.engine.containers.inspect(helperName(machine)));
   if (other && ownerIsAlive(other.Config.Labels[OWNER_LABEL] ?? '')) throw busy(machine);
   return other?.Id;
 }
@@ -103,7 +116,7 @@ export async function requireAlone(machine: Machine): Promise<string | undefined
 const busy = (machine: Machine): Error =>
   labFailure(`another restore of ${machine.subject} runs on ${machine.name}`, {
     code: 'busy',
-    hint: `Wait for it. If the computer that has started it is off, type \`${dockerOn(machine, 'rm', '--force', recordVolume(machine))}\`.`,
+    hint: `Wait for it. If the computer that has started it is off, type \`${dockerOn(machine, 'rm', '--force', helperName(machine))}\`.`,
   });
 
 const removeOwn = ({ engine, subject }: Machine, isMeant: (id: string) => boolean): Promise<true> =>

@@ -1,114 +1,115 @@
-// What a restore writes down on each machine before it does it, in a volume of its own: after a kill, the same command goes on from there.
+// What a restore records on each machine before it acts. The record saves work after an interruption, and describes the rollback.
+// It has no check results, and never permits deleting anything.
+import { randomBytes } from 'node:crypto';
+import { posix } from 'node:path';
 import { z } from 'zod';
-import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import type { RestoredEntry } from '../../own-backup/restore/restored-data.ts';
-import { usage } from '../../support/errors.ts';
-import { parseLoosely } from '../../support/parse-loosely.ts';
-import { dockerOn, type Machine } from './machine.ts';
-import { runScript } from './run-script.ts';
-import { execInContainer } from '../../lab/engine/process.ts';
-import { BOOT } from './look.ts';
+import type { Machine } from './machine.ts';
 
-/** A volume or path whose data is kept under another name. */
-const Kept = z.object({
+/** A volume or path whose contents an attempt sets aside. */
+const Cleared = z.object({
   source: z.string(),
-  /** A path if it is renamed; a volume if it is copied. */
-  to: z.string(),
-  isDone: z.boolean(),
+  isFile: z.boolean(),
+  /** Whether its data goes next to it. Otherwise it goes into the state directory. */
+  isBeside: z.boolean(),
+  /** Relative paths that stay in place. */
+  keep: z.array(z.string()),
+  /** Relative paths of the files that a fresh clone has there. */
+  committed: z.array(z.string()),
+  /** Labels of the volume, which a rollback creates again if it was pruned. */
+  labels: z.record(z.string(), z.string()),
 });
-export type Kept = z.infer<typeof Kept>;
+export type Cleared = z.infer<typeof Cleared>;
 
-const Stopped = z.object({
+export const plainTarget = (source: string): Cleared => ({
+  source,
+  isFile: false,
+  isBeside: source.startsWith('/'),
+  keep: [],
+  committed: [],
+  labels: {},
+});
+
+export const Stopped = z.object({
   id: z.string(),
   name: z.string(),
   /** Its full name; empty for a container that the compose files don't define, which is stopped and stays. */
   service: z.string(),
   ran: z.boolean(),
-  /** By path in the container, its volumes without a name. */
+  /** By path in the container, the volumes that the compose file does not name. Empty if the container stays. */
   unnamed: z.record(z.string(), z.string()),
 });
 export type Stopped = z.infer<typeof Stopped>;
 
-const Aside = z.object({
-  kept: z.array(Kept),
-  stopped: z.array(Stopped),
-  /** One with a shell that stays on the machine, for the way back. */
-  image: z.string(),
-  isDone: z.boolean(),
+/** One run of `restore`, with the state that it found. */
+const Attempt = z.object({
+  /** Its start, as in `20261229T200341Z`. */
+  id: z.string(),
+  /** Whether it found data or containers of the user. */
+  foundData: z.boolean(),
+  /** Full names of the services that it stops, and of those among them whose containers it replaces. */
+  stopped: z.array(z.string()),
+  replaced: z.array(z.string()),
+  containers: z.array(Stopped),
+  targets: z.array(Cleared),
+  /** Only for an attempt of 0.2.0: by source, the volume or path to which it has set the data aside. */
+  adopted: z.record(z.string(), z.string()).optional(),
 });
-export type Aside = z.infer<typeof Aside>;
+export type Attempt = z.infer<typeof Attempt>;
 
-const RestoreRecord = z.object({
-  version: z.literal(1),
-  /**
-   * - `preparing`: it has created no container of a service, and restored nothing.
-   * - `filling`: what is in `places` is its own, and only database servers have started.
-   * - `starting`: all data is there, and people may use it: nothing is ever removed again.
-   */
-  stage: z.enum(['preparing', 'filling', 'starting']),
-  /** The `--at` of its command. */
-  at: z.string().optional(),
-  /** Volumes and paths that were empty, or set aside, before it wrote there. */
-  places: z.array(z.string()),
-  /** By their names in the drill file, the entries that are complete. Only the first machine has them. */
-  entries: z.record(z.string(), z.object({ backup: z.string(), entry: z.custom<RestoredEntry>() })),
+/** A directory that was empty when a restore began to fill it. */
+const Claim = z.object({
+  path: z.string(),
+  /** Device and inode. */
+  identity: z.string(),
+  /** In an extended attribute of the directory; empty if its file system has none. */
+  token: z.string(),
+});
+export type Claim = z.infer<typeof Claim>;
+
+/** A directory into which all files of a backup were restored. */
+const Filled = z.object({
+  identity: z.string(),
+  backup: z.string(),
+  /** In seconds since 1970, by the clock of the machine. */
+  at: z.number(),
+  /** After a reboot, files may not have reached the disk. */
+  boot: z.string(),
+});
+export type Filled = z.infer<typeof Filled>;
+
+export const RestoreRecord = z.object({
+  version: z.literal(2),
+  /** `filling`: only database servers have started. `starting`: the application may run. `done`: only `filled` still counts. */
+  stage: z.enum(['filling', 'starting', 'done']),
+  token: z.string(),
+  /** Ids of the containers and services that no attempt has created. */
+  foreign: z.array(z.string()),
+  /** Both by source. */
+  claims: z.record(z.string(), Claim),
+  filled: z.record(z.string(), Filled),
   /** By the full name of a service, the node that gets its data. */
   homes: z.record(z.string(), z.string()),
-  aside: Aside.optional(),
-  /** What restores have set aside that were given up. */
-  earlier: z.array(Kept),
+  /** The oldest first. */
+  attempts: z.array(Attempt),
 });
 export type RestoreRecord = z.infer<typeof RestoreRecord>;
 
-export const NEW_RECORD: RestoreRecord = {
-  version: 1,
-  stage: 'preparing',
-  places: [],
-  entries: {},
+export const newRecord = (): RestoreRecord => ({
+  version: 2,
+  stage: 'filling',
+  token: randomBytes(16).toString('hex'),
+  foreign: [],
+  claims: {},
+  filled: {},
   homes: {},
-  earlier: [],
-};
+  attempts: [],
+});
 
-export const RECORD_FOLDER = '/record';
-export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
-/** Has `BOOT` as it was when the record was written. */
-export const BOOT_OF_RECORD = `${RECORD_FOLDER}/boot`;
+export const RECORD_FILE = 'record.json';
 
-/** Also the name of the restore's helper container. */
-export const recordVolume = ({ subject }: Pick<Machine, 'subject'>): string =>
-  `swarm-drill-restore-${subject}`;
+/** Has the record, and the data of volumes that was set aside. It is no volume, so no `prune` removes it, and it is on their disk. */
+export const stateDirectory = ({ info, subject }: Pick<Machine, 'info' | 'subject'>): string =>
+  posix.join(info.DockerRootDir, 'swarm-drill', subject);
 
-export interface FoundRecord extends RestoreRecord {
-  /** Whatever happened later was not done by that restore. In seconds since 1970, by the clock of the machine. */
-  readonly endedAt: number;
-  /** Whether the machine was started anew since: files that were complete may not have reached its disk. */
-  readonly hasRebooted: boolean;
-}
-
-/** In seconds: the programs of a killed restore write what they have read already. */
-const TO_END = 10;
-
-/** Returns undefined if no restore is unfinished on the machine. @throws DrillError `usage` for a record that can't be read */
-export async function readRecord(machine: Machine): Promise<FoundRecord | undefined> {
-  const volume = recordVolume(machine);
-  if (!(await ignoreNotFound(machine.engine.volumes.inspect(volume)))) return undefined;
-  const text = `[ -e ${RECORD_FILE} ] || exit 0; stat --format=%Y ${RECORD_FILE}
-[ "$(cat ${BOOT_OF_RECORD})" = "$(cat ${BOOT})" ] && echo same || echo rebooted
-cat ${RECORD_FILE}`;
-  // While the helper runs, no other container has to start.
-  const printed = await execInContainer(machine.engine, volume, ['sh', '-ec', text]).catch(() =>
-    runScript(machine, {
-      purpose: 'read what the last restore has done',
-      text,
-      reads: { [RECORD_FOLDER]: volume },
-    }),
-  );
-  if (printed === '') return undefined;
-  const [touchedAt, boot, json = ''] = printed.split('\n');
-  const { data } = RestoreRecord.safeParse(parseLoosely(json));
-  if (data) return { ...data, endedAt: Number(touchedAt) + TO_END, hasRebooted: boot === 'rebooted' };
-  throw usage(
-    `${machine.name}: the record of an unfinished restore is damaged, or from a later version`,
-    `Go on with that version. Or type \`${dockerOn(machine, 'volume', 'rm', volume)}\`: what it has restored then counts as your data.`,
-  );
-}
+/** The name of the helper container, and of the volume in which 0.2.0 kept its record. */
+export const helperName = ({ subject }: Pick<Machine, 'subject'>): string => `swarm-drill-restore-${subject}`;

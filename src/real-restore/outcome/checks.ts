@@ -16,13 +16,19 @@ import { startOthers } from '../../own-backup/restore/restore-stacks.ts';
 import { monotonic, type Seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { step } from '../../support/trace.ts';
+import { copiesOf } from '../../own-backup/drill-file/targets.ts';
+import type { Question } from '../../own-backup/expect/question.ts';
+import { checkOfGaps } from '../plan/gaps.ts';
 import type { Job } from '../plan/job.ts';
+import type { Plan } from '../plan/plan.ts';
 
 /**
  * Starts the services, and asks them. Only then does it check the data, as a drill does: it needs their mounts, and their rows.
+ * @param job that of the plan, narrowed to what `--only` selects
  * @param limit how long the services may take to start @throws what keeps them from starting
  */
 export async function startAndCheck(
+  plan: Plan,
   job: Job,
   filled: Pick<RestoredStacks, 'session' | 'data' | 'seconds'>,
   limit: Seconds,
@@ -35,7 +41,11 @@ export async function startAndCheck(
     rpo: undefined,
     expect: job.drill.expect.filter((one) => !('command' in one)),
   };
-  const questions = questionsOf({ ...job, drill }, session, found.stored);
+  const questions = questionsOf(
+    { ...plan.job, drill },
+    { ...session, leftOut: plan.job.leftOut },
+    found.stored,
+  ).filter((question) => !job.only || isAboutSelected(question, job));
   const releasedAt = monotonic();
   await startOthers(session, limit);
   const startedAt = monotonic();
@@ -65,13 +75,24 @@ export async function startAndCheck(
     ...tarsAreInPlace(restored),
     ...storesHaveData(restored),
     ...filesCanBeUsed(restored),
-    servicesRun(restored),
+    ...(servicesToStart(session).length > 0 ? [servicesRun(restored)] : []),
+    ...checkOfGaps(plan.gaps),
   ];
   const results = await Promise.all([
     step('check the data', () => makeAll(ofData)),
     step('check the services', () => makeAll(ofServices)),
   ]);
   return results.flat();
+}
+
+function isAboutSelected({ services, about }: Question, { found, leftOut }: Job): boolean {
+  const asked = [...about, ...services.map(({ fullName }) => fullName)];
+  return (
+    !services.some(({ fullName }) => leftOut.has(fullName)) &&
+    found.stored.some(({ target }) =>
+      [target.name, ...copiesOf(target), ...target.services].some((name) => asked.includes(name)),
+    )
+  );
 }
 
 async function makeAll(checks: readonly Check[]): Promise<CheckResult[]> {

@@ -14,30 +14,60 @@ import { homesOf } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { waitingServices } from '../plan/services.ts';
 import { withoutAnySecret } from '../../support/redaction/names.ts';
+import type { ServiceFacts } from '../../own-backup/compose/facts.ts';
+import type { Stopped } from '../machine/record.ts';
+import { adviseRetry, type Outcome } from './outcome.ts';
 
 const say = (text: string): Task => ({ text, commands: [] });
 const withCommands = (text: string, commands: readonly string[]): Task[] =>
   commands.length === 0 ? [] : [{ text, commands }];
 
-export async function listLeftToDo(plan: Plan): Promise<Task[]> {
-  const { job, placement } = plan;
+/** @param ran the containers that ran before the restore */
+export async function listLeftToDo(
+  plan: Plan,
+  result: Outcome['result'],
+  ran: readonly Stopped[],
+): Promise<Task[]> {
+  const { job, placement, survey } = plan;
   const [machine] = placement.machines;
+  const onNewMachine = (text: string): Task[] => (job.only ? [] : [say(text)]);
+  const inactive = ran.filter(
+    ({ id, service }) => service === '' && survey.machines[0]?.containers.some(({ Id }) => Id === id),
+  );
   return [
-    say(
+    ...onNewMachine(
       'Make sure that the old machine is off, and stays off: two of them would both send mail and make backups.',
     ),
     ...(await ofExpectations(plan)),
-    say(
-      `Look at the application. Then point its names in DNS to ${areProjects(job) ? 'the new machine' : 'the new nodes'}.`,
-    ),
+    say(adviseOnUse(job, result)),
+    ...(await ofWaiting(plan, ran)),
     ...withCommands(
-      'Start the services that wait, once you trust the data. A backup of a wrong restore can push good backups out of the store:',
-      await typeStarts(job, machine),
+      'These containers belong to no active service, and were stopped. Start those that you need:',
+      [...new Set(inactive.map(({ name }) => dockerOn(machine, 'start', name)))],
     ),
-    say('Set up again what ran outside of the compose files, such as a backup job in cron.'),
+    ...onNewMachine('Set up again what ran outside of the compose files, such as a backup job in cron.'),
     ...nameAddedVolumes(plan),
     ...(areProjects(job) ? [] : await ofSwarm(plan)),
   ];
+}
+
+function adviseOnUse(job: Job, result: Outcome['result']): string {
+  if (result === 'check-failed')
+    return `Send no users here yet, and remove the cause of the failed check. ${adviseRetry(job)} For an older backup, add --at with an earlier day.`;
+  if (job.only) return 'Look at the application: its other data may be newer than what was restored.';
+  return `Look at the application. Then point its names in DNS to ${areProjects(job) ? 'the new machine' : 'the new nodes'}.`;
+}
+
+async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped[]): Promise<Task[]> {
+  const waiting = waitingServices(job).filter(({ fullName }) =>
+    job.only && areProjects(job)
+      ? ran.some(({ service }) => service === fullName)
+      : survey.scope.stopped.has(fullName),
+  );
+  return withCommands(
+    'Start the services that wait, once you trust the data. A backup of a wrong restore can push good backups out of the store:',
+    await typeStarts(job, placement.machines[0], waiting),
+  );
 }
 
 async function ofExpectations(plan: Plan): Promise<Task[]> {
@@ -62,13 +92,12 @@ const typeExpectations = ({ job, placement: { machines, allowed } }: Plan): Prom
       const service = findService(name, job.stacks, 'expect');
       const machine = allowed.get(service.fullName)?.[0] ?? machines[0];
       if (service.inProject)
-        return typedCompose(
-          { job, machine, stack: stackOf(service, job) },
+        return typedCompose({ job, machine, stack: stackOf(service, job) }, [
           'exec',
           '-T',
           service.name,
           ...argv,
-        );
+        ]);
       const label = `${SERVICE_LABEL}=${service.fullName}`;
       const running = await Promise.all(
         machines.map(({ engine }) => engine.containers.list({ filters: { label: [label] } })),
@@ -81,17 +110,16 @@ const typeExpectations = ({ job, placement: { machines, allowed } }: Plan): Prom
 const typeRelease = (machine: Machine, service: string): string =>
   dockerOn(machine, 'service', 'update', '--detach', '--constraint-rm', startConstraint(service), service);
 
-const typeStarts = (job: Job, machine: Machine): Promise<string[]> =>
+const typeStarts = (job: Job, machine: Machine, services: readonly ServiceFacts[]): Promise<string[]> =>
   Promise.all(
-    waitingServices(job).map(async (service) =>
+    services.map(async (service) =>
       service.inProject
-        ? typedCompose(
-            { job, machine, stack: stackOf(service, job) },
+        ? typedCompose({ job, machine, stack: stackOf(service, job) }, [
             'up',
             '--detach',
             '--no-recreate',
             service.name,
-          )
+          ])
         : typeRelease(machine, service.fullName),
     ),
   );
@@ -99,7 +127,7 @@ const typeStarts = (job: Job, machine: Machine): Promise<string[]> =>
 const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
   servicesOf(job).flatMap(({ name, fullName }) =>
     [...(addedVolumes(job.targets).get(fullName) ?? [])]
-      .filter(([volume]) => places.some(({ source, isCopy }) => source === volume && !isCopy))
+      .filter(([volume]) => places.some(({ source, entries }) => source === volume && entries.length > 0))
       .map(([volume, path]) =>
         say(
           `Add the external volume ${volume} to ${name} in the compose file, at ${path}. The file names no volume there, so a new container would start without this data.`,

@@ -17,32 +17,51 @@ export interface Outcome {
   /** What the way from the store has left out, one sentence each. */
   readonly remarks: readonly string[];
   readonly leftToDo: readonly Task[];
+  /** The path of the rollback script, if there is an earlier state. */
+  readonly rollback?: string | undefined;
 }
 
-export function judgeChecks(checks: readonly CheckResult[]): Pick<Outcome, 'result' | 'reason' | 'checks'> {
+/** After any other result, the next run is another attempt of the same restore. */
+export const isFinished = ({ result }: Outcome): boolean => result === 'restored' || result === 'unproven';
+
+export const adviseRetry = ({ remaining }: Plan['job']): string =>
+  remaining
+    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options: the other projects are restored.`
+    : 'Type the same command again: it goes on from here.';
+
+export function judgeChecks(
+  { job, gaps }: Plan,
+  checks: readonly CheckResult[],
+): Pick<Outcome, 'result' | 'reason' | 'checks'> {
   const failed = checks.find(({ result }) => result === 'fail');
   if (failed) return { checks, result: 'check-failed', reason: failed.differences[0] ?? failed.detail };
   const open = checks.find(({ result, required }) => result === 'unproven' && required);
   if (open) return { checks, result: 'unproven', reason: `${open.name}: ${open.detail}` };
   const passed = checks.filter(({ result }) => result === 'pass').length;
+  const data = job.only ? `the data of ${[...job.only].join(', ')}` : 'the data';
+  const except =
+    gaps.length > 0
+      ? `. Not restored, as the drill declares: ${gaps.map(({ name }) => name).join(', ')}`
+      : '';
   return {
     checks,
     result: 'restored',
-    reason: `the data is back, the services run, and ${count(passed, 'check')} passed`,
+    reason: `${data} is back${job.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${except}`,
   };
 }
 
-export function stoppedBy(plan: Plan, cause: unknown, aside: readonly Task[] = []): Outcome {
+export function stoppedBy(plan: Plan, cause: unknown): Outcome {
   const known = causesOf(cause).filter((one) => one instanceof DrillError);
   const output = known.find((one) => one.output)?.output;
   const isFull = fullDiskIn(`${wordsOf(cause)}\n${output ?? ''}`) !== undefined;
   const isOfBackup = !isFull && known.some(({ blame }) => blame === 'finding');
   const said = reasonOf(cause);
   const reason = isFull && !said.includes('disk is full') ? `the disk is full: ${said}` : said;
-  const hint = isFull
-    ? 'Make room on the disk. `docker system df` and `df -h` there show what takes it.'
-    : hintOf(cause);
-  const again = `Type the same command again: it goes on from here.${isOfBackup ? ' If the backup is damaged, add --at with an earlier day.' : ''}`;
+  const hint =
+    isFull && known[0]?.code !== 'cannot-set-aside'
+      ? 'Make room on the disk. `docker system df` and `df -h` there show what takes it.'
+      : hintOf(cause);
+  const again = `${adviseRetry(plan.job)}${isOfBackup ? ' If the backup is damaged, add --at with an earlier day.' : ''}`;
   return {
     plan,
     result: 'unfinished',
@@ -54,9 +73,6 @@ export function stoppedBy(plan: Plan, cause: unknown, aside: readonly Task[] = [
     }),
     checks: [],
     remarks: [],
-    leftToDo: [
-      ...[hint, again].flatMap((text) => (text === undefined ? [] : { text, commands: [] })),
-      ...aside,
-    ],
+    leftToDo: [hint, again].flatMap((text) => (text === undefined ? [] : { text, commands: [] })),
   };
 }

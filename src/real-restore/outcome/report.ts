@@ -50,6 +50,7 @@ export async function writeReport(
     reason,
     output: error ? shownOutput(error) : '',
     remarks,
+    rollback: outcome.rollback,
     leftToDo: publishedTasks(outcome),
     plan: plan.sections,
     steps,

@@ -4,14 +4,12 @@ import type { ForecastRow, RestoreForecast } from '../../model/restore-forecast.
 import { readOf } from '../../own-backup/backup-drill.ts';
 import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
 import { areProjects } from '../../own-backup/deploy/session.ts';
-import { findMachineNeeds } from '../../own-backup/machine-needs.ts';
-import type { ReadDrill } from '../../own-backup/read-drill.ts';
 import { namedIn } from '../../own-backup/restore/swarm/file.ts';
 import type { FoundBackup } from '../../own-backup/restorer.ts';
 import { hintOf, reasonOf } from '../../support/errors.ts';
 import { findGaps } from './gaps.ts';
 import { forecastImages } from './images.ts';
-import { type Job, requireRestorable } from './job.ts';
+import { type Job, jobOf, requireRestorable } from './job.ts';
 import { judgeJob } from './judge-job.ts';
 import { listPlaces } from './places.ts';
 import { listRequirements } from './requirements.ts';
@@ -63,21 +61,3 @@ const requiredOfEngine = (job: Job, pulled: readonly string[]): ForecastRow[] =>
       : []),
     ...(pulled.length > 0 ? [`must be able to pull ${pulled.join(', ')}`] : []),
   ].map((detail) => ({ subject: 'engine', detail }));
-
-/** Like `findJob`, for a backup that was already found: a second search would run `fetch` again. */
-async function jobOf(name: string, read: ReadDrill, found: FoundBackup): Promise<Job> {
-  const { files, directories } = await findMachineNeeds(read.drill, read.base, read.stacks);
-  const ofStacks = read.stacks.flatMap((stack) => [
-    ...stack.files,
-    ...stack.envFiles,
-    ...[...stack.secrets, ...stack.configs].flatMap(({ file }) => file ?? []),
-  ]);
-  const needed = [
-    read.file,
-    ...ofStacks,
-    ...files,
-    ...directories,
-    ...found.ofProject.map(({ path }) => path),
-  ];
-  return { ...read, name, found, needed, setsAside: false };
-}

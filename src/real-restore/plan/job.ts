@@ -2,14 +2,18 @@
 import { findBackup } from '../../own-backup/find-backup.ts';
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { namesStacks } from '../../own-backup/drill-file/definition.ts';
-import type { Target } from '../../own-backup/drill-file/targets.ts';
+import { isFromBackup, type Target } from '../../own-backup/drill-file/targets.ts';
 import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
-import { findMachineNeeds } from '../../own-backup/machine-needs.ts';
+import { findPath } from '../../own-backup/places/lookup.ts';
+import type { Arrived } from '../../own-backup/restore/files.ts';
+import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
 import { requireAccepted, requireNames } from '../../own-backup/needs.ts';
 import type { ReadDrill } from '../../own-backup/read-drill.ts';
 import { type FoundBackup, restorerOf } from '../../own-backup/restorer.ts';
 import { formatDate } from '../../store/age.ts';
 import { DrillError, usage } from '../../support/errors.ts';
+import { DEFAULT_REPORTS } from '../../support/project.ts';
+import { listNeeded } from './needed.ts';
 
 export interface Job extends ReadDrill {
   /** Of the drill. */
@@ -19,6 +23,26 @@ export interface Job extends ReadDrill {
   readonly needed: readonly string[];
   /** Whether what is in the way may be stopped, and kept under other names. */
   readonly setsAside: boolean;
+  /** Names of the targets that `--only` selects; `found.stored` has only these. Undefined for all. */
+  readonly only?: ReadonlySet<string> | undefined;
+  /** Other projects, which define external networks or volumes that the machine lacks. */
+  readonly providers?: readonly StackFacts[];
+  /** What this command has restored and compared so far, for all of its projects. */
+  readonly restoredInThisRun?: Map<string, Arrived>;
+  /** The drills that remain to be restored, if this command has finished others before this one. */
+  readonly remaining?: readonly string[] | undefined;
+}
+
+export const isSelected = ({ only }: Job, target: Target): boolean =>
+  !only || !isFromBackup(target) || only.has(target.name);
+
+export interface JobOptions {
+  readonly at: string | undefined;
+  readonly setsAside: boolean;
+  /** Entries of `restore`, as the drill file names them; none for all. */
+  readonly only: readonly string[];
+  /** The directory of all runs. */
+  readonly reports: string;
 }
 
 /** @param read undefined for a drill that makes its own data @throws DrillError `usage` if the drill restores nothing by itself */
@@ -47,28 +71,45 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
 export async function findJob(
   name: string,
   drill: ReadDrill,
-  { at, setsAside }: { readonly at: string | undefined; readonly setsAside: boolean },
+  { at, setsAside, reports, only: names }: JobOptions,
 ): Promise<Job> {
   const read = { ...drill, targets: drill.targets.map(whole) };
-  const found = await findBackup(read, restorerOf(read), { at }).catch((error: unknown) => {
+  const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
+  const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
     const hint = `To take the last backup that has it, add --at ${new Date().toISOString().slice(0, 10)}, or an earlier day.`;
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });
-  const { files, directories } = await findMachineNeeds(read.drill, read.base, read.stacks);
-  const ofStacks = read.stacks.flatMap((stack) => [
-    ...stack.files,
-    ...stack.envFiles,
-    ...[...stack.secrets, ...stack.configs].flatMap(({ file }) => file ?? []),
-  ]);
-  const needed = [
-    read.file,
-    ...ofStacks,
-    ...files,
-    ...directories,
-    ...found.ofProject.map(({ path }) => path),
-  ];
-  return { ...read, name, found, needed, setsAside };
+  return { ...(await jobOf(name, read, found, reports)), setsAside, only };
+}
+
+/** Returns the job of a plain restore, for a backup that was already found. */
+export const jobOf = async (
+  name: string,
+  read: ReadDrill,
+  found: FoundBackup,
+  reports = DEFAULT_REPORTS,
+): Promise<Job> => ({
+  ...read,
+  name,
+  found,
+  needed: await listNeeded(read, found, reports),
+  setsAside: false,
+});
+
+/** The entry of a server selects all of its dumps. @throws DrillError `usage` */
+function select(written: string, { targets, stacks }: ReadDrill): string[] {
+  const all = targets.filter(isFromBackup);
+  for (const wanted of [findPath(written, stacks), findPath(`./${written}`, stacks)]) {
+    const meant = all.filter(
+      ({ kind, name }) => name === wanted || (kind === 'dump' && name.startsWith(`${wanted}/`)),
+    );
+    if (meant.length > 0) return meant.map(({ name }) => name);
+  }
+  throw usage(
+    `--only ${written}: the drill restores no such target`,
+    `Name one of: ${all.map(({ name }) => ownWordsOf(stacks)(name)).join(', ')}.`,
+  );
 }
 
 function whole(target: Target): Target {

@@ -1,25 +1,25 @@
 // Every volume and path that the services need, and what a restore does with it. It writes nowhere else.
 import { posix } from 'node:path';
 import { isDataDirectory } from '../../databases/recognise.ts';
-import type { VolumeSpec } from '../../lab/engine/api.ts';
+import type { VolumeInspection, VolumeSpec } from '../../lab/engine/api.ts';
 import type { MountFacts, ObjectFacts, ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { textsOf } from '../../own-backup/compose/raw.ts';
 import { servicesOf } from '../../own-backup/deploy/session.ts';
 import { isAbout } from '../../own-backup/drill-file/is-about.ts';
-import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
+import { isFromBackup, type StoredKind } from '../../own-backup/drill-file/targets.ts';
 import { isOfHost } from '../../own-backup/places/data.ts';
 import { findKept } from '../../own-backup/places/kept.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { PROJECT_LABEL } from '../../swarm/service/containers.ts';
 import { STACK_LABEL } from '../../swarm/service/service-spec.ts';
-import { type Job, stackOf } from './job.ts';
+import { isSelected, type Job, stackOf } from './job.ts';
 
 export interface Place {
   /** Full name of a volume, or a path of the machine. */
   readonly source: string;
   /**
-   * - `data`: has to be empty. The backup fills it, or it is a volume of the project that starts empty.
+   * - `data`: has to be empty. The backup fills it, or it is a volume of the project that the drill declares empty.
    * - `project`: comes with the compose file, and is copied to a machine that lacks it.
    * - `other`: stays as it is, and is created if it is missing.
    * - `host`: a part of the machine, such as its clock.
@@ -36,43 +36,71 @@ export interface Place {
   readonly volume: VolumeSpec | undefined;
   /** Whether the compose file puts it on another machine, on a device, or into a plugin. */
   readonly isShare: boolean;
+  /** Whether the engine has the volume with another definition than the compose file. */
+  readonly isRedefined: boolean;
+  /** Relative paths in a directory with data that stay: what the restore itself needs, and what the drill does not take from the backup. */
+  readonly keep: readonly string[];
 }
 
 type Use = Pick<Place, 'source' | 'services'> &
   Partial<Pick<Place, 'entries' | 'isFile' | 'isCopy' | 'role'>>;
 
-export function listPlaces(job: Job): Place[] {
+/** @param volumes those that the engine has. Containers mount them as they are, whatever the compose files say now */
+export function listPlaces(job: Job, volumes: readonly VolumeInspection[] = []): Place[] {
+  const unselected = job.targets.filter(isFromBackup).filter((one) => !isSelected(job, one));
   const uses = [
-    ...job.found.stored.flatMap((one) => filledBy(one, job)),
+    ...job.found.stored.flatMap(({ target, mounted }) => filledBy(target, job, mounted !== undefined)),
     ...servicesOf(job).flatMap((one) => usedBy(one, job)),
+    ...unselected.flatMap((one) => sourcesOf(one, job).map((source) => ({ source, services: one.services }))),
   ];
   const places = [...groupBy(uses, ({ source }) => source)].flatMap(
-    ([source, same]) => placeOf(source, same, job) ?? [],
+    ([source, same]) =>
+      placeOf(
+        source,
+        same,
+        job,
+        volumes.find(({ Name }) => Name === source),
+      ) ?? [],
   );
-  // A folder stands for all that is in it.
+  const staying = [...job.needed, ...job.targets.filter((one) => !isFromBackup(one)).map(({ name }) => name)];
+  const keptIn = ({ source, role }: Place): string[] => {
+    const inside = staying.filter(
+      (path) => role === 'data' && source.startsWith('/') && isBelow(path, source),
+    );
+    return unique(inside.filter((path) => !inside.some((other) => isBelow(path, other))));
+  };
+  // A folder stands for all that is in it, except for what stays.
   const outerOf = (place: Place): Place =>
     places
       .filter(
         (one) => one.role === 'data' && one.source.startsWith('/') && isWithin(place.source, one.source),
       )
+      .filter((one) => !keptIn(one).some((path) => isWithin(place.source, path)))
       .sort((a, b) => a.source.length - b.source.length)[0] ?? place;
   return places.map((place) => {
     if (outerOf(place) !== place) return { ...place, role: 'other', entries: [] };
     const inner = places.filter((one) => outerOf(one) === place);
     return {
       ...place,
+      keep: keptIn(place).map((path) => posix.relative(place.source, path)),
       entries: unique(inner.flatMap((one) => one.entries)),
       services: unique(inner.flatMap((one) => one.services)),
     };
   });
 }
 
+const isBelow = (path: string, directory: string): boolean => path !== directory && isWithin(path, directory);
+
 const unique = (names: readonly string[]): string[] => [...new Set(names)];
 
 /** What a database keeps beside its file. A restore of the file replaces them, too. */
 const BESIDE = ['-wal', '-shm', '-journal'];
 
-function filledBy({ target, mounted }: StoredTarget, job: Job): Use[] {
+/** Returns the volumes and paths that keep the data of a target. */
+export const sourcesOf = (target: StoredKind, job: Job): string[] =>
+  filledBy(target, job, false).flatMap(({ source, entries = [] }) => (entries.length > 0 ? source : []));
+
+function filledBy(target: StoredKind, job: Job, isMountedFile: boolean): Use[] {
   const { services } = target;
   const filled = (source: string, isFile = false): Use => ({
     source,
@@ -81,7 +109,7 @@ function filledBy({ target, mounted }: StoredTarget, job: Job): Use[] {
     role: 'data',
     entries: [target.name],
   });
-  if (target.kind === 'files') return [filled(target.source, mounted !== undefined)];
+  if (target.kind === 'files') return [filled(target.source, isMountedFile)];
   if (target.kind === 'dump' && target.file) {
     const { volume, path } = target.file;
     const isOwnFolder =
@@ -136,13 +164,21 @@ function sourceOf(service: ServiceFacts, { kind, source }: MountFacts, job: Job)
 }
 
 /** Returns undefined for a volume in memory. */
-function placeOf(source: string, uses: readonly Use[], { stacks, found }: Job): Place | undefined {
+function placeOf(
+  source: string,
+  uses: readonly Use[],
+  job: Job,
+  existing?: VolumeInspection,
+): Place | undefined {
+  const { stacks, found, providers = [] } = job;
   const { role } = uses.find((use) => use.role !== undefined) ?? {};
   const common = {
     entries: uses.flatMap(({ entries = [] }) => entries),
     services: uses.flatMap(({ services }) => services),
     isFile: uses.some(({ isFile }) => isFile),
     isCopy: uses.some(({ isCopy }) => isCopy),
+    isRedefined: false,
+    keep: [],
   };
   if (source.startsWith('/')) {
     const usual = found.ofProject.some(({ path }) => path === source)
@@ -152,19 +188,38 @@ function placeOf(source: string, uses: readonly Use[], { stacks, found }: Job): 
         : 'other';
     return { ...common, source, role: role ?? usual, volume: undefined, isShare: false };
   }
-  const [defined] = stacks.flatMap((stack) =>
-    stack.volumes
-      .filter((one) => one.fullName === source && !one.isExternal)
-      .map((one) => specOf(one, stack)),
-  );
-  const volume = defined ?? { Name: source, Driver: 'local' };
+  const defined = definitionOf(source, stacks);
+  const wanted = defined ?? definitionOf(source, providers) ?? { Name: source, Driver: 'local' };
+  const volume = existing
+    ? { ...wanted, Driver: existing.Driver, DriverOpts: existing.Options ?? {} }
+    : wanted;
   const { type, device, o = '' } = volume.DriverOpts ?? {};
   if (type === 'tmpfs') return undefined;
   const folder = volume.Driver === 'local' && /\br?bind\b/.test(o) ? device : undefined;
   const isShare = folder === undefined && (volume.Driver !== 'local' || device !== undefined);
   const isOwn = defined !== undefined && !isShare && folder === undefined;
-  return { ...common, source: folder ?? source, role: role ?? (isOwn ? 'data' : 'other'), volume, isShare };
+  const hasNoEntry = found.missingEntries.some(({ name, stack }) =>
+    stack.volumes.some((one) => one.name === name && one.fullName === source),
+  );
+  return {
+    ...common,
+    source: folder === undefined ? source : posix.resolve('/', folder),
+    role: role ?? (isOwn && !hasNoEntry && !job.only ? 'data' : 'other'),
+    volume,
+    isShare,
+    isRedefined: defined !== undefined && locationOf(defined) !== locationOf(volume),
+  };
 }
+
+const locationOf = ({ Driver = '', DriverOpts }: VolumeSpec): string =>
+  `${Driver.replace(/:latest$/, '')} ${DriverOpts?.['device']}`;
+
+const definitionOf = (volume: string, stacks: readonly StackFacts[]): VolumeSpec | undefined =>
+  stacks.flatMap((stack) =>
+    stack.volumes
+      .filter((one) => one.fullName === volume && !one.isExternal)
+      .map((one) => specOf(one, stack)),
+  )[0];
 
 /** With the labels by which Compose and `docker stack` know their own volumes. */
 const specOf = (

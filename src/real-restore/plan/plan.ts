@@ -2,15 +2,17 @@
 import { areProjects } from '../../own-backup/deploy/session.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { requireAlone } from '../machine/helper.ts';
-import { type Disk, findDisks } from '../machine/look.ts';
+import { type Disk, ENGINE_DISK, findDisks } from '../machine/look.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
-import { readRecord } from '../machine/record.ts';
+import { readRecords } from '../machine/read-records.ts';
 import { hasPath } from '../machine/run-script.ts';
 import { describeDrills, describeFound } from './backup.ts';
 import { describeGaps, findGaps, type Gap } from './gaps.ts';
 import { type PlannedImage, planImages } from './images.ts';
 import type { Job } from './job.ts';
 import { judgeJob } from './judge-job.ts';
+import { judgeNetworks } from './networks.ts';
+import { narrow } from './scope.ts';
 import { judgePlaces, judgeUse } from './obstacles.ts';
 import { isReady, machinesOf, placeAllOn, placeInSwarm, type Placement } from './placement.ts';
 import { describePlace, listPlaces, type Place } from './places.ts';
@@ -60,16 +62,18 @@ export async function makePlan(
   const isSwarm = !areProjects(job) && !state;
   const isManager = isSwarm && (await first.engine.info()).Swarm.ControlAvailable;
   const placement = isManager
-    ? await placeInSwarm(named, { job, places, before: (await readRecord(first))?.homes ?? {} })
+    ? await placeInSwarm(named, { job, places, before: (await readRecords(first)).unfinished?.homes ?? {} })
     : placeAllOn(first, job);
   const [survey, gaps, ofJob] = await Promise.all([
     takeSurvey(job, places, placement),
-    findGaps(job),
+    job.only ? [] : findGaps(job),
     judgeJob(job, places),
   ]);
   const machines = await Promise.all(
     survey.machines.map((seen) =>
-      planMachine({ job, places, placement }, seen, { isGuess: state !== undefined }),
+      planMachine({ job: narrow(job, survey.scope, survey.scope.stopped), placement }, seen, {
+        isGuess: state !== undefined,
+      }),
     ),
   );
   const sections = [
@@ -79,7 +83,12 @@ export async function makePlan(
     },
     {
       title: 'Services',
-      rows: [...ofJob, ...judgeProjectFiles(job, places, first), ...(await judgeUse(job, survey, placement))],
+      rows: [
+        ...ofJob,
+        ...judgeProjectFiles(job, places, first),
+        ...(await judgeUse(job, survey, placement)),
+        ...(await judgeNetworks(job, first)),
+      ],
     },
     {
       title: 'Swarm',
@@ -143,7 +152,7 @@ function judgeNodes(named: readonly Machine[], places: readonly Place[], placeme
 
 /** @param options.isGuess whether the data may go to other nodes in the end */
 async function planMachine(
-  { job, places, placement }: Pick<Plan, 'job' | 'places' | 'placement'>,
+  { job, placement }: Pick<Plan, 'job' | 'placement'>,
   seen: SeenMachine,
   { isGuess }: { readonly isGuess: boolean },
 ): Promise<MachinePlan> {
@@ -151,18 +160,16 @@ async function planMachine(
   const services = startedServices(job).filter(
     ({ fullName }) => placement.allowed.get(fullName)?.includes(machine) ?? true,
   );
-  const others = places.filter(
+  const others = seen.needed.filter(
     (place) =>
-      place.role !== 'data' &&
-      machinesOf(place, placement).includes(machine) &&
-      !seen.places.some(({ source }) => isWithin(place.source, source)),
+      place.role !== 'data' && !job.only && !seen.places.some(({ source }) => isWithin(place.source, source)),
   );
   const [images, disks, ports, requirements, ofOthers] = await Promise.all([
     planImages(job, machine, services),
-    findDisks(
-      machine,
-      seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),
-    ),
+    findDisks(machine, [
+      ENGINE_DISK,
+      ...seen.places.filter(({ isShare }) => !isShare).map(({ source }) => source),
+    ]),
     judgePorts(seen, services),
     judgeRequirements(job, machine, services),
     Promise.all(others.map((place) => describeOther(machine, place))),

@@ -7,6 +7,7 @@ import { adaptProject } from '../../own-backup/deploy/project/adapt-project.ts';
 import { describeNeed, type Need, type Requirement } from '../../own-backup/deploy/requirement.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Job } from './job.ts';
+import { providedNetworks } from './networks.ts';
 import { checkNeed } from './requirements-check.ts';
 import { probesOf } from './requirements-probes.ts';
 import { ok, type Row } from './row.ts';
@@ -38,13 +39,14 @@ export function judgeRequirements(
 
 /** Returns the requirements of these services, and of the volumes and networks that they use. */
 export function listRequirements(job: Job, services: readonly ServiceFacts[]): ListedRequirement[] {
-  const external = externalNetworksOf(job.stacks);
+  const provided = providedNetworks(job).map(({ Name }) => Name);
+  const external = externalNetworksOf(job.stacks).filter((name) => !provided.includes(name));
   const listed = job.stacks.flatMap((stack) => {
     const running = stack.services.filter((one) => services.includes(one) && one.replicas > 0);
     return (
       adaptToSmallestLab(job, stack, running)
         .filter((requirement) => isUsedBy(running, requirement))
-        // Another project of this drill may create the network.
+        // Another project may define the network.
         .filter(({ need }) => need.kind !== 'fixed-address' || external.includes(need.network))
         .map(({ of, name, need }) => ({
           subject: `${of} ${nameOf({ name, fullName: `${stack.name}_${name}` }, job.stacks)}`,

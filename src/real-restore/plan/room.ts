@@ -3,10 +3,11 @@ import type { ServiceFacts } from '../../own-backup/compose/facts.ts';
 import { readListeners } from '../../own-backup/deploy/listening.ts';
 import { formatRoughly } from '../../support/size.ts';
 import { groupBy } from '../../support/backports/backports.ts';
-import type { Disk } from '../machine/look.ts';
+import { type Disk, ENGINE_DISK } from '../machine/look.ts';
 import { runScript } from '../machine/run-script.ts';
 import type { Job } from './job.ts';
 import { describePlace } from './places.ts';
+import { adviseRemoval } from './removal.ts';
 import { note, ok, type Row, stop } from './row.ts';
 import type { SeenMachine, SeenPlace } from './survey.ts';
 
@@ -15,15 +16,27 @@ const UNPACKED = 3;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 
+const bytesOf = (places: readonly SeenPlace[]): number =>
+  sum(places.map(({ contents }) => contents?.bytes ?? 0));
+
 /** One row for each disk. Only the size of plain files is certain, so only they can stop the restore. */
-export function judgeDisks({ found }: Job, { places }: SeenMachine, disks: ReadonlyMap<string, Disk>): Row[] {
-  const open = places.filter(
-    ({ source, has, contents }) => disks.has(source) && has !== 'restored' && !contents?.isShare,
+export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap<string, Disk>): Row[] {
+  const open = seen.places.filter(
+    ({ source, has, contents }) =>
+      disks.has(source) && !['restored', 'shared'].includes(has) && !contents?.isShare,
   );
+  const copied = open.filter(({ contents }) => contents?.hasData && contents.isMountPoint);
+  const ofEngine = disks.get(ENGINE_DISK);
+  if (bytesOf(copied) > (ofEngine?.free ?? Infinity))
+    return [
+      stop(
+        copied.map(describePlace).join(', '),
+        `a mount point is set aside as a copy, which needs ${formatRoughly(bytesOf(copied))}, and the disk of Docker has ${formatRoughly(ofEngine?.free ?? 0)} free`,
+        `Make room there. ${adviseRemoval(seen, copied)}`,
+      ),
+    ];
   return [...groupBy(open, ({ source }) => disks.get(source)?.device).values()].map((same, _, all) => {
     const [first] = same as [SeenPlace];
-    const bytesOf = (isMeant: (place: SeenPlace) => boolean): number =>
-      sum(same.filter(isMeant).map(({ contents }) => contents?.bytes ?? 0));
     const stored = found.stored.filter(({ target }) =>
       same.some(({ entries }) => entries.includes(target.name)),
     );
@@ -31,12 +44,20 @@ export function judgeDisks({ found }: Job, { places }: SeenMachine, disks: Reado
     const least = sum(plain.map(({ item }) => item.bytes));
     const likely =
       least + UNPACKED * sum(stored.filter((one) => !plain.includes(one)).map(({ item }) => item.bytes));
-    // A volume that is set aside is there twice, until it is emptied.
-    const copies = bytesOf(({ has, source }) => has === 'data of the user' && !source.startsWith('/'));
-    const free = (disks.get(first.source)?.free ?? 0) + bytesOf(({ has }) => has === 'unfinished');
+    const disk = disks.get(first.source);
+    // Data that is renamed keeps its space. Data that is copied moves to the disk of the engine.
+    const free =
+      (disk?.free ?? 0) +
+      bytesOf(same.filter((one) => copied.includes(one))) -
+      (disk?.device === ofEngine?.device ? bytesOf(copied) : 0);
+    const occupied = same.filter(
+      (one) => one.contents?.hasData && one.has !== 'clone' && !copied.includes(one),
+    );
+    const removal =
+      occupied.length > 0 ? ` Data that is set aside keeps its space. ${adviseRemoval(seen, occupied)}` : '';
     const subject = all.length === 1 ? 'disk' : `disk of ${describePlace(first)}`;
-    const detail = `about ${formatRoughly(Math.max(likely, copies))} needed beside the images, ${formatRoughly(free)} free`;
-    if (free < Math.max(least, copies)) return stop(subject, detail, 'Make room there.');
+    const detail = `about ${formatRoughly(likely)} needed beside the images, ${formatRoughly(free)} free`;
+    if (free < least) return stop(subject, detail, `Make room there.${removal}`);
     return free < likely
       ? note(subject, detail, 'Make room there, or the restore may stop halfway.')
       : ok(subject, detail);

@@ -45,7 +45,7 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       ok(`${project ? 'project' : 'stack'} ${name}`, files.join(', ')),
     ),
     ok('will start', list(startedServices(job))),
-    note('will wait for you', list(waitingServices(job))),
+    note('will wait for you', job.only ? '' : list(waitingServices(job))),
     ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
     ...stacks.flatMap((stack) =>
       stack.services.map((one) => note(nameOf(one, stacks), describePowers(one, stack).join('; '))),

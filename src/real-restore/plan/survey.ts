@@ -1,99 +1,148 @@
-// What the machines have of the project, and whose it is. Data is the user's, unless an unfinished restore has marked its place before it wrote
-// there, and nobody has touched it since.
+// What the machines have of the project, and whose it seems to be. That only decides whether `--set-aside` is required: all of it is set aside.
+import { hostname } from 'node:os';
 import { containerName } from '../../containers/volume.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
-import { isAlive, isOfSwarm } from '../../own-backup/deploy/containers.ts';
 import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
+import { isAlive, isOfSwarm } from '../../own-backup/deploy/containers.ts';
 import { areProjects } from '../../own-backup/deploy/session.ts';
+import { isOfHost } from '../../own-backup/places/data.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { PROJECT_LABEL, serviceOf } from '../../swarm/service/containers.ts';
 import { type Contents, lookInto } from '../machine/look.ts';
 import { type Machine, RESTORE_LABEL } from '../machine/machine.ts';
-import { type FoundRecord, readRecord } from '../machine/record.ts';
-import { hasService, describeBackup, type Job } from './job.ts';
+import { type FoundRecord, readRecords, type Records } from '../machine/read-records.ts';
+import { isOfClone, listCommitted } from './committed.ts';
+import { hasService, type Job } from './job.ts';
+import { isCreatedByRestore, isLeftover, restoredBy } from './leftovers.ts';
 import { machinesOf, type Placement } from './placement.ts';
-import type { Place } from './places.ts';
-import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { listPlaces, type Place } from './places.ts';
+import { type Scope, scopeOf } from './scope.ts';
 
 export interface SeenPlace extends Place {
   /** Undefined if it does not exist. */
   readonly contents: Contents | undefined;
-  /** `unfinished` and `restored` are the work of an earlier run of this restore. */
-  readonly has: 'nothing' | 'unfinished' | 'restored' | 'data of the user';
+  /** Relative paths of the files that a fresh clone has there. */
+  readonly committed: readonly string[];
+  /**
+   * - `clone`: only such files, or empty directories.
+   * - `leftovers`: what an unfinished restore wrote.
+   * - `restored`, `shared`: all files of this backup, from an earlier attempt or from the restore of another project.
+   */
+  readonly has: 'nothing' | 'clone' | 'leftovers' | 'restored' | 'shared' | 'data of the user';
+  /** Running containers that can write to it, other than those of the services that stop anyway. */
+  readonly writers: readonly ContainerSummary[];
 }
 
 export interface SeenMachine {
   readonly machine: Machine;
+  /** An image with a shell. */
+  readonly image: string;
   readonly record: FoundRecord | undefined;
+  /** All that the services need there, with volumes as this engine defines them. */
+  readonly needed: readonly Place[];
   /** Those whose role is `data`. */
   readonly places: readonly SeenPlace[];
-  /** Of the projects or stacks, whoever has made them. */
+  /** The containers of the projects or stacks that have to stop, whoever has created them. */
   readonly containers: readonly ContainerSummary[];
-  /** All others, except for the tools of this restore. */
+  /** All others, except for the tools of restores. */
   readonly strangers: readonly ContainerSummary[];
+  /** Ids of the containers that no unfinished restore has created. */
+  readonly foreign: readonly string[];
 }
 
 export interface Survey {
+  readonly scope: Scope;
   readonly machines: readonly SeenMachine[];
-  /** Names of the project's containers, or of the stack's services, that no unfinished restore has made. */
+  /** Names of the user's containers, or services of a stack, that have to stop. */
   readonly inUse: readonly string[];
-  /** Whether an earlier run has restored all data, and only the start of the services is left. */
-  readonly isFilled: boolean;
+  /** Ids of the services that no unfinished restore has created. */
+  readonly foreign: readonly string[];
 }
+
+export const hasUserData = ({ inUse, machines }: Survey): boolean =>
+  inUse.length > 0 || machines.some(({ places }) => places.some(({ has }) => has === 'data of the user'));
 
 export async function takeSurvey(job: Job, places: readonly Place[], placement: Placement): Promise<Survey> {
-  const machines = await Promise.all(
-    placement.machines.map((machine) =>
-      lookAt(
-        machine,
-        job,
-        places.filter((place) => place.role === 'data' && machinesOf(place, placement).includes(machine)),
-      ),
-    ),
-  );
+  const scope = scopeOf(job, places);
+  const machines = await Promise.all(placement.machines.map((one) => lookAt(one, job, placement, scope)));
   const [first] = machines as [SeenMachine];
-  const judged = (judge: (place: SeenPlace, seen: SeenMachine) => SeenPlace['has']): SeenMachine[] =>
-    machines.map((seen) => ({
-      ...seen,
-      places: seen.places.map((place) =>
-        place.has === 'nothing' ? place : { ...place, has: judge(place, seen) },
-      ),
-    }));
-  if (isFilled(job, first.record, machines))
-    return { machines: judged(() => 'restored'), inUse: [], isFilled: true };
-  const inUse = areProjects(job) ? containersInUse(job, first) : await servicesInUse(job, first, placement);
-  if (inUse.length > 0 || first.record?.stage === 'starting') return { machines, inUse, isFilled: false };
-  const hasRebooted = machines.some(({ record }) => record?.hasRebooted);
-  const judge = (place: SeenPlace, seen: SeenMachine): SeenPlace['has'] => {
-    if (!isOwn(place, seen, job)) return 'data of the user';
-    return !hasRebooted && isComplete(place, job, first.record) ? 'restored' : 'unfinished';
-  };
-  return { machines: judged(judge), inUse, isFilled: false };
+  const use = areProjects(job)
+    ? { inUse: containersInUse(first), foreign: [] }
+    : await servicesInUse(job, first, placement, scope);
+  return { scope, machines, ...use };
 }
 
-/** Takes all data for the user's. */
-async function lookAt(machine: Machine, job: Job, places: readonly Place[]): Promise<SeenMachine> {
-  const record = await readRecord(machine);
-  const seen = places.map(async (place): Promise<SeenPlace> => {
-    const contents = await lookInto(machine, place.source, {
-      share: place.isShare ? place.volume : undefined,
-      since: record?.endedAt,
-    });
-    return { ...place, contents, has: contents?.hasData ? 'data of the user' : 'nothing' };
-  });
-  const [listed, ...found] = await Promise.all([machine.engine.containers.list({ all: true }), ...seen]);
-  const all = listed.filter(({ Labels }) => !(RESTORE_LABEL in Labels));
-  const containers = all.filter(
-    (one) =>
-      isDefined(one, job) ||
-      job.stacks.some(({ name, project }) => project && one.Labels[PROJECT_LABEL] === name),
+async function lookAt(machine: Machine, job: Job, placement: Placement, scope: Scope): Promise<SeenMachine> {
+  const [records, listed, volumes, image] = await Promise.all([
+    readRecords(machine),
+    machine.engine.containers.list({ all: true }),
+    machine.engine.volumes.list(),
+    machine.images.shell(),
+  ]);
+  const record = records.unfinished;
+  // This program may run in a container that mounts the project.
+  const all = listed.filter(({ Id, Labels }) => !(RESTORE_LABEL in Labels) && Id.slice(0, 12) !== hostname());
+  const containers = all.filter((one) =>
+    isDefined(one, job) ? scope.stopped.has(serviceOf(one)) : !job.only && isOfProject(one, job),
   );
+  const strangers = all.filter((one) => !containers.includes(one));
+  const own = all.filter((one) =>
+    isCreatedByRestore(job, record, { id: one.Id, service: serviceOf(one), createdAt: one.Created }),
+  );
+  const needed = listPlaces(job, volumes).filter((place) => machinesOf(place, placement).includes(machine));
+  const places = await Promise.all(
+    needed
+      .filter(({ role }) => role === 'data')
+      .map((place) => lookAtPlace(place, { machine, job, records, own, strangers })),
+  );
+  const foreign = all.filter((one) => !own.includes(one)).map(({ Id }) => Id);
+  return { machine, image, record, needed, places, containers, strangers, foreign };
+}
+
+interface Surroundings extends Pick<SeenMachine, 'machine' | 'strangers'> {
+  readonly job: Job;
+  readonly records: Records;
+  /** The containers that an unfinished restore has created. */
+  readonly own: readonly ContainerSummary[];
+}
+
+/** How many `.gitkeep` files a directory may have where git can't be asked. */
+const PLACEHOLDERS = 100;
+
+async function lookAtPlace(
+  place: Place,
+  { machine, job, records, own, strangers }: Surroundings,
+): Promise<SeenPlace> {
+  const { source } = place;
+  const inGit = await listCommitted(job, source);
+  const mostFiles = inGit.size + PLACEHOLDERS;
+  const contents = await lookInto(machine, source, {
+    ...place,
+    share: place.isShare ? place.volume : undefined,
+    mostFiles,
+    isDated: records.filled.has(source) || records.unfinished?.claims[source] !== undefined,
+  });
+  const files = [...(contents?.files ?? [])];
+  const ofClone = files.filter((file) => isOfClone(inGit, file)).map(([path]) => path);
+  const classify = (): SeenPlace['has'] => {
+    if (!contents?.hasData) return 'nothing';
+    const by = restoredBy(job, machine, place, contents, records);
+    if (by !== undefined) return by === machine.subject ? 'restored' : 'shared';
+    const isMounted = own.some((one) => writesTo(one, place, false));
+    if (isLeftover(source, contents, records.unfinished, isMounted)) return 'leftovers';
+    return ofClone.length === files.length && files.length < mostFiles ? 'clone' : 'data of the user';
+  };
+  const has = classify();
+  const hasFiles = has === 'data of the user';
   return {
-    machine,
-    record,
-    places: found,
-    containers,
-    strangers: all.filter((one) => !containers.includes(one)),
+    ...place,
+    contents,
+    has,
+    committed: source.startsWith('/')
+      ? [...new Set([...inGit.keys(), ...(has === 'clone' ? ofClone : [])])]
+      : [],
+    writers:
+      has === 'shared' ? [] : strangers.filter((one) => isAlive(one) && writesTo(one, place, hasFiles)),
   };
 }
 
@@ -101,62 +150,49 @@ async function lookAt(machine: Machine, job: Job, places: readonly Place[]): Pro
 export const isDefined = (container: ContainerSummary, job: Job): boolean =>
   isOfSwarm(container) !== areProjects(job) && hasService(job, serviceOf(container));
 
-export const mounts = ({ Mounts }: ContainerSummary, { source, volume }: Place): boolean =>
-  Mounts.some(
-    ({ Name, Source }) => (volume !== undefined && Name === volume.Name) || isWithin(Source, source),
-  );
+/** Also true for a service that the compose files no longer have, or only in an inactive profile. */
+export const isOfProject = ({ Labels }: ContainerSummary, job: Job): boolean =>
+  job.stacks.some(({ name, project }) => project && Labels[PROJECT_LABEL] === name);
 
-/** Not if somebody has removed the data since, or asks for other data now. */
-const isFilled = (
-  { found }: Job,
-  record: FoundRecord | undefined,
-  machines: readonly SeenMachine[],
+/** @param withParents whether a mount of a directory above it counts */
+const writesTo = (
+  { Mounts }: ContainerSummary,
+  { source, volume, keep }: Place,
+  withParents: boolean,
 ): boolean =>
-  record?.stage === 'starting' &&
-  record.at === found.at &&
-  found.stored.every(({ target: { name } }) => {
-    const own = machines.flatMap(({ places }) => places.filter(({ entries }) => entries.includes(name)));
-    return name in record.entries && (own.length === 0 || own.some(({ has }) => has !== 'nothing'));
+  Mounts.some(({ Name, Source, RW }) => {
+    if (!RW) return false;
+    if (volume !== undefined && Name === volume.Name) return true;
+    if (isWithin(Source, source)) return !keep.some((path) => isWithin(Source, `${source}/${path}`));
+    return withParents && Source !== '' && !isOfHost(Source) && isWithin(source, Source);
   });
 
-function containersInUse(job: Job, { record, containers }: SeenMachine): string[] {
-  const early = earlyServices(job);
-  const isOfRestore = (one: ContainerSummary): boolean =>
-    record?.stage === 'filling' && early.has(serviceOf(one)) && one.Created <= record.endedAt;
-  const isPutAway = (one: ContainerSummary): boolean =>
-    !isAlive(one) &&
-    record?.aside?.stopped.some(({ id, service }) => id === one.Id && service === '') === true;
-  return containers.some((one) => !isOfRestore(one) && !isPutAway(one)) ? containers.map(containerName) : [];
+function containersInUse({ record, containers, foreign }: SeenMachine): string[] {
+  const stopped = record?.attempts.flatMap((attempt) => attempt.containers) ?? [];
+  const wasStopped = (one: ContainerSummary): boolean =>
+    !isAlive(one) && stopped.some(({ id }) => id === one.Id);
+  return containers.filter((one) => foreign.includes(one.Id) && !wasStopped(one)).map(containerName);
 }
 
-/** A service that is held back has never run here. */
+/** A service that is held back does not run. */
 async function servicesInUse(
   job: Job,
   { machine, record }: SeenMachine,
   { members }: Placement,
-): Promise<string[]> {
-  if (members.length === 0) return [];
-  const early = earlyServices(job);
-  return (await machine.engine.services.list()).flatMap(({ Spec: { Name, TaskTemplate } }) => {
-    if (!hasService(job, Name)) return [];
-    if (!TaskTemplate.Placement?.Constraints?.includes(startConstraint(Name))) return Name;
-    const isReleased = members.some(({ Spec }) => Spec.Labels?.[startLabel(Name)] === 'yes');
-    return isReleased && !(record?.stage === 'filling' && early.has(Name)) ? Name : [];
+  { stopped }: Scope,
+): Promise<Pick<Survey, 'inUse' | 'foreign'>> {
+  const services = members.length === 0 ? [] : await machine.engine.services.list();
+  const foreign = services.filter(({ ID, CreatedAt = '', Spec: { Name, TaskTemplate } }) => {
+    const isHeld =
+      TaskTemplate.Placement?.Constraints?.includes(startConstraint(Name)) &&
+      !members.some(({ Spec }) => Spec.Labels?.[startLabel(Name)] === 'yes');
+    return (
+      !isHeld &&
+      !isCreatedByRestore(job, record, { id: ID, service: Name, createdAt: Date.parse(CreatedAt) / 1000 })
+    );
   });
+  return {
+    inUse: foreign.map(({ Spec }) => Spec.Name).filter((name) => stopped.has(name)),
+    foreign: foreign.map(({ ID }) => ID),
+  };
 }
-
-/** A database server that a killed restore has started goes on writing. */
-function isOwn(place: SeenPlace, { record, containers }: SeenMachine, job: Job): boolean {
-  if (!record || record.stage === 'starting' || !record.places.includes(place.source)) return false;
-  const servers = containers.filter(
-    (one) => earlyServices(job).has(serviceOf(one)) && one.Created <= record.endedAt,
-  );
-  return !place.contents?.hasChanged || servers.some((one) => mounts(one, place));
-}
-
-const isComplete = ({ entries, services }: Place, job: Job, record: FoundRecord | undefined): boolean =>
-  entries.length > 0 &&
-  !services.some((service) => earlyServices(job).has(service)) &&
-  job.found.stored
-    .filter(({ target }) => entries.includes(target.name))
-    .every((one) => record?.entries[one.target.name]?.backup === describeBackup(one));

@@ -78,16 +78,16 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
     const said = await machine.ann.ok(`${RESTORE} --yes --set-aside`);
     await requireShop(machine);
     await machine.ann.ok(commandsAfter(said, 'old state back'));
-    const left = `docker ps -aq; find ${UPLOADS} /var/lib/docker/volumes/shop_db /srv/shop/paid* -type f; [ ! -e /srv/shop/key.txt ]`;
+    const left = `docker ps -aq; find ${UPLOADS} /var/lib/docker/volumes/shop_db /srv/shop/paid*s -type f; [ ! -e /srv/shop/key.txt ]`;
     expect(await machine.root.ok(left)).toBe(`${UPLOADS}/.only`);
   });
 
-  test('keeps the link to another disk, as root, and sets its data aside as a copy', async () => {
+  test('keeps the link to another disk, as root, and sets its data aside on that disk', async () => {
     await machine.root.ok(
       `mkdir /srv/disk; echo old >/srv/disk/old; ln -s /srv/disk "/srv/shop/paid bill's"`,
     );
     const said = await machine.root.ok(`${RESTORE} --yes --set-aside`);
-    expect(await machine.root.ok('ls -A /srv/disk')).toBe('2026');
+    expect(await machine.root.ok('ls -A /srv/disk; ls -A /srv/disk.aside-*')).toBe('2026\nold');
     await machine.root.ok(commandsAfter(said, 'old state back'));
     expect(await machine.root.ok('ls -A /srv/disk')).toBe('old');
   });
@@ -100,18 +100,18 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
       `mkdir -p /srv/nas/{l,u,w}; echo live >/srv/nas/u/1.bin; sed -i 's#uploads: {}#uploads: ${share}#' /srv/shop/compose.yml`,
     );
     await expectRefusal('--set-aside', /refused: volume shop_uploads: has data .*on a share/);
-    await machine.root.ok(
-      `rm /srv/nas/u/1.bin; ${RESTORE} --yes; diff -r /mnt/production/uploads /srv/nas/u`,
-    );
+    const { said } = await machine.ann.sh(`${RESTORE} --dry-run`);
+    await machine.ann.ok(/This command deletes it: (.*)/.exec(said)?.[1] ?? 'false');
+    await machine.root.ok(`${RESTORE} --yes; diff -r /mnt/production/uploads /srv/nas/u`);
   });
 
-  test('refuses a volume that another container uses, and a folder that has the key of the store', async () => {
-    await machine.ann.ok('docker run -d --name other -v shop_uploads:/u python:3.13-slim sleep 600');
-    await expectRefusal('--set-aside', /refused: volume shop_uploads: is in use .*other/);
+  test('refuses to stop a container that Docker would delete, and leaves the key of the store in its folder', async () => {
+    await machine.ann.ok('docker run -d --rm --name other -v shop_uploads:/u python:3.13-slim sleep 600');
+    await expectRefusal('--set-aside', /refused: container other: can write to the data/);
     await machine.ann.ok(
       `docker rm -f other; cd /srv/shop; mkdir "paid bill's"; mv backup.env paid*/; sed -i "s#\\.\\./backup.env#../paid bill's/backup.env#" drills/*.yml`,
     );
-    await expectRefusal('--set-aside', /can't be set aside: the restore needs .*backup\.env/);
+    expect(await machine.ann.ok(`${RESTORE} --yes >/dev/null 2>&1; ls -A paid*/`)).toBe('2026\nbackup.env');
   });
 
   test('refuses beside a stack that is called like the project', async () => {

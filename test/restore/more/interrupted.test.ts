@@ -81,10 +81,9 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
   }
 
   test('fetches complete files again if the machine has restarted', async () => {
-    // As after a power failure: the file has its name, and no contents.
-    await beforeDump(`: >${UPLOADS}/1.bin; kill -INT -$!`);
-    await machine.root.ok('echo another >/var/lib/docker/volumes/swarm-drill-restore-shop/_data/boot');
-    expect(await expectGoodEnd()).toContain('restore uploads');
+    await beforeDump('kill -INT -$!');
+    await machine.root.ok(`sed -i 's/"boot":"/&another/g' /var/lib/docker/swarm-drill/shop/record.json`);
+    expect(await expectGoodEnd()).toContain('set volume shop_uploads aside');
   });
 
   test('names a store that goes away, and does not fetch the complete files again', async ({
@@ -104,7 +103,10 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     expect(said).toMatch(/Not finished: the store has gone away: .*restic repository \/mnt\/restic/);
     expect(exitCode).toBe(2);
     expect(await machine.root.ok('docker ps -aq')).toBe('');
-    expect(await expectGoodEnd()).not.toContain('restore uploads');
+    const createdAt = () => machine.root.ok(`stat --format=%z ${UPLOADS}/1.bin`);
+    const before = await createdAt();
+    expect(await expectGoodEnd()).toMatch(/pass +uploads: all that the backup lists has arrived/);
+    expect(await createdAt()).toBe(before);
   });
 
   test('refuses a disk that is too small, and names one that fills up meanwhile', async () => {
@@ -146,13 +148,11 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
     expect(await machine.root.ok(`cat ${UPLOADS}/mine`)).toBe('mine');
   });
 
-  test('keeps what people have written since the services started', async () => {
+  test('sets aside what people have written since the services started', async () => {
     await meanwhile('[ -s /mnt/seen/web ]', 'kill -KILL $!');
     await useShop(machine);
     const state = await stateOfShop(machine);
-    expect((await machine.root.sh(`${RESTORE} --yes`)).said).toContain(
-      'it has restored all data, which stays',
-    );
+    await machine.root.ok(`${commandsAfter(await expectGoodEnd(), 'old state back').trim()} 2`);
     expect(await stateOfShop(machine)).toBe(state);
     expect(await sql(machine.root, 'select count(*) from orders')).toBe('501');
   });

@@ -32,7 +32,7 @@ const RECIPE: ImageRecipe = {
         'procps',
         'libstdc++6',
       ],
-      ...['restic', 'borgbackup', 'rclone', 'openssh-server', 'openssh-client', 'curl'],
+      ...['restic', 'borgbackup', 'rclone', 'openssh-server', 'openssh-client', 'curl', 'git'],
     ],
   },
 };

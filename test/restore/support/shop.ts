@@ -108,7 +108,8 @@ export const UPLOADS = '/var/lib/docker/volumes/shop_uploads/_data';
 export const startOver = ({ root }: NewMachine): Promise<string> =>
   root.ok(`docker ps -aq | xargs -r docker rm --force --volumes >/dev/null
 docker volume ls -q | xargs -r docker volume rm >/dev/null; docker network prune --force >/dev/null
-rm -rf /srv/shop /mnt/seen/*; cp -r /mnt/shop /srv/shop; chown -R ann: /srv/shop`);
+docker images -q swarm-drill-aside | xargs -r docker rmi --force >/dev/null
+rm -rf /var/lib/docker/swarm-drill /srv/shop /srv/shop.aside-* /mnt/seen/*; cp -r /mnt/shop /srv/shop; chown -R ann: /srv/shop`);
 
 export const sql = (shell: Shell, query: string): Promise<string> =>
   shell.ok(`db() { docker exec "$(docker ps -q -f name=shop.db)" "$@"; }

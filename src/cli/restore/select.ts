@@ -1,0 +1,42 @@
+// Which drills `restore` is asked for.
+import type { Drill } from '../../drill/plan.ts';
+import { readOf } from '../../own-backup/backup-drill.ts';
+import { selectDrills } from '../../runner/select/drill-files.ts';
+import { usage } from '../../support/errors.ts';
+
+export interface Selection {
+  readonly all?: true;
+  readonly only?: readonly string[];
+  readonly printEnv?: true;
+}
+
+/** @throws DrillError `usage`, also for a drill file with a mistake: `--all` must not leave a project out */
+export async function selectToRestore(
+  names: readonly string[],
+  { all, only, printEnv }: Selection,
+): Promise<Drill[]> {
+  if (all && names.length > 0)
+    throw usage('--all takes no names of drills', 'Leave out --all, or the names.');
+  if (!all && names.length === 0)
+    throw usage("missing required argument 'drill'", 'Name a drill, or add --all.');
+  if ((only || printEnv) && names.length !== 1)
+    throw usage(
+      `${only ? '--only' : '--print-env'} needs exactly one drill`,
+      'Run the command once for each drill.',
+    );
+  const drills = await selectDrills(names);
+  const mistake = drills.find((drill) => drill.mistake)?.mistake;
+  if (mistake) throw mistake;
+  if (!all && drills.length > names.length)
+    throw usage(`${names.join(' or ')} has several drills`, 'Name one of them.');
+  if (!all) return drills;
+
+  const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
+  if (restorable.length === 0)
+    throw usage('no drill restores a stored backup by itself', '`swarm-drill init` writes such a drill.');
+  for (const drill of drills.filter((one) => !restorable.includes(one)))
+    console.log(
+      `skipped ${drill.name}: it ${readOf(drill)?.runbook ? 'rehearses a runbook, which you have to follow yourself' : 'restores no stored backup of a project'}`,
+    );
+  return restorable;
+}

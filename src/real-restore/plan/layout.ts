@@ -1,0 +1,90 @@
+// Layouts that a restore refuses on any machine that has a clone of the project.
+import { existsSync } from 'node:fs';
+import { posix } from 'node:path';
+import { adviseOnUnused, describeUnused } from '../../own-backup/locate/unused.ts';
+import { isFromBackup } from '../../own-backup/drill-file/targets.ts';
+import { isWithin } from '../../own-backup/places/project.ts';
+import { isSelected, type Job } from './job.ts';
+import { describePlace, type Place, sourcesOf } from './places.ts';
+import { note, type Row, stop } from './row.ts';
+
+export const judgeLayout = (job: Job, places: readonly Place[]): Row[] => [
+  ...places.filter(({ role }) => role === 'data').flatMap((place) => judgeNeeded(job, place)),
+  ...judgeSelection(job, places),
+];
+
+function judgeNeeded(job: Job, place: Place): Row[] {
+  const { source, entries, keep } = place;
+  if (job.needed.includes(source) && existsSync(source))
+    return [
+      stop(
+        source,
+        'the restore reads it while it runs, so it can’t also replace it',
+        'Write { project: <why> } as its entry, or let the services mount another path.',
+      ),
+    ];
+  return job.targets.flatMap((target) => {
+    if (target.kind !== 'load' || !entries.includes(target.name)) return [];
+    const written = sourcesOf(target, job).map((one) => (one === place.volume?.Name ? source : one));
+    return keep
+      .map((path) => posix.join(source, path))
+      .filter((path) => written.some((directory) => isWithin(path, directory)))
+      .map((path) =>
+        stop(
+          path,
+          `has to stay, and the restore tool of ${target.name} may overwrite all of its directory`,
+          'Move it out of the data directory.',
+        ),
+      );
+  });
+}
+
+/** A target is set aside as a whole. */
+function judgeSelection(job: Job, places: readonly Place[]): Row[] {
+  if (!job.only) return [];
+  const filled = places.filter(({ role }) => role === 'data');
+  const containing = (source: string): Place | undefined =>
+    filled.find((place) => isWithin(source, place.source) || place.volume?.Name === source);
+  const servers = job.found.stored.flatMap(({ target }) =>
+    target.kind === 'dump' && !target.file ? target.service : [],
+  );
+  const ofEntries = job.targets
+    .filter(isFromBackup)
+    .filter((target) => !isSelected(job, target))
+    .flatMap((target) => {
+      const [place] = sourcesOf(target, job).flatMap((source) => containing(source) ?? []);
+      const server = servers.find((one) => target.kind === 'dump' && !target.file && one === target.service);
+      const subject = place ? describePlace(place) : server?.name;
+      return subject === undefined
+        ? []
+        : stop(
+            subject,
+            `also has the data of ${target.name}, which is not selected`,
+            `Add --only ${target.name}.`,
+          );
+    });
+  const withoutEntry = job.found.missingEntries.flatMap(({ name, stack, text }) => {
+    const source = stack.volumes.find((one) => one.name === name)?.fullName ?? name;
+    const place = filled.find((one) => [one.source, one.volume?.Name].includes(source));
+    return place
+      ? stop(
+          describePlace(place),
+          `also has data without an entry: ${text}`,
+          'Add an entry for it, and select both.',
+        )
+      : [];
+  });
+  const unrestored = (job.found.unused ?? [])
+    .filter(({ isNeeded }) => isNeeded)
+    .map((one) =>
+      stop(
+        '--only',
+        `no entry restores ${describeUnused(one)}, which belongs to a selected target`,
+        `In the drill file, ${adviseOnUnused(one)}.`,
+      ),
+    );
+  const wholeServers = [...new Set(servers)].map(({ name }) =>
+    note(name, 'is set aside with all of its databases, and gets only those of the backup'),
+  );
+  return [...ofEntries, ...withoutEntry, ...unrestored, ...wholeServers];
+}

@@ -1,0 +1,77 @@
+// Recognises the work of earlier attempts. A directory is known by its identity; times can only show that somebody else has used it since.
+import type { FilesTarget } from '../../own-backup/drill-file/targets.ts';
+import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
+import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { sha256 } from '../../support/sha256.ts';
+import type { Contents } from '../machine/look.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { FoundRecord, Records } from '../machine/read-records.ts';
+import { hasService, type Job } from './job.ts';
+import type { Place } from './places.ts';
+
+/** In seconds. An application that has run for longer after an unfinished restore counts as production. */
+const PROBATION = 3600;
+
+interface Created {
+  readonly id: string;
+  readonly service: string;
+  /** In seconds since 1970. */
+  readonly createdAt: number;
+}
+
+/** Whether an unfinished restore has created this container or service. */
+export function isCreatedByRestore(
+  job: Job,
+  record: FoundRecord | undefined,
+  { id, service, createdAt }: Created,
+): boolean {
+  if (!record || record.foreign.includes(id) || createdAt > record.endedAt) return false;
+  return record.stage === 'starting'
+    ? hasService(job, service) && record.age < PROBATION
+    : earlyServices(job).has(service);
+}
+
+/** @param isMounted whether a container of the unfinished restore mounts it, and so goes on writing */
+export function isLeftover(
+  source: string,
+  { identity, tokens, changedAt }: Contents,
+  record: FoundRecord | undefined,
+  isMounted: boolean,
+): boolean {
+  const claim = record?.claims[source];
+  if (!record || claim?.identity !== identity) return false;
+  return (claim.token === '' || tokens.includes(claim.token)) && (isMounted || changedAt <= record.endedAt);
+}
+
+/** Returns the only entry of a directory that gets nothing but files. Only such work is ever reused. */
+export function plainFilesOf(
+  job: Job,
+  { entries, isFile, keep }: Place,
+): StoredTarget<FilesTarget> | undefined {
+  if (isFile || keep.length > 0 || entries.length !== 1) return undefined;
+  return job.found.stored.find(
+    (one): one is StoredTarget<FilesTarget> => one.target.kind === 'files' && one.target.name === entries[0],
+  );
+}
+
+export const backupIdOf = ({ store, item }: StoredTarget): string =>
+  sha256(JSON.stringify([store.name, item.pointName, item.path, item.changedAt, item.bytes]));
+
+/** The key of `Job.restoredInThisRun`. */
+export const keyInRun = ({ name }: Machine, { source }: Place, stored: StoredTarget): string =>
+  `${name} ${source} ${backupIdOf(stored)}`;
+
+/** Returns the project whose restore has filled this very directory from the same backup, if nothing has changed in it since. */
+export function restoredBy(
+  job: Job,
+  machine: Machine,
+  place: Place,
+  { identity, changedAt }: Contents,
+  records: Records,
+): string | undefined {
+  const [stored, filled] = [plainFilesOf(job, place), records.filled.get(place.source)];
+  if (!stored || filled?.identity !== identity || filled.backup !== backupIdOf(stored)) return undefined;
+  // The project before this one may have started, and written to it.
+  const isOfThisRun = job.restoredInThisRun?.has(keyInRun(machine, place, stored));
+  return isOfThisRun || changedAt <= filled.at ? filled.subject : undefined;
+}
