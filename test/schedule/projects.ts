@@ -103,6 +103,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   controls: { when: 'night', files: ['controls/**/*'], workers: 2, lab: 'open-lab' },
   // One drill with the real server of each data store, from `init` on. Building their images takes too long for each change.
   stores: { when: 'night', files: ['stores/*'], workers: 1 },
+  // Random sequences of real restores, kills, rollbacks and writes of the owner.
+  'restore-sequences': { when: 'night', files: ['restore/sequences/*'], workers: 1 },
   // The commands and files of the manual, as they are printed.
   manual: { when: 'night', files: ['manual/**/*'], workers: 1 },
   // Every report page in a browser: accessibility, narrow screens.
