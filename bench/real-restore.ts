@@ -1,5 +1,5 @@
 // `swarm-drill restore` on a new machine, in turns with a script of `restic restore` and `psql`. `GIB=n` is the size: three quarters are files,
-// and one is a dump.
+// and one is a dump. `AGAINST=<commit>` compares with the restore of that commit instead.
 import { runProgram } from '../src/support/program/command.ts';
 import { monotonic } from '../src/support/clock.ts';
 import { dumpEnd, dumpHead } from '../test/own-backup/support/dump.ts';
@@ -16,6 +16,7 @@ import {
   writeShop,
 } from '../test/restore/support/shop.ts';
 import { median, turns } from './measure.ts';
+import { withCommit } from './other-commit.ts';
 import { watchMemory } from './peak-memory.ts';
 
 const MIB = Number(process.env['GIB'] ?? 2) * 1024;
@@ -46,6 +47,8 @@ export async function realRestore(): Promise<void> {
   await using hoster = await Hoster.open();
   const [machine] = await Promise.all([hoster.rent('new', 10), writeLargeShop(hoster)]);
   await machine.root.ok('docker load --input /mnt/tools.tar; docker load --input /mnt/shop.tar');
+  const { AGAINST } = process.env;
+  if (AGAINST !== undefined) return withCommit(AGAINST, (other) => compareWith(other, hoster, machine));
   const ratios = { root: [] as number[], ann: [] as number[] };
   for (let turn = 1; turn <= turns; turn++) {
     const byHand = await time(machine, machine.root, BY_HAND);
@@ -63,6 +66,28 @@ export async function realRestore(): Promise<void> {
   console.log(
     `${MIB} MiB, with plan and checks: ${median(ratios.root).toFixed(2)} times the script as root, ${median(ratios.ann).toFixed(2)} as a user; ${memory.peak.toFixed(0)} MiB of memory`,
   );
+}
+
+/** @param other the work tree of the other commit */
+async function compareWith(other: string, hoster: Hoster, machine: NewMachine): Promise<void> {
+  await runProgram('node', ['src/cli/start.mjs', '--version'], { cwd: other });
+  for (const name of ['package.json', 'dist', 'node_modules'])
+    await hoster.link(`${other}/${name}`, `other/${name}`);
+  const restoreWith = (program: string): Promise<number> =>
+    time(
+      machine,
+      machine.root,
+      `cd /srv/shop; /mnt/node /mnt/${program}/dist/cli/main.js restore shop --yes`,
+    );
+  const ratios: number[] = [];
+  for (let turn = 1; turn <= turns; turn++) {
+    const seconds = { program: 0, other: 0 };
+    for (const one of turn % 2 ? (['program', 'other'] as const) : (['other', 'program'] as const))
+      seconds[one] = await restoreWith(one);
+    ratios.push(seconds.program / seconds.other);
+    console.log(`turn ${turn}: ${seconds.program.toFixed(1)} s against ${seconds.other.toFixed(1)} s`);
+  }
+  console.log(`${MIB} MiB, as root: ${median(ratios).toFixed(2)} times the other commit`);
 }
 
 async function writeLargeShop(hoster: Hoster): Promise<void> {
