@@ -1,9 +1,9 @@
 // What a drill of a stored backup needs of the machine that it is started on, told from its fields: `ci init` writes jobs that have it.
-import { realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { MachineNeeds } from '../drill/plan.ts';
 import { findStoreNeeds } from '../store/needs.ts';
-import type { StoreSource } from '../store/kinds.ts';
+import { storeKindOf, type StoreSource } from '../store/kinds.ts';
 import { resolvePath } from '../store/tool.ts';
 import type { StackFacts } from './compose/facts.ts';
 import { headersOf } from './expect/header-values.ts';
@@ -16,8 +16,17 @@ import { isInBackup } from './drill-file/in-backup.ts';
 
 /** Returns the files and directories of this machine that the fields of a drill name, committed or not. */
 export async function listLocalPaths(drill: BackupDrill, base: string): Promise<string[]> {
-  const { files, directories } = await findNamed(drill, base, []);
-  return [...files, ...directories];
+  const { files, stores } = await findNamed(drill, base, []);
+  const pathOf = (name: string): string => resolvePath(base, name);
+  return [
+    ...files,
+    ...stores.flatMap((one) => storeKindOf(one).placeOf(one).path ?? []).map(pathOf),
+    // The script of a `fetch` command.
+    ...stores
+      .flatMap(({ fetch = '' }) => fetch.split(/[\s'";]+/))
+      .map(pathOf)
+      .filter((path) => existsSync(path) && isFile(path)),
+  ];
 }
 
 async function findNamed(drill: BackupDrill, base: string, stacks: readonly StackFacts[]) {

@@ -103,7 +103,13 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   begun.rollback = await writeRollback(whole, helpers, reports);
   if (begun.rollback !== undefined) onRollback(begun.rollback);
 
-  const ran = helpers.flatMap(ranBefore).map(({ service }) => service);
+  const pending = helpers.map(({ record }, index) =>
+    record.pending.filter((source) => !seenOn(index).places.some((place) => place.source === source)),
+  );
+  // What earlier attempts have stopped must not start on their incomplete data.
+  const ran = helpers
+    .flatMap(({ record }) => record.attempts.slice(pending.flat().length > 0 ? -1 : 0))
+    .flatMap(({ containers }) => containers.flatMap((one) => (one.ran ? one.service : [])));
   const plan = { ...whole, job: narrow(job, whole.survey.scope, new Set(ran)) };
   const swarm = new RealSwarm(helpers, images);
   const { session, deployment } = openSession(whole, plan, swarm);
@@ -119,7 +125,12 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   const { entries, differences } = await fill(plan, { ...session, swarm }, destinations, limit);
   currentSignal().throwIfAborted();
   begun.loading = undefined;
-  for (const helper of helpers) await helper.write({ stage: 'starting' });
+  for (const [index, helper] of helpers.entries())
+    await helper.write({
+      stage: 'starting',
+      startedAt: (await helper.readClock()).at,
+      pending: pending[index] ?? [],
+    });
   await dropCopies(plan, deployment);
   const notRestarted = await Promise.all(
     helpers.map((helper, index) => restartWriters(helper, seenOn(index))),
@@ -132,7 +143,13 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   return {
     plan: whole,
     ...verdict,
-    remarks: [...differences, ...notRestarted.flat()],
+    remarks: [
+      ...differences,
+      ...notRestarted.flat(),
+      ...pending
+        .flat()
+        .map((source) => `${source} is still incomplete after an earlier attempt: restore it, too`),
+    ],
     leftToDo: await listLeftToDo(whole, verdict.result, helpers.flatMap(ranBefore)),
   };
 }
@@ -205,11 +222,12 @@ function openSession(
 
 /** Never fails: the engine may be what has stopped the restore, and the next one removes what is left. */
 async function conclude(helpers: readonly Helper[], outcome: Outcome): Promise<void> {
+  const isDone = isFinished(outcome) && helpers.every(({ record }) => record.pending.length === 0);
   await Promise.allSettled(
     helpers.map(async (helper) => {
       try {
-        helper.machine.images.areNeeded = !isFinished(outcome);
-        if (!isFinished(outcome)) return;
+        helper.machine.images.areNeeded = !isDone;
+        if (!isDone) return;
         await releaseClaims(helper);
         await helper.write({ ...newRecord(), stage: 'done', filled: helper.record.filled });
       } finally {

@@ -13,6 +13,7 @@ import { findProviders, inDependencyOrder } from './plan/projects.ts';
 import { isFinished, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { findJob, type Job, type JobOptions, requireRestorable } from './plan/job.ts';
 import { provideNodes } from './plan/missing-nodes.ts';
+import { judgeOverlaps } from './plan/overlaps.ts';
 import { makePlan, type Plan } from './plan/plan.ts';
 import { note, requireNoStop, type Row } from './plan/row.ts';
 
@@ -77,8 +78,9 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
         await showPlan(request, { job: { ...found, providers, restoredInThisRun }, machines, silent }),
       );
     });
-  requireNoStop(projects.flatMap(rowsOf), 'Nothing was changed.');
-  if (!(await request.ask(projects.map(({ plan }) => plan)))) return;
+  const plans = projects.map(({ plan }) => plan);
+  requireNoStop([...projects.flatMap(rowsOf), ...judgeOverlaps(plans)], 'Nothing was changed.');
+  if (!(await request.ask(plans))) return;
 
   for (const [index, project] of projects.entries()) {
     const [name = '', ...later] = drills.slice(index).map((one) => one.name);

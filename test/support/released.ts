@@ -1,4 +1,5 @@
 // What users stored with released versions: see test/fixtures/released/README.md.
+import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -60,3 +61,10 @@ export async function openReleasedProject(
     [Symbol.asyncDispose]: () => rm(directory, { recursive: true }),
   };
 }
+
+/** Returns the record of a restore that 0.2.0 did not finish. */
+export const releasedRecord = (name: string) =>
+  JSON.parse(readFileSync(released(`ad511642/records/${name}.json`), 'utf8')) as {
+    homes: object;
+    aside: { kept: { source: string; to: string }[]; stopped: { unnamed: Record<string, string> }[] };
+  };

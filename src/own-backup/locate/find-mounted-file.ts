@@ -1,5 +1,5 @@
 // Whether a path in the backup is a single file that a service mounts, or a folder.
-import { stat } from 'node:fs/promises';
+import { opendir, stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { isTar } from '../../store/archives/archives.ts';
 import { openDump } from '../../databases/common/dump-format.ts';
@@ -25,9 +25,18 @@ export async function findMountedFile(
   return { path, type: 'file', bytes, changedAt: Number(changedAt), uid: 0, gid: 0, mode: 0o644 };
 }
 
+async function isEmpty(path: string): Promise<boolean> {
+  const directory = await opendir(path).catch(() => undefined);
+  const first = await directory?.read();
+  await directory?.close();
+  return first === null;
+}
+
 async function isFolder({ source }: FilesTarget, item: StoredItem): Promise<boolean> {
   const here = await stat(source).catch(() => undefined);
-  if (here) return here.isDirectory();
+  if (here && !here.isDirectory()) return false;
+  // Docker creates an empty directory in place of a missing file.
+  if (here && (isTar(item.path) || !(await isEmpty(source)))) return true;
   // A jar and an office document are zips, too.
   if (extname(source) !== '' && extname(source) === extname(item.path) && !isTar(source)) return false;
   const dump = await openDump(await openDecrypted(item), item.path);

@@ -20,6 +20,7 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
   const attempt: Attempt = {
     id,
     foundData: hasUserData(survey),
+    isPartial: job.only !== undefined,
     stopped: [...scope.stopped],
     replaced: [...scope.replaced],
     containers,
@@ -27,12 +28,15 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
   };
   const isUsers = (source: string): boolean =>
     seen.places.some((place) => place.source === source && place.has === 'data of the user');
+  // The owner has kept the result of the earlier restore. A rollback of one target must not undo that, too.
+  const isNewRestore = job.only && seen.record?.isInProduction && before.pending.length === 0;
   await helper.write({
     ...before,
+    pending: [...new Set([...(job.only ? before.pending : []), ...seen.places.map(({ source }) => source)])],
     foreign: [...seen.foreign, ...survey.foreign],
     claims: Object.fromEntries(Object.entries(before.claims).filter(([source]) => !isUsers(source))),
     homes: Object.fromEntries(homesOf(placement)),
-    attempts: [...earlier, attempt],
+    attempts: isNewRestore ? [attempt] : [...earlier, attempt],
   });
   await ignoreNotFound(seen.machine.engine.volumes.remove(helperName(seen.machine)));
 }

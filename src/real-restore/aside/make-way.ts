@@ -101,21 +101,22 @@ async function clearTargets(helper: Helper, seen: SeenMachine, staying: SeenPlac
     staying.some((one) => one.source === source),
   );
   await helper.write({ stage: 'filling', filled: Object.fromEntries(filled) });
-  const work = seen.places
-    .filter((place) => !staying.includes(place))
-    .map((place) => {
-      const { source, contents } = place;
-      const target = targets.find((one) => one.source === source);
-      if (target && contents?.hasData)
-        return () =>
-          step(`set ${describePlace(place)} aside`, () => clear(helper, id, target, contents.identity));
-      if (target) return () => clear(helper, id, target);
-      if (!contents?.hasData) return undefined;
+  const occupied = seen.places.filter((place) => place.contents?.hasData && !staying.includes(place));
+  for (const place of occupied) {
+    const target = targets.find(({ source }) => source === place.source);
+    if (!target)
       throw labFailure(`${describePlace(place)} has changed since the plan was made`, {
         code: 'not-moved',
         hint: judgeImmovable(seen, place)?.fix,
       });
-    });
-  for (const setAside of work) await setAside?.();
+    await step(`set ${describePlace(place)} aside`, () =>
+      clear(helper, id, target, place.contents?.identity),
+    );
+  }
+  // These were empty when the plan looked.
+  const others = targets.filter(
+    ({ source }) => ![...occupied, ...staying].some((one) => one.source === source),
+  );
+  await Promise.all(others.map((target) => clear(helper, id, target)));
   return staying;
 }

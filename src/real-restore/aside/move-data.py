@@ -157,14 +157,21 @@ def remove_copied(source: str, copy: str, keep: list[str]) -> None:
             os.unlink(path)
 
 
+def size_of(directory: str, keep: list[str]) -> int:
+    return sum(info.st_blocks * 512 // info.st_nlink for info in map(os.lstat, walk(directory, keep)))
+
+
+def require_space(needed: int, directory: str) -> None:
+    free = shutil.disk_usage(directory).free
+    if needed > free:
+        raise OSError(errno.ENOSPC, f"a copy needs {needed // 10**6} MB, and {free // 10**6} MB are free", directory)
+
+
 def copy_contents(source: str, destination: str, keep: list[str]) -> None:
     partial = join(destination, COPYING)
     # No original is removed before its copy has left this directory.
     shutil.rmtree(partial, ignore_errors=True)
-    needed = sum(info.st_blocks * 512 // info.st_nlink for info in map(os.lstat, walk(source, keep)))
-    free = shutil.disk_usage(destination).free
-    if needed > free:
-        raise OSError(errno.ENOSPC, f"a copy needs {needed // 10**6} MB, and {free // 10**6} MB are free", destination)
+    require_space(size_of(source, keep), destination)
     try:
         copy_tree(source, partial, keep, {})
         os.sync()
@@ -294,7 +301,7 @@ def locate(args: argparse.Namespace) -> Move:
 
 
 def is_occupied(move: Move) -> bool:
-    return lexists(move.path) and (move.is_whole or any(walk(move.path, move.keep)))
+    return lexists(move.path) and (move.is_whole or not is_directory(move.path) or any(walk(move.path, move.keep)))
 
 
 # --- Commands
@@ -401,12 +408,17 @@ def check_rollback(machine: Machine, args: argparse.Namespace) -> None:
         raise Refusal(f"this engine has no {machine.state}: the restore ran on another machine")
     if lexists(join(machine.state, f"rolled-back-{args.since[0]}")):
         return print("done")
+    copied = 0
     for name in args.items:
         move = machine.first_move(name, args.since)
-        if not move or not move.to or move.phase != "moved":
+        if not move or move.phase != "moved":
             continue
-        if not lexists(move.to) or not (move.is_whole or any(walk(move.to, []))):
+        if move.to and not (lexists(move.to) and (move.is_whole or any(walk(move.to, [])))):
             raise Refusal(f"{move.to} is missing or empty, and had the earlier data of {name}")
+        if is_occupied(move):
+            machine.require_local(move.path, move.keep)
+            copied += size_of(move.path, move.keep) if move.path in machine.mounts and is_directory(move.path) else 0
+    require_space(copied, machine.state)
 
 
 def begin_rollback(machine: Machine, _: argparse.Namespace) -> None:
@@ -442,8 +454,9 @@ def put_back(machine: Machine, args: argparse.Namespace) -> None:
 
 
 def end_rollback(machine: Machine, args: argparse.Namespace) -> None:
-    with open(join(machine.state, f"rolled-back-{args.since[0]}"), "wb"):
-        os.sync()
+    os.sync()
+    for attempt in args.since:
+        os.makedirs(join(machine.state, f"rolled-back-{attempt}"), exist_ok=True)
 
 
 def show(machine: Machine, _: argparse.Namespace) -> None:

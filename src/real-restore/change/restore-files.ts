@@ -10,6 +10,7 @@ import { addCommitted, merge } from '../aside/move-data.ts';
 import type { Helper } from '../machine/helper.ts';
 import type { Job } from '../plan/job.ts';
 import { backupIdOf, keyInRun, plainFilesOf } from '../plan/leftovers.ts';
+import { locate } from '../plan/places.ts';
 import type { SeenMachine, SeenPlace } from '../plan/survey.ts';
 
 export interface Destination {
@@ -61,7 +62,7 @@ async function putAround(
   one: StoredTarget<FilesTarget>,
 ): Promise<Arrived> {
   const { target } = one;
-  const directory = seen.needed.find(({ volume }) => volume?.Name === target.source)?.source ?? target.source;
+  const directory = locate(target.source, seen.needed);
   const keep = place.keep
     .map((path) => posix.join(place.source, path))
     .filter((path) => isWithin(path, directory))

@@ -12,8 +12,10 @@ import { waitUntil } from '../../support/poll.ts';
 import { listObjects } from '../../swarm-backup/engine/probe.ts';
 import { editMember } from '../../swarm/membership.ts';
 import { listOfService, serviceOf } from '../../swarm/service/containers.ts';
-import { editService } from '../../swarm/service/edit-service.ts';
+import { editService, updateByForce } from '../../swarm/service/edit-service.ts';
 import { addedVolumes } from '../../own-backup/drill-file/targets.ts';
+import { stopContainers } from '../aside/containers.ts';
+import type { Machine } from '../machine/machine.ts';
 import { holdService } from './hold-service.ts';
 import { homesOf, membersFor } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -113,12 +115,22 @@ async function endTasks({ job, survey, placement: { machines } }: Plan, { swarm 
         Labels: Object.fromEntries(Object.entries(Labels).filter(([label]) => !isOwn(label))),
       }));
   for (const { Spec } of job.only ? await services.list() : [])
-    if (names.includes(Spec.Name)) await holdService(machines[0].engine, Spec);
+    if (names.includes(Spec.Name)) {
+      await holdService(machines[0].engine, Spec);
+      // Tasks that an earlier restore has started have the constraint already, so Swarm sees no change.
+      await updateByForce(swarm, Spec.Name);
+    }
+  // An update that starts the new task first would never end the old one.
+  const stopTasks = async (machine: Machine): Promise<unknown[]> => {
+    const all = await listOfService(machine.engine);
+    const left = all.filter((one) => isDefined(one, job) && names.includes(serviceOf(one)) && isAlive(one));
+    if (job.only) await stopContainers(job, machine, left);
+    return left;
+  };
   await waitUntil(
     'the tasks to end',
     async () => {
-      const all = (await Promise.all(machines.map(({ engine }) => listOfService(engine)))).flat();
-      const left = all.filter((one) => isDefined(one, job) && names.includes(serviceOf(one)) && isAlive(one));
+      const left = (await Promise.all(machines.map(stopTasks))).flat();
       return left.length === 0 ? { done: true } : { notYet: `${left.length} still run` };
     },
     TO_STOP,

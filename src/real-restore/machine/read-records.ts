@@ -16,19 +16,23 @@ import { hasPath, runScript } from './run-script.ts';
 export interface FoundRecord extends RestoreRecord {
   /** Whatever happened later was not done by that restore. In seconds since 1970, by the clock of the machine. */
   readonly endedAt: number;
-  /** Seconds since then. */
-  readonly age: number;
+  /** Whether the application that it has started has run for so long that it counts as production. */
+  readonly isInProduction: boolean;
 }
 
 export interface Records {
   /** Undefined if this project has no unfinished restore. */
   readonly unfinished: FoundRecord | undefined;
+  /** By project, all unfinished restores of this release. */
+  readonly all: ReadonlyMap<string, FoundRecord>;
   /** By source, what that restore or one of another project has last filled since the machine started. */
   readonly filled: ReadonlyMap<string, Filled & { readonly subject: string }>;
 }
 
 /** In seconds: the programs of a killed restore write what they have read already. */
 const TO_END = 10;
+/** In seconds. */
+const UNTIL_PRODUCTION = 3600;
 
 const READ = `cd "$1"; echo "$(date +%s) $(cat ${BOOT})"
 for file in */${RECORD_FILE}; do [ ! -e "$file" ] || printf '%s %s %s\\n' "\${file%/*}" "$(stat --format=%Y "$file")" "$(cat "$file")"; done`;
@@ -47,11 +51,17 @@ export async function readRecords(machine: Machine): Promise<Records> {
     )
     .filter(([, one]) => one.boot === boot)
     .sort(([, a], [, b]) => a.at - b.at);
-  const unfinished =
-    own?.record && own.record.stage !== 'done'
-      ? { ...own.record, endedAt: own.touchedAt + TO_END, age: now - own.touchedAt }
-      : await readReleased(machine);
-  return { unfinished, filled: new Map(filled) };
+  const all = new Map<string, FoundRecord>();
+  for (const { subject, record, touchedAt } of records) {
+    if (!record || record.stage === 'done') continue;
+    const isInProduction = record.stage === 'starting' && now - record.startedAt > UNTIL_PRODUCTION;
+    all.set(subject, { ...record, endedAt: touchedAt + TO_END, isInProduction });
+  }
+  return {
+    unfinished: all.get(machine.subject) ?? (await readReleased(machine)),
+    all,
+    filled: new Map(filled),
+  };
 }
 
 function printRecords(machine: Machine): Promise<string> {
@@ -93,7 +103,7 @@ async function readReleased(machine: Machine): Promise<FoundRecord | undefined> 
   if (!file) return undefined;
   const record = migrateRecord(file.stored, stampOf(new Date(file.touchedAt * 1000).toISOString()));
   if (!record) throw unreadable(machine, dockerOn(machine, 'volume', 'rm', volume));
-  return { ...record, endedAt: 0, age: Infinity };
+  return { ...record, endedAt: 0, isInProduction: record.pending.length === 0 };
 }
 
 const unreadable = ({ name }: Machine, removal: string): Error =>

@@ -46,6 +46,8 @@ const Attempt = z.object({
   id: z.string(),
   /** Whether it found data or containers of the user. */
   foundData: z.boolean(),
+  /** Whether it had `--only`. */
+  isPartial: z.boolean(),
   /** Full names of the services that it stops, and of those among them whose containers it replaces. */
   stopped: z.array(z.string()),
   replaced: z.array(z.string()),
@@ -81,6 +83,10 @@ export const RestoreRecord = z.object({
   version: z.literal(2),
   /** `filling`: only database servers have started. `starting`: the application may run. `done`: only `filled` still counts. */
   stage: z.enum(['filling', 'starting', 'done']),
+  /** When `starting` began, in seconds since 1970 by the clock of the machine. */
+  startedAt: z.number(),
+  /** Sources that an attempt has begun to restore, and none has completed. */
+  pending: z.array(z.string()),
   token: z.string(),
   /** Ids of the containers and services that no attempt has created. */
   foreign: z.array(z.string()),
@@ -97,6 +103,8 @@ export type RestoreRecord = z.infer<typeof RestoreRecord>;
 export const newRecord = (): RestoreRecord => ({
   version: 2,
   stage: 'filling',
+  startedAt: 0,
+  pending: [],
   token: randomBytes(16).toString('hex'),
   foreign: [],
   claims: {},

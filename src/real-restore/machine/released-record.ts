@@ -7,6 +7,7 @@ type Kept = z.infer<typeof Kept>;
 
 const FirstVersion = z.object({
   version: z.literal(1),
+  stage: z.string(),
   places: z.array(z.string()),
   homes: z.record(z.string(), z.string()),
   aside: z.object({ kept: z.array(Kept), stopped: z.array(Stopped) }).optional(),
@@ -27,6 +28,7 @@ export function migrateRecord(stored: unknown, endedAt: string): RestoreRecord |
     return {
       id: `${endedAt}-${index + 1}`,
       foundData: true,
+      isPartial: false,
       stopped: services,
       replaced: services,
       containers,
@@ -34,7 +36,7 @@ export function migrateRecord(stored: unknown, endedAt: string): RestoreRecord |
       adopted: Object.fromEntries(kept.map(({ source, to }) => [source, to])),
     };
   });
-  return { ...newRecord(), homes, attempts };
+  return { ...newRecord(), homes, attempts, pending: data.stage === 'starting' ? [] : places };
 }
 
 /** 0.2.0 kept one list for all earlier runs. A source that comes again begins the next run. */

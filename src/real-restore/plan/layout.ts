@@ -5,15 +5,15 @@ import { adviseOnUnused, describeUnused } from '../../own-backup/locate/unused.t
 import { isFromBackup } from '../../own-backup/drill-file/targets.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { isSelected, type Job } from './job.ts';
-import { describePlace, type Place, sourcesOf } from './places.ts';
+import { describePlace, locate, type Place, sourcesOf } from './places.ts';
 import { note, type Row, stop } from './row.ts';
 
 export const judgeLayout = (job: Job, places: readonly Place[]): Row[] => [
-  ...places.filter(({ role }) => role === 'data').flatMap((place) => judgeNeeded(job, place)),
+  ...places.filter(({ role }) => role === 'data').flatMap((place) => judgeNeeded(job, place, places)),
   ...judgeSelection(job, places),
 ];
 
-function judgeNeeded(job: Job, place: Place): Row[] {
+function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
   const { source, entries, keep } = place;
   if (job.needed.includes(source) && existsSync(source))
     return [
@@ -25,7 +25,7 @@ function judgeNeeded(job: Job, place: Place): Row[] {
     ];
   return job.targets.flatMap((target) => {
     if (target.kind !== 'load' || !entries.includes(target.name)) return [];
-    const written = sourcesOf(target, job).map((one) => (one === place.volume?.Name ? source : one));
+    const written = sourcesOf(target, job).map((one) => locate(one, places));
     return keep
       .map((path) => posix.join(source, path))
       .filter((path) => written.some((directory) => isWithin(path, directory)))
@@ -44,7 +44,7 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
   if (!job.only) return [];
   const filled = places.filter(({ role }) => role === 'data');
   const containing = (source: string): Place | undefined =>
-    filled.find((place) => isWithin(source, place.source) || place.volume?.Name === source);
+    filled.find((place) => isWithin(locate(source, places), place.source));
   const servers = job.found.stored.flatMap(({ target }) =>
     target.kind === 'dump' && !target.file ? target.service : [],
   );

@@ -1,4 +1,6 @@
 // Recognises the work of earlier attempts. A directory is known by its identity; times can only show that somebody else has used it since.
+import type { ContainerSummary } from '../../lab/engine/api.ts';
+import { PROJECT_LABEL } from '../../swarm/service/containers.ts';
 import type { FilesTarget } from '../../own-backup/drill-file/targets.ts';
 import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
 import { earlyServices } from '../../own-backup/restore/early-services.ts';
@@ -8,9 +10,6 @@ import type { Machine } from '../machine/machine.ts';
 import type { FoundRecord, Records } from '../machine/read-records.ts';
 import { hasService, type Job } from './job.ts';
 import type { Place } from './places.ts';
-
-/** In seconds. An application that has run for longer after an unfinished restore counts as production. */
-const PROBATION = 3600;
 
 interface Created {
   readonly id: string;
@@ -25,11 +24,28 @@ export function isCreatedByRestore(
   record: FoundRecord | undefined,
   { id, service, createdAt }: Created,
 ): boolean {
-  if (!record || record.foreign.includes(id) || createdAt > record.endedAt) return false;
-  return record.stage === 'starting'
-    ? hasService(job, service) && record.age < PROBATION
-    : earlyServices(job).has(service);
+  if (!record || !isFromTimeOf(record, id, createdAt)) return false;
+  return record.stage === 'starting' ? hasService(job, service) : earlyServices(job).has(service);
 }
+
+/** Whether the unfinished restore of another project has started it, as within one `restore --all`. */
+export const isStartedByOtherRestore = (
+  { subject }: Machine,
+  { all }: Records,
+  { Id, Created, Labels }: ContainerSummary,
+): boolean =>
+  [...all].some(
+    ([other, record]) =>
+      other !== subject &&
+      other.split('.').includes(Labels[PROJECT_LABEL] ?? '') &&
+      isFromTimeOf(record, Id, Created),
+  );
+
+const isFromTimeOf = (
+  { foreign, endedAt, isInProduction }: FoundRecord,
+  id: string,
+  createdAt: number,
+): boolean => !isInProduction && !foreign.includes(id) && createdAt <= endedAt;
 
 /** @param isMounted whether a container of the unfinished restore mounts it, and so goes on writing */
 export function isLeftover(
@@ -39,7 +55,7 @@ export function isLeftover(
   isMounted: boolean,
 ): boolean {
   const claim = record?.claims[source];
-  if (!record || claim?.identity !== identity) return false;
+  if (!record || record.isInProduction || claim?.identity !== identity) return false;
   return (claim.token === '' || tokens.includes(claim.token)) && (isMounted || changedAt <= record.endedAt);
 }
 

@@ -1,6 +1,7 @@
 // The paths of this computer that a restore reads or writes while it runs. They stay in place, also inside a restore target such as `.:/app`.
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { findTemplatedFiles } from '../../own-backup/compose/project/project-files.ts';
 import { listLocalPaths } from '../../own-backup/machine-needs.ts';
 import type { ReadDrill } from '../../own-backup/read-drill.ts';
 import type { FoundBackup } from '../../own-backup/restorer.ts';
@@ -25,9 +26,14 @@ export async function listNeeded(read: ReadDrill, found: FoundBackup, reports: s
       ...envFiles,
       ...[...secrets, ...configs].flatMap(({ file }) => file ?? []),
     ]),
+    ...(
+      await Promise.all(
+        stacks.map(async ({ project, files }) => (project ? findTemplatedFiles(files, read.env) : [])),
+      )
+    ).flat(),
     ...(await listLocalPaths(read.drill, read.base)),
     ...read.images.flatMap(({ archives = [] }) => archives),
     ...found.ofProject.map(({ path }) => path),
   ];
-  return [...new Set(all)];
+  return [...new Set(all.flatMap((path) => (existsSync(path) ? [path, realpathSync(path)] : path)))];
 }

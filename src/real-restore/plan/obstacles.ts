@@ -1,5 +1,6 @@
 // What the plan says of each restore target and of the running containers: what happens to them, or why the restore refuses.
 import { containerName } from '../../containers/volume.ts';
+import { isWithoutServer } from '../../databases/recognise.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { isOfSwarm } from '../../own-backup/deploy/containers.ts';
@@ -137,7 +138,11 @@ async function judgeStacks(job: Job, { scope }: Survey, { machines, members }: P
 export function judgePlaces(job: Job, seen: SeenMachine): Row[] {
   const strangers = seen.strangers.filter((one) => !isDefined(one, job));
   return [
-    ...seen.places.flatMap((place) => [...judgeWriters(job, place), ...judgePlace(job, seen, place)]),
+    ...seen.places.flatMap((place) => [
+      ...judgeWriters(job, seen, place),
+      ...judgeOtherFiles(job, place),
+      ...judgePlace(job, seen, place),
+    ]),
     ...seen.needed
       .filter(({ isRedefined }) => isRedefined)
       .map(({ volume }) =>
@@ -170,17 +175,40 @@ export function judgePlaces(job: Job, seen: SeenMachine): Row[] {
   ];
 }
 
-function judgeWriters({ setsAside }: Job, place: SeenPlace): Row[] {
+function judgeWriters({ setsAside }: Job, { foreign }: SeenMachine, place: SeenPlace): Row[] {
   if (place.writers.length === 0) return [];
   const detail = `is in use by ${place.writers.map(containerName).join(', ')}`;
   return [
-    setsAside
+    setsAside || !place.writers.some(({ Id }) => foreign.includes(Id))
       ? note(describePlace(place), `${detail}, which will be stopped during the restore`)
       : stop(
           describePlace(place),
           detail,
           'Add --set-aside to stop that during the restore, or select the other targets with --only.',
         ),
+  ];
+}
+
+/** The volume of an embedded database is set aside as a whole. */
+function judgeOtherFiles({ only, targets }: Job, place: SeenPlace): Row[] {
+  if (!only || place.isFile || place.has !== 'data of the user') return [];
+  const own = targets.filter(({ name }) => place.entries.includes(name));
+  const databases = own.flatMap(
+    (one) => (one.kind === 'dump' && isWithoutServer(one.database) && one.file?.path) || [],
+  );
+  const isOther = (path: string): boolean => !databases.some((one) => path.startsWith(one));
+  if (
+    own.length === 0 ||
+    databases.length < own.length ||
+    ![...(place.contents?.files.keys() ?? [])].some(isOther)
+  )
+    return [];
+  return [
+    stop(
+      describePlace(place),
+      `also has other files than ${databases.join(', ')}`,
+      'Give them a `files` entry and select both, or restore without --only.',
+    ),
   ];
 }
 
@@ -192,6 +220,8 @@ function judgePlace(job: Job, seen: SeenMachine, place: SeenPlace): Row[] {
   const gets = keep.length > 0 ? `${purpose}. These stay in place: ${keep.join(', ')}` : purpose;
   if (has === 'restored')
     return [ok(subject, 'an earlier attempt has filled it, and it will be checked again')];
+  if (has === 'shared' && entries.length === 0)
+    return [ok(subject, 'another project uses it, and it stays as it is')];
   if (has === 'shared')
     return [ok(subject, 'the restore of another project has filled it from this backup, and it stays')];
   if (has === 'nothing')

@@ -4,7 +4,7 @@ import type { ServiceFacts } from '../../own-backup/compose/facts.ts';
 import { servicesOf } from '../../own-backup/deploy/session.ts';
 import { eligibleNodes } from '../../swarm/service/placement.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Job } from './job.ts';
+import { allServices, type Job } from './job.ts';
 import type { Place } from './places.ts';
 
 export interface Placement {
@@ -56,8 +56,17 @@ export async function placeInSwarm(
       .map(([, machine]) => machine);
   const running = await listRunning(manager);
   const allowed = new Map<string, Machine[]>();
+  // A service of `leave-out` needs a node only if it alone has restored data.
+  const hasOwnData = (name: string): boolean =>
+    places.some(
+      ({ entries, services }) =>
+        entries.length > 0 && services.includes(name) && services.every((one) => job.leftOut.has(one)),
+    );
+  const placed = allServices(job).filter(
+    ({ fullName }) => !job.leftOut.has(fullName) || hasOwnData(fullName),
+  );
   // A service that may run anywhere follows the one that it shares its data with.
-  for (const service of servicesOf(job).sort((a, b) => candidatesOf(a).length - candidatesOf(b).length)) {
+  for (const service of placed.toSorted((a, b) => candidatesOf(a).length - candidatesOf(b).length)) {
     const { fullName } = service;
     const candidates = candidatesOf(service);
     const sharing = places
@@ -73,7 +82,7 @@ export async function placeInSwarm(
   return {
     machines: [manager, ...[...byId.values()].filter((machine) => machine !== manager)],
     allowed,
-    homeless: servicesOf(job).filter(({ fullName }) => allowed.get(fullName)?.length === 0),
+    homeless: placed.filter(({ fullName }) => allowed.get(fullName)?.length === 0),
     members,
   };
 }

@@ -1,6 +1,6 @@
 // Every volume and path that the services need, and what a restore does with it. It writes nowhere else.
 import { posix } from 'node:path';
-import { isDataDirectory } from '../../databases/recognise.ts';
+import { isDataDirectory, isWithoutServer } from '../../databases/recognise.ts';
 import type { VolumeInspection, VolumeSpec } from '../../lab/engine/api.ts';
 import type { MountFacts, ObjectFacts, ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { textsOf } from '../../own-backup/compose/raw.ts';
@@ -62,7 +62,7 @@ export function listPlaces(job: Job, volumes: readonly VolumeInspection[] = []):
         volumes.find(({ Name }) => Name === source),
       ) ?? [],
   );
-  const staying = [...job.needed, ...job.targets.filter((one) => !isFromBackup(one)).map(({ name }) => name)];
+  const staying = [...job.needed, ...notFromBackup(job).map((source) => locate(source, places))];
   const keptIn = ({ source, role }: Place): string[] => {
     const inside = staying.filter(
       (path) => role === 'data' && source.startsWith('/') && isBelow(path, source),
@@ -89,6 +89,16 @@ export function listPlaces(job: Job, volumes: readonly VolumeInspection[] = []):
   });
 }
 
+/** Returns the volumes and paths whose entry is `empty` or `project`, and those without an entry. */
+const notFromBackup = ({ targets, found, stacks }: Job): string[] =>
+  [...targets.filter((one) => !isFromBackup(one)), ...found.missingEntries].map(
+    ({ name }) => stacks.flatMap(({ volumes }) => volumes).find((one) => one.name === name)?.fullName ?? name,
+  );
+
+/** Returns the directory that a volume stands for; any other source as it is. */
+export const locate = (source: string, places: readonly Place[]): string =>
+  places.find(({ volume }) => volume?.Name === source)?.source ?? source;
+
 const isBelow = (path: string, directory: string): boolean => path !== directory && isWithin(path, directory);
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)];
@@ -114,7 +124,8 @@ function filledBy(target: StoredKind, job: Job, isMountedFile: boolean): Use[] {
     const { volume, path } = target.file;
     const isOwnFolder =
       target.service.mounts.some(({ source }) => source === volume) &&
-      !job.needed.some((one) => isWithin(one, volume));
+      !job.needed.some((one) => isWithin(one, volume)) &&
+      !(isWithoutServer(target.database) && notFromBackup(job).includes(volume));
     if (isOwnFolder || !volume.startsWith('/')) return [filled(volume)];
     const file = posix.join(volume, path);
     return [filled(file, true), ...BESIDE.map((ending) => ({ ...filled(file + ending, true), entries: [] }))];

@@ -13,6 +13,8 @@ export interface Scope {
   readonly stopped: ReadonlySet<string>;
   /** Those among them that get new containers. */
   readonly replaced: ReadonlySet<string>;
+  /** Whether the project's other containers stop, too: those of inactive profiles, and of `compose run`. */
+  readonly stopsOthers: boolean;
 }
 
 const selectedTargets = (job: Job): Target[] => job.targets.filter((one) => isSelected(job, one));
@@ -20,7 +22,7 @@ const selectedTargets = (job: Job): Target[] => job.targets.filter((one) => isSe
 export function scopeOf(job: Job, places: readonly Place[]): Scope {
   const namesOf = (isMeant: (service: ServiceFacts) => boolean): Set<string> =>
     new Set(allServices(job).flatMap((one) => (isMeant(one) ? one.fullName : [])));
-  if (!job.only) return { stopped: namesOf(() => true), replaced: namesOf(() => true) };
+  if (!job.only) return { stopped: namesOf(() => true), replaced: namesOf(() => true), stopsOthers: true };
 
   const targets = selectedTargets(job);
   const filled = places.filter(({ role }) => role === 'data');
@@ -36,13 +38,16 @@ export function scopeOf(job: Job, places: readonly Place[]): Scope {
         services.includes(service.fullName) ||
         mountedBy(service, job.stacks).some((one) => overlap(one, source)),
     );
-  // No file says reliably who connects to a database. Any service could, except for another database.
+  // No file says reliably who connects to a database. Any service could, except for another database. A job of a stack would run again if it were held back.
   const hasServer = loading.length > 0 || allServices(job).some((one) => isUser(one) && isCountable(one));
   const isClient = (service: ServiceFacts): boolean =>
-    hasServer && !isCountable(service) && !earlyServices({ targets }).has(service.fullName);
+    hasServer &&
+    !service.mode.endsWith('job') &&
+    !isCountable(service) &&
+    !earlyServices({ targets }).has(service.fullName);
   const stopped = namesOf((one) => isUser(one) || isClient(one));
   // Swarm can't start a task again.
-  return { stopped, replaced: areProjects(job) ? namesOf(isReplaced) : stopped };
+  return { stopped, replaced: areProjects(job) ? namesOf(isReplaced) : stopped, stopsOthers: hasServer };
 }
 
 /**

@@ -13,7 +13,7 @@ import { type Machine, RESTORE_LABEL } from '../machine/machine.ts';
 import { type FoundRecord, readRecords, type Records } from '../machine/read-records.ts';
 import { isOfClone, listCommitted } from './committed.ts';
 import { hasService, type Job } from './job.ts';
-import { isCreatedByRestore, isLeftover, restoredBy } from './leftovers.ts';
+import { isCreatedByRestore, isLeftover, isStartedByOtherRestore, restoredBy } from './leftovers.ts';
 import { machinesOf, type Placement } from './placement.ts';
 import { listPlaces, type Place } from './places.ts';
 import { type Scope, scopeOf } from './scope.ts';
@@ -29,7 +29,7 @@ export interface SeenPlace extends Place {
    * - `restored`, `shared`: all files of this backup, from an earlier attempt or from the restore of another project.
    */
   readonly has: 'nothing' | 'clone' | 'leftovers' | 'restored' | 'shared' | 'data of the user';
-  /** Running containers that can write to it, other than those of the services that stop anyway. */
+  /** Running containers that can write to it or mount a part of it, other than those of the services that stop anyway. */
   readonly writers: readonly ContainerSummary[];
 }
 
@@ -83,11 +83,13 @@ async function lookAt(machine: Machine, job: Job, placement: Placement, scope: S
   // This program may run in a container that mounts the project.
   const all = listed.filter(({ Id, Labels }) => !(RESTORE_LABEL in Labels) && Id.slice(0, 12) !== hostname());
   const containers = all.filter((one) =>
-    isDefined(one, job) ? scope.stopped.has(serviceOf(one)) : !job.only && isOfProject(one, job),
+    isDefined(one, job) ? scope.stopped.has(serviceOf(one)) : scope.stopsOthers && isOfProject(one, job),
   );
   const strangers = all.filter((one) => !containers.includes(one));
-  const own = all.filter((one) =>
-    isCreatedByRestore(job, record, { id: one.Id, service: serviceOf(one), createdAt: one.Created }),
+  const own = all.filter(
+    (one) =>
+      isStartedByOtherRestore(machine, records, one) ||
+      isCreatedByRestore(job, record, { id: one.Id, service: serviceOf(one), createdAt: one.Created }),
   );
   const needed = listPlaces(job, volumes).filter((place) => machinesOf(place, placement).includes(machine));
   const places = await Promise.all(
@@ -125,6 +127,11 @@ async function lookAtPlace(
   const files = [...(contents?.files ?? [])];
   const ofClone = files.filter((file) => isOfClone(inGit, file)).map(([path]) => path);
   const classify = (): SeenPlace['has'] => {
+    // A volume that this drill declares empty may have the data of another project.
+    const isOfOthers =
+      (records.filled.get(source)?.subject ?? machine.subject) !== machine.subject ||
+      strangers.some(({ Mounts }) => Mounts.some(({ Name }) => Name === source));
+    if (place.entries.length === 0 && !place.isCopy && isOfOthers) return 'shared';
     if (!contents?.hasData) return 'nothing';
     const by = restoredBy(job, machine, place, contents, records);
     if (by !== undefined) return by === machine.subject ? 'restored' : 'shared';
@@ -157,11 +164,12 @@ export const isOfProject = ({ Labels }: ContainerSummary, job: Job): boolean =>
 /** @param withParents whether a mount of a directory above it counts */
 const writesTo = (
   { Mounts }: ContainerSummary,
-  { source, volume, keep }: Place,
+  { source, volume, keep, isFile }: Place,
   withParents: boolean,
 ): boolean =>
   Mounts.some(({ Name, Source, RW }) => {
-    if (!RW) return false;
+    // A mount follows its file or subdirectory when that is set aside, until the container starts again.
+    if (!RW && !(isWithin(Source, source) && (isFile || Source !== source))) return false;
     if (volume !== undefined && Name === volume.Name) return true;
     if (isWithin(Source, source)) return !keep.some((path) => isWithin(Source, `${source}/${path}`));
     return withParents && Source !== '' && !isOfHost(Source) && isWithin(source, Source);

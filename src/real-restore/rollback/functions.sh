@@ -30,17 +30,19 @@ check() {
 
 # containers <service>...: prints the ids of their containers.
 containers() {
-  local format='{{.ID}} {{.Label "com.docker.swarm.service.name"}} {{.Label "com.docker.compose.project"}}_{{.Label "com.docker.compose.service"}}'
-  docker ps --all --no-trunc --format "$format" | awk -v wanted=" $* " 'index(wanted, " " $2 " ") { print $1 }'
+  local format='{{.ID}} {{.Label "com.docker.swarm.service.name"}} '
+  # A container of `docker run` inherits the project's labels from an image that Compose has built.
+  format+='{{if eq (.Label "com.docker.compose.oneoff") "False"}}{{.Label "com.docker.compose.project"}}_{{.Label "com.docker.compose.service"}}{{end}}'
+  docker ps --all --no-trunc --format "$format" | awk -v wanted=" $* " 'NF > 1 && index(wanted, " " $2 " ") { print $1 }'
 }
 
-# writers <volume or path>...: prints the ids of the running containers that can write there.
+# writers <volume or path>...: prints the ids of the running containers that mount it, or a part of it.
 writers() {
   local id mount target
   for id in $(docker ps --quiet --no-trunc); do
     while IFS= read -r mount; do
       for target in "$@"; do [[ $mount/ != "$target"/* ]] || echo "$id"; done
-    done < <(docker inspect --format '{{range .Mounts}}{{if .RW}}{{println .Name}}{{println .Source}}{{end}}{{end}}' "$id")
+    done < <(docker inspect --format '{{range .Mounts}}{{println .Name}}{{println .Source}}{{end}}' "$id")
   done | sort -u
 }
 
@@ -118,8 +120,26 @@ remove_services() {
   for name in $all; do [[ " $* " != *" $name "* ]] || docker service rm "$name" >/dev/null; done
 }
 
+update_service() {
+  if docker service inspect "$1" >/dev/null 2>&1; then docker service update --detach "$@" >/dev/null; fi
+}
+
+# hold_services <service>...: keeps their definitions, and lets no new task start.
+hold_services() {
+  local name
+  for name in "$@"; do update_service "$name" --constraint-add node.id==rollback; done
+}
+
+# release_service <service> <option>...
+release_service() {
+  update_service "$@" --force --constraint-rm node.id==rollback
+}
+
 await_tasks() {
-  while docker ps --format '{{.Label "com.docker.swarm.service.name"}}' | grep -Fx "${@/#/-e}" >/dev/null; do sleep 1; done
+  while docker ps --format '{{.Label "com.docker.swarm.service.name"}}' | grep -Fx "${@/#/-e}" >/dev/null; do
+    # Swarm may wait for a new task before it ends the old one, and removes containers meanwhile.
+    containers "$@" | xargs docker stop >/dev/null 2>&1 || sleep 1
+  done
 }
 
 # stop_writers <volume or path>...: leaves their ids in $paused.

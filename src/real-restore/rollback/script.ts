@@ -1,6 +1,7 @@
 // The text of the rollback script. It has no secret: Compose gets the drill's variables from `restore --print-env`.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startConstraint } from '../../own-backup/deploy/adapt.ts';
 import { areProjects } from '../../own-backup/deploy/session.ts';
 import { commandLine, quoteForShell } from '../../support/program/shell.ts';
 import { LAYERS, TRANSIENT } from '../aside/containers.ts';
@@ -66,6 +67,25 @@ async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): P
       ...indent([`on_machine_${machines.indexOf(one) + 1}`, ...lines(one.state)]),
       ')',
     ]);
+  // Deploying the stack again would update the services that `--only` has left alone.
+  const isPartial = !isProject && machines.every(({ attempts }) => attempts.every((one) => one.isPartial));
+  const ran = machines.flatMap(({ state }) =>
+    state.containers.flatMap((one) => (one.ran ? one.service : [])),
+  );
+  const starting = isPartial
+    ? on(first, ({ stopped }) =>
+        stopped.map((name) =>
+          call(
+            'release_service',
+            name,
+            ...(ran.includes(name) ? ['--constraint-rm', startConstraint(name)] : []),
+          ),
+        ),
+      )
+    : await startServices(
+        plan,
+        machines.map(({ state }) => state),
+      );
   const stopping = isProject
     ? on(first, ({ stopped, replaced }) => [
         call('stop_project', ...stopped),
@@ -73,7 +93,7 @@ async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): P
       ])
     : [
         ...on(machines, ({ stopped }) => ['stop_project', call('save_tasks', ...stopped)]),
-        ...on(first, ({ stopped }) => [call('remove_services', ...stopped)]),
+        ...on(first, ({ stopped }) => [call(isPartial ? 'hold_services' : 'remove_services', ...stopped)]),
         ...on(machines, ({ stopped }) => [call('await_tasks', ...stopped)]),
       ];
   return [
@@ -93,10 +113,7 @@ async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): P
     ...on(machines, () => ['data begin-rollback']),
     ...stopping,
     ...on(machines, (state) => putBack(plan, state)),
-    ...(await startServices(
-      plan,
-      machines.map(({ state }) => state),
-    )),
+    ...starting,
     ...on(machines, () => ['data end-rollback']),
     'echo "Rolled back."',
   ];
@@ -129,12 +146,13 @@ function putBack({ places }: Plan, { targets, containers }: EarlierState): strin
 async function startServices({ job, placement }: Plan, states: readonly EarlierState[]): Promise<string[]> {
   const [machine] = placement.machines;
   const containers = states.flatMap((state) => state.containers);
-  const commands = job.stacks.flatMap((stack): (string | Promise<string>)[] => {
+  const commands = job.stacks.flatMap((stack): Promise<string>[] => {
     const namesOf = (some: typeof containers): string[] =>
       stack.services
         .filter(({ fullName }) => some.some(({ service }) => service === fullName))
         .map(({ name }) => name);
-    if (!stack.project) return namesOf(containers).length > 0 ? [typedDeploy({ job, machine, stack })] : [];
+    if (!stack.project)
+      return namesOf(containers).length > 0 ? [Promise.resolve(typedDeploy({ job, machine, stack }))] : [];
     const mounts = overlayOf(stack, states[0]?.volumes);
     const overlay = Object.keys(mounts.volumes).length > 0 ? mounts : undefined;
     const up = (mode: string, names: readonly string[]): Promise<string>[] =>

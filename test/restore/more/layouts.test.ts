@@ -71,12 +71,15 @@ describe('a restore', needs('root'), () => {
 
   test('fills the directory of the project itself, and keeps its compose file', async () => {
     await layOut(machine, {
-      'compose.yml': { services: { web: webWith('.:/media') } },
+      'compose.yml': { services: { web: { ...webWith('.:/media'), env_file: '${STAGE}.env' } } },
+      'live.env': 'A=1',
+      settings: 'STAGE=live',
+      '.gitignore': '*.env\nsettings',
       'README.md': 'committed',
       'drills/shop.drill.yml': drillWith({ './': FILES }),
       '../backup/files/compose.yml': 'of the backup',
     });
-    await ok(`${COMMIT}; cp -r drills ../backup/files`);
+    await ok(`ln -s settings .env; ${COMMIT}; cp -r drills ../backup/files`);
     const said = await restored('shop');
     expect(said).toContain("kept this machine's compose.yml. ");
     expect(await ok(`cd ${/\S+(?= {2}# from the backup)/.exec(said)?.[0]}; grep -r .`)).toBe(
@@ -157,6 +160,23 @@ describe('a restore', needs('root'), () => {
       expect(await ok('docker exec traefik-web-1 cat /media/1.txt')).toBe('picture new');
     });
 
+    test('keeps a volume that the later one declares empty, and refuses two backups for it', async () => {
+      await layOutBoth();
+      const writeEntry = (media: object) =>
+        ok(
+          `echo '${JSON.stringify(drillWith({ media, './certs': FILES }, { compose: '../traefik' }))}' >drills/traefik.drill.yml`,
+        );
+      await ok('cp -r /srv/backup/files /srv/backup/other');
+      await writeEntry({ files: '/other' });
+      expect((await restore('--all')).said).toContain(
+        'refused: volume media: traefik and shop restore different data',
+      );
+      await writeEntry({ empty: 'shop restores it' });
+      await restored('shop');
+      await restored('traefik --set-aside');
+      await ok(`diff -r /srv/backup/files ${VOLUMES}/media/_data`);
+    });
+
     test('plans all of them first, restores them in dependency order, and goes on after a kill', async () => {
       await layOutBoth();
       await ok('docker create --name shop-web-1 python:3.13-slim true');
@@ -221,6 +241,49 @@ describe('a restore', needs('root'), () => {
         expect(await startOf('db')).toBe(dbStart);
       },
     );
+
+    test('starts nothing on the incomplete data of an earlier attempt, and restarts a reader of a subdirectory', async () => {
+      await layOut(machine, {
+        'compose.yml': {
+          services: { web: webWith('./data:/media', 'notes:/notes') },
+          volumes: { notes: {} },
+        },
+        'drills/shop.drill.yml': drillWith({ './data': FILES, notes: { files: '/notes.tar' } }),
+        'data/public/a': 'old',
+        '../backup/files/public/a': 'restored',
+        '../backup/notes.tar': 'damaged',
+      });
+      await ok(
+        'docker compose up -d; docker run -d --init --name proxy -v ./data/public:/p:ro python:3.13-slim sleep 600',
+      );
+      expect((await restore('shop --set-aside')).exitCode).toBe(1);
+      expect(await restored('shop --only data')).toContain('shop_notes is still incomplete');
+      expect(await running()).toBe('proxy');
+      expect(await ok('docker exec proxy cat /p/a')).toBe('restored');
+    });
+
+    test('refuses a directory with the volume of another target, and SQLite beside other files', async () => {
+      const inData = { driver_opts: { type: 'none', o: 'bind', device: '/srv/shop/data/inner' } };
+      await layOut(machine, {
+        'compose.yml': {
+          services: { web: webWith('./data:/media', 'inner:/inner', 'app:/app') },
+          volumes: { inner: inData, app: {} },
+        },
+        'drills/shop.drill.yml': drillWith({
+          './data': FILES,
+          inner: FILES,
+          web: { sqlite: '/app.db', at: '/app/app.db' },
+          app: { empty: 'not backed up' },
+        }),
+      });
+      await ok(`docker volume create shop_app; echo a >${VOLUMES}/shop_app/_data/upload`);
+      expect((await restore('shop --only ./data --set-aside')).said).toMatch(
+        /refused: .*also has the data of inner/,
+      );
+      expect((await restore('shop --only web --set-aside')).said).toMatch(
+        /refused: .*also has other files than app.db/,
+      );
+    });
 
     test('refuses a target that has other data, too, and an unknown one', async () => {
       await layOut(machine, {

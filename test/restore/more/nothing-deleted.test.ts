@@ -1,8 +1,7 @@
 // Data that is in no backup survives every restore and rollback, also where the restore takes it for its own.
-import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
-import { released } from '../../support/released.ts';
+import { releasedRecord } from '../../support/released.ts';
 import { commandsAfter, Hoster, type NewMachine } from '../support/machines.ts';
 import {
   COMPOSE,
@@ -89,7 +88,8 @@ describe('a restore onto data', needs('root', 'restic'), () => {
     ).toBe('since');
 
     await sql(machine.root, 'insert into orders values (778)');
-    expect(await ok(rollbackOf(said))).toContain('Already rolled back');
+    for (const attempt of ['', '2'])
+      expect(await ok(`${rollbackOf(said)} ${attempt}`)).toContain('Already rolled back');
     await ok('docker compose up --detach');
     expect(await sql(machine.root, 'select count(*) from orders')).toBe('778');
   });
@@ -117,9 +117,11 @@ describe('a restore onto data', needs('root', 'restic'), () => {
     expect(failed.said).not.toContain('DNS');
     await sql(machine.root, 'delete from orders where id > 7');
     const record = '/var/lib/docker/swarm-drill/shop/record.json';
-    await ok(`docker rm --force other; rm uploads/2.txt; touch --date='-61 minutes' ${record}`);
+    await ok(
+      `docker rm --force other; rm uploads/2.txt; cp -p ${record} /tmp/record; sed -i 's/"startedAt":[0-9.]*/"startedAt":1/' ${record}`,
+    );
     expect((await restore()).exitCode).toBe(64);
-    await ok(`touch ${record}`);
+    await ok(`cp -p /tmp/record ${record}`);
     await restored();
     expect(await sql(machine.root, 'select count(*) from orders')).toBe('500');
     await ok('diff -r /srv/backup/files uploads');
@@ -173,13 +175,13 @@ mount -t tmpfs -o size=2m tmpfs /var/lib/docker/swarm-drill`);
     await restored();
     await useShop(machine);
     const state = await stateOfShop(machine);
-    const record = await readFile(released('ad511642/records/filling-after-set-aside.json'), 'utf8');
-    const { kept, stopped } = JSON.parse(record).aside;
+    const record = releasedRecord('filling-after-set-aside');
+    const { kept, stopped } = record.aside;
     const pathOf = (name: string) =>
       name.startsWith('/') ? `"${name}"` : `${VOLUMES}/$(docker volume create ${name})/_data`;
-    await hoster.write({ 'record.json': record });
-    await ok(`docker cp -a shop-web-1:/sessions/. ${pathOf(stopped[0].unnamed['/sessions'])}; ${COMPOSE} down; rm -r /var/lib/docker/swarm-drill
-${kept.map(({ source, to }: { source: string; to: string }) => `cp -aT ${pathOf(source)} ${pathOf(to)}`).join('\n')}
+    await hoster.write({ 'record.json': JSON.stringify(record) });
+    await ok(`docker cp -a shop-web-1:/sessions/. ${pathOf(stopped[0]?.unnamed['/sessions'] ?? '')}; ${COMPOSE} down; rm -r /var/lib/docker/swarm-drill
+${kept.map(({ source, to }) => `cp -aT ${pathOf(source)} ${pathOf(to)}`).join('\n')}
 rm -r ${VOLUMES}/shop_db/_data/base ${VOLUMES}/shop_uploads/_data/new paid*s/new; echo half >key.txt
 cp /mnt/record.json ${pathOf('swarm-drill-restore-shop')}`);
     expect((await restore()).exitCode).toBe(64);

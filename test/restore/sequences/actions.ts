@@ -214,7 +214,7 @@ export const restore = (options: Restore): Action =>
         : script && `bash ${script}`;
       if (!model.isUnfinished) model.rollback = command ? { command, live } : undefined;
       else if (command) model.rollback = { ...model.rollback, command };
-      model.isUnfinished = exitCode !== 0;
+      model.isUnfinished = exitCode !== 0 || said.includes('is still incomplete');
       model.isResumable = exitCode !== 0 && !only && (!setsAside || trouble === 'damage');
     },
     ({ hasDatabase }) => hasDatabase || options.only !== 'db',

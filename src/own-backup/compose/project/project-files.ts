@@ -7,6 +7,7 @@ import { readText } from '../../../support/read-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
 import { requireReadable } from '../../../support/yaml-limits.ts';
 import type { Position } from '../facts.ts';
+import { interpolate } from '../interpolate.ts';
 import type { Path } from '../load-compose-files.ts';
 import { fieldsOf, isFields, listOf, textOf } from '../raw.ts';
 
@@ -100,12 +101,26 @@ const referencedBy = (written: WrittenFile): unknown[] => [
 ];
 
 /** @param entries paths, or mappings with a `path` */
+const writtenPaths = (entries: readonly unknown[]): string[] =>
+  entries.flatMap((entry) => (isFields(entry) ? entry.path : entry)).map(textOf);
+
 const pathsIn = ({ file }: WrittenFile, entries: readonly unknown[]): string[] =>
-  entries
-    .flatMap((entry) => (isFields(entry) ? entry.path : entry))
-    .map(textOf)
+  writtenPaths(entries)
     .filter((path) => path !== '' && !path.includes('$'))
     .map((path) => resolve(dirname(file), path));
+
+/** Returns the included files and env files whose path has a variable, such as `.env.${STAGE}`. @param env the values of the drill file */
+export async function findTemplatedFiles(
+  files: readonly string[],
+  env: Readonly<Record<string, string>>,
+): Promise<string[]> {
+  const { values } = await findProjectFiles(files, env);
+  return (await readWritten(files)).flatMap((one) =>
+    writtenPaths([...referencedBy(one), ...servicesIn(one).flatMap(({ env_file }) => env_file)])
+      .filter((path) => path.includes('$'))
+      .map((path) => resolve(dirname(one.file), interpolate(path, { ...values, ...env }).text)),
+  );
+}
 
 /** Returns the files with variables that are there: `.env`, and those of services. */
 export function envFilesIn(written: readonly WrittenFile[], folder: string): string[] {

@@ -1,15 +1,41 @@
-// A real Gitea: drilled at night, and restored from restic on a new machine by a user without root.
+// Real applications: drilled at night, and restored on a new machine by a user without root.
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { DOKUWIKI } from '../../applications/dokuwiki/dokuwiki.ts';
+import { MEDIAWIKI } from '../../applications/mediawiki/mediawiki.ts';
 import { GITEA } from '../../applications/gitea/gitea.ts';
 import { Project } from '../../applications/support/project.ts';
 import { needs } from '../../support/needs.ts';
 import { Hoster } from '../support/machines.ts';
 
+/** Returns a new machine with the project and its backup in /srv. */
+async function rentFor(hoster: Hoster, { path, drillFile }: Project) {
+  await execa('cp', ['-a', dirname(path), join(hoster.shared, 'kept')]);
+  await hoster.link(/^images: (.*)/m.exec(await readFile(drillFile, 'utf8'))?.[1] ?? '', 'images.tar');
+  const machine = await hoster.rent('new', 10);
+  await machine.root.ok(`cp -a /mnt/kept/* /srv; docker load --input /mnt/tools.tar
+sed -i 's#^images:.*#images: /mnt/images.tar#; s#${dirname(path)}#/srv#g' /srv/*/drills/*.yml; chown -R ann: /srv`);
+  return machine;
+}
+
+test.for([DOKUWIKI, MEDIAWIKI])(
+  '$name is accepted by the plan after its green drill',
+  needs('root', 'restic'),
+  async (application) => {
+    await using project = await Project.open(application);
+    expect(await project.drill()).toMatch(/^recovered/);
+    await using hoster = await Hoster.open();
+    const { ann } = await rentFor(hoster, project);
+    expect(await ann.ok(`cd /srv/${application.name}; swarm-drill restore --all --dry-run`)).toContain(
+      'filled from the backup',
+    );
+  },
+);
+
 test(
-  'serves its repositories, also after `docker compose down` and `up`',
+  'Gitea serves its repositories, also after `docker compose down` and `up`',
   needs('root', 'restic', 'micromamba'),
   async () => {
     await using project = await Project.open(GITEA);
@@ -19,22 +45,12 @@ test(
     );
 
     await using hoster = await Hoster.open();
-    await execa('cp', ['-a', dirname(project.path), join(hoster.shared, 'kept')]);
-    await hoster.link(
-      /^images: (.*)/m.exec(await readFile(project.drillFile, 'utf8'))?.[1] ?? '',
-      'gitea.tar',
-    );
-    const { root, ann } = await hoster.rent('new', 10);
-    await root.ok(
-      `cp -a /mnt/kept/* /srv; sed -i 's#^images:.*#images: /mnt/gitea.tar#; s#${dirname(project.path)}#/srv#g' /srv/gitea/drills/*.yml; chown -R ann: /srv`,
-    );
+    const { ann } = await rentFor(hoster, project);
     const records =
       'cd /srv/gitea; find reports -type f ! -path "*/restores/*" -exec md5sum {} + | sort; swarm-drill history --json';
     const before = await ann.ok(records);
 
-    const said = await ann.ok(
-      'docker load --input /mnt/tools.tar; cd /srv/gitea; swarm-drill restore gitea --yes',
-    );
+    const said = await ann.ok('cd /srv/gitea; swarm-drill restore gitea --yes');
     expect(said).toMatch(/last drill: .* ago, of this backup: recovered/);
     expect(said).toMatch(/restore \.\/gitea: begun, .* in the last drill/);
     expect(said).toMatch(/pass +rows find their files/);
@@ -45,6 +61,8 @@ docker run --rm --network host --entrypoint sh gitea/gitea:1.25 -ec 'git clone -
     const commits = await ann.ok(clone);
     expect(Number(commits)).toBeGreaterThan(5);
     await ann.ok('cd /srv/gitea; docker compose down; docker compose up --detach');
+    expect(await ann.ok(clone)).toBe(commits);
+    await ann.ok('cd /srv/gitea; swarm-drill restore gitea --only db --set-aside --yes');
     expect(await ann.ok(clone)).toBe(commits);
   },
 );
