@@ -48,7 +48,7 @@ export async function realRestore(): Promise<void> {
   const [machine] = await Promise.all([hoster.rent('new', 10), writeLargeShop(hoster)]);
   await machine.root.ok('docker load --input /mnt/tools.tar; docker load --input /mnt/shop.tar');
   const { AGAINST } = process.env;
-  if (AGAINST !== undefined) return withCommit(AGAINST, (other) => compareWith(other, hoster, machine));
+  if (AGAINST !== undefined) return await withCommit(AGAINST, (other) => compareWith(other, hoster, machine));
   const ratios = { root: [] as number[], ann: [] as number[] };
   for (let turn = 1; turn <= turns; turn++) {
     const byHand = await time(machine, machine.root, BY_HAND);
