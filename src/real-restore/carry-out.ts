@@ -1,5 +1,5 @@
 // Carries out the plan of a restore. The data is restored by `restoreData`, as in each drill.
-import { ignoreNotFound } from '../lab/engine/errors.ts';
+import { ignoreNotFound, unlessNotModified } from '../lab/engine/errors.ts';
 import type { ImageFact } from '../lab/lab.ts';
 import { areProjects, type Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
@@ -11,7 +11,6 @@ import { DrillError, reasonOf } from '../support/errors.ts';
 import { currentSignal, step, withSignal } from '../support/trace.ts';
 import { stampOf } from '../swarm-backup/intent-log.ts';
 import { beginAttempt } from './aside/begin-attempt.ts';
-import { unlessNotModified } from './aside/containers.ts';
 import { makeWay } from './aside/make-way.ts';
 import { releaseClaims } from './aside/move-data.ts';
 import { createVolume } from './change/create-places.ts';

@@ -22,6 +22,11 @@ export const isConflict = (error: unknown): boolean => statusOf(error) === 409;
 /** The container is already in that state. */
 export const isNotModified = (error: unknown): boolean => statusOf(error) === 304;
 
+/** Rethrows the error, unless the container was already in the requested state. */
+export function unlessNotModified(error: unknown): void {
+  if (!isNotModified(error)) throw error;
+}
+
 /** Returns undefined if the object does not exist. */
 export async function ignoreNotFound<T>(call: Promise<T>): Promise<T | undefined> {
   try {

@@ -3,11 +3,14 @@ import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import type { Target } from '../drill-file/targets.ts';
 import { isWithin } from '../places/project.ts';
 
+/** Returns the servers that load a backup themselves. */
+export const loadingServers = (targets: readonly Target[]): ServiceFacts[] =>
+  targets.flatMap((one) => (one.kind === 'load' || (one.kind === 'dump' && !one.file) ? one.service : []));
+
 /** Returns the full names of the servers that load a backup, and of what they depend on. */
 export const earlyServices = ({ targets }: { readonly targets: readonly Target[] }): ReadonlySet<string> =>
   new Set(
-    targets
-      .flatMap((one) => (one.kind === 'load' || (one.kind === 'dump' && !one.file) ? one.service : []))
+    loadingServers(targets)
       .flatMap((server) => [server, ...(server.inProject?.startsAfter ?? [])])
       .map(({ fullName }) => fullName),
   );

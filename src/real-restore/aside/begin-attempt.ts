@@ -6,7 +6,7 @@ import { type Attempt, type Cleared, helperName, plainTarget, RestoreRecord } fr
 import { homesOf } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasUserData, type SeenMachine, type SeenPlace } from '../plan/survey.ts';
-import { describeStopped } from './containers.ts';
+import { containersToStop, describeStopped } from './containers.ts';
 import { adopt, clear, pathOf } from './move-data.ts';
 
 export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine, id: string): Promise<void> {
@@ -15,8 +15,7 @@ export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine
   const before = seen.record ? RestoreRecord.parse(seen.record) : helper.record;
   const earlier: Attempt[] = [];
   for (const one of before.attempts) earlier.push(await adoptReleased(helper, one, seen));
-  const running = new Set([...seen.containers, ...seen.places.flatMap(({ writers }) => writers)]);
-  const containers = [...running].map((one) => describeStopped(job, scope, one));
+  const containers = containersToStop(seen).map((one) => describeStopped(job, scope, one));
   const attempt: Attempt = {
     id,
     foundData: hasUserData(survey),

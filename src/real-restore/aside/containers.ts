@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { containerName } from '../../containers/volume.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
-import { ignoreNotFound, isNotModified } from '../../lab/engine/errors.ts';
+import { ignoreNotFound, unlessNotModified } from '../../lab/engine/errors.ts';
 import { isAlive } from '../../own-backup/deploy/containers.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { earlyServices } from '../../own-backup/restore/early-services.ts';
@@ -12,7 +12,12 @@ import type { Stopped } from '../machine/record.ts';
 import type { Job } from '../plan/job.ts';
 import { unnamedVolumesOf } from '../plan/obstacles.ts';
 import type { Scope } from '../plan/scope.ts';
-import { isDefined } from '../plan/survey.ts';
+import { isDefined, type SeenMachine } from '../plan/survey.ts';
+
+/** Returns the project's containers that have to stop, and the others that write to a target. */
+export const containersToStop = ({ containers, places }: SeenMachine): ContainerSummary[] => [
+  ...new Set([...containers, ...places.flatMap(({ writers }) => writers)]),
+];
 
 export function describeStopped(job: Job, { replaced }: Scope, container: ContainerSummary): Stopped {
   const service = isDefined(container, job) ? serviceOf(container) : '';
@@ -36,10 +41,6 @@ export async function stopContainers(
     await Promise.all(
       group.map(({ Id }) => ignoreNotFound(engine.containers.stop(Id)).catch(unlessNotModified)),
     );
-}
-
-export function unlessNotModified(error: unknown): void {
-  if (!isNotModified(error)) throw error;
 }
 
 /** The repository of the images with the writable layers of removed containers. */

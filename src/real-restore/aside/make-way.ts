@@ -12,7 +12,7 @@ import { judgeImmovable } from '../plan/obstacles.ts';
 import { describePlace } from '../plan/places.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasUserData, isDefined, type SeenMachine, type SeenPlace, takeSurvey } from '../plan/survey.ts';
-import { saveLayer, stopContainers } from './containers.ts';
+import { containersToStop, saveLayer, stopContainers } from './containers.ts';
 import { clear, pathOf } from './move-data.ts';
 
 /** @param helpers in the order of the plan's machines @returns for each of them, the targets whose restored files stay */
@@ -53,13 +53,12 @@ const replacedIn = ({ job, survey }: Plan, { containers }: SeenMachine): SeenMac
 
 /** The tasks of a stack end later, with their services. */
 async function stopAndSave(plan: Plan, helper: Helper, seen: SeenMachine): Promise<void> {
-  const { machine, containers, places } = seen;
+  const { machine, containers } = seen;
   const attempt = attemptOf(helper);
-  const all = [...new Set([...containers, ...places.flatMap(({ writers }) => writers)])];
   await stopContainers(
     plan.job,
     machine,
-    all.filter((one) => !isOfSwarm(one)),
+    containersToStop(seen).filter((one) => !isOfSwarm(one)),
   );
   await Promise.all(replacedIn(plan, seen).map((one) => saveLayer(machine, attempt.id, one)));
   if (!containers.some(isOfSwarm)) return;

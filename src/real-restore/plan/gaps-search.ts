@@ -25,7 +25,7 @@ export interface FoundData {
   readonly isSeparate?: boolean;
 }
 
-type Search = (place: KeptPlace) => Promise<FoundData | undefined>;
+export type Search = (place: KeptPlace) => Promise<FoundData | undefined>;
 
 const distinct = <T>(all: readonly T[], keyOf: (one: T) => unknown): T[] => [
   ...new Map(all.map((one) => [JSON.stringify(keyOf(one)), one])).values(),

@@ -8,7 +8,7 @@ import { sortPlaces } from '../../own-backup/origins/sort.ts';
 import { findKept, type KeptPlace } from '../../own-backup/places/kept.ts';
 import { reasonOf } from '../../support/errors.ts';
 import { yamlLine } from '../../support/yaml.ts';
-import { type FoundData, searchEverywhere, searchNearby } from './gaps-search.ts';
+import { type FoundData, type Search, searchEverywhere, searchNearby } from './gaps-search.ts';
 import type { Job } from './job.ts';
 import { note, type Row } from './row.ts';
 
@@ -25,7 +25,10 @@ export interface Gap {
 export async function findGaps(job: Job): Promise<Gap[]> {
   const { missingEntries, unused = [] } = job.found;
   const searched = await Promise.all(
-    job.stacks.flatMap((stack) => [findLeftOut(job, stack), findDeclared(job, stack)]),
+    job.stacks.flatMap((stack) => {
+      const nearby = searchNearby(job.found.stored, stack);
+      return [findLeftOut(job, stack, nearby), findDeclared(job, stack, nearby)];
+    }),
   );
   return [
     ...missingEntries.map((entry) => gapOfMissing(entry, job)),
@@ -68,7 +71,7 @@ const gapOfUnused = (unused: Unused): Gap => ({
 });
 
 /** A drill requires no entry for a mount that only services of `leave-out` use. */
-async function findLeftOut(job: Job, stack: StackFacts): Promise<Gap[]> {
+async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise<Gap[]> {
   const { targets, leftOut, found } = job;
   if (!stack.services.some(({ fullName }) => leftOut.has(fullName))) return [];
   const { withoutEntry } = await sortPlaces([stack], {
@@ -81,7 +84,7 @@ async function findLeftOut(job: Job, stack: StackFacts): Promise<Gap[]> {
       ? place
       : [],
   );
-  const [nearby, everywhere] = [searchNearby(found.stored, stack), searchEverywhere(found.stored, stack)];
+  const everywhere = searchEverywhere(found.stored, stack);
   const gaps = places
     .filter((place) => !isBackupInput(place))
     .map(async (place): Promise<Gap[]> => {
@@ -117,8 +120,7 @@ async function findLeftOut(job: Job, stack: StackFacts): Promise<Gap[]> {
 const isBackupInput = ({ role, service, name }: KeptPlace): boolean =>
   role === 'backup' && service.mounts.some(({ source, readOnly }) => source === name && readOnly);
 
-async function findDeclared(job: Job, stack: StackFacts): Promise<Gap[]> {
-  const nearby = searchNearby(job.found.stored, stack);
+async function findDeclared(job: Job, stack: StackFacts, nearby: Search): Promise<Gap[]> {
   const gaps = findKept(stack).map(async (place): Promise<Gap[]> => {
     const entries = job.targets.filter((target) => isAbout(target, place, stack));
     const isDeclared = entries.length > 0 && entries.every(({ kind }) => kind === 'empty');

@@ -3,7 +3,12 @@ import { isCountable } from '../../databases/recognise.ts';
 import type { ServiceFacts } from '../../own-backup/compose/facts.ts';
 import { areProjects } from '../../own-backup/deploy/session.ts';
 import { addedVolumes, type Target } from '../../own-backup/drill-file/targets.ts';
-import { earlyServices, mountedBy, overlap } from '../../own-backup/restore/early-services.ts';
+import {
+  earlyServices,
+  loadingServers,
+  mountedBy,
+  overlap,
+} from '../../own-backup/restore/early-services.ts';
 import { allServices, isSelected, type Job } from './job.ts';
 import type { Place } from './places.ts';
 
@@ -26,9 +31,7 @@ export function scopeOf(job: Job, places: readonly Place[]): Scope {
 
   const targets = selectedTargets(job);
   const filled = places.filter(({ role }) => role === 'data');
-  const loading = targets.flatMap((one) =>
-    one.kind === 'load' || (one.kind === 'dump' && !one.file) ? one.service : [],
-  );
+  const loading = loadingServers(targets);
   const isReplaced = (service: ServiceFacts): boolean =>
     loading.includes(service) || addedVolumes(targets).has(service.fullName);
   const isUser = (service: ServiceFacts): boolean =>

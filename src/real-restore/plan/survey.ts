@@ -158,7 +158,7 @@ export const isDefined = (container: ContainerSummary, job: Job): boolean =>
   isOfSwarm(container) !== areProjects(job) && hasService(job, serviceOf(container));
 
 /** Also true for a service that the compose files no longer have, or only in an inactive profile. */
-export const isOfProject = ({ Labels }: ContainerSummary, job: Job): boolean =>
+const isOfProject = ({ Labels }: ContainerSummary, job: Job): boolean =>
   job.stacks.some(({ name, project }) => project && Labels[PROJECT_LABEL] === name);
 
 /** @param withParents whether a mount of a directory above it counts */

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { ContainerInspection } from '../../lab/engine/api.ts';
 import { connect, connectInside, unreachableReason } from '../../lab/engine/connect.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
-import { isConflict, isNotFound, isNotModified } from '../../lab/engine/errors.ts';
+import { isConflict, isNotFound, unlessNotModified } from '../../lab/engine/errors.ts';
 import { dialThrough } from '../../lab/engine/process.ts';
 import { OWNER_LABEL, ownerIsAlive, ownerOf, RUN_LABEL } from '../../lab/labels.ts';
 import type { Seconds } from '../../support/clock.ts';
@@ -51,9 +51,9 @@ export function containerManager(
     },
     dial: (address, port) =>
       dialThrough(outer, id, ['nc', '-w', String(GREETING_LIMIT), address, String(port)]),
-    stop: () => containers.stop(id, { grace: limit }).catch(ignoreNotModified),
+    stop: () => containers.stop(id, { grace: limit }).catch(unlessNotModified),
     async start() {
-      await containers.start(id).catch(ignoreNotModified);
+      await containers.start(id).catch(unlessNotModified);
       await waitUntilAnswering(manager);
     },
   };
@@ -118,11 +118,6 @@ async function startHelper(outer: Engine, node: ContainerInspection, scope: Scop
   });
   await outer.containers.start(container);
   return container;
-}
-
-/** The engine answers 304 when a container already is what it should become. */
-function ignoreNotModified(error: unknown): void {
-  if (!isNotModified(error)) throw error;
 }
 
 /** 404: it is removed; 409: another process is removing it. */
