@@ -66,11 +66,18 @@ function aspectsOf(
   );
 }
 
-type Outcome = Pick<CheckResult, 'result' | 'compared' | 'mismatched' | 'detail' | 'differences'>;
+type Outcome = Pick<CheckResult, 'result' | 'notChecked' | 'compared' | 'mismatched' | 'detail' | 'differences'>;
 
 function resultOf(observation: Observation): Outcome {
   if ('unproven' in observation)
-    return { result: 'unproven', compared: 0, mismatched: 0, detail: observation.unproven, differences: [] };
+    return {
+      result: 'unproven',
+      ...(observation.isOpen && { notChecked: true }),
+      compared: 0,
+      mismatched: 0,
+      detail: observation.unproven,
+      differences: [],
+    };
   const { compared, differences, detail } = observation;
   const mismatched = Math.max(differences.length, observation.mismatched ?? 0);
   const counts = { compared, mismatched, differences: differences.slice(0, SHOWN_DIFFERENCES) };
@@ -80,7 +87,8 @@ function resultOf(observation: Observation): Outcome {
       result: 'fail',
       detail: detail ?? `${mismatched} of ${compared} compared differ; first: ${differences[0]}`,
     };
-  if (compared === 0) return { ...counts, result: 'unproven', detail: 'there was nothing to compare' };
+  if (compared === 0)
+    return { ...counts, result: 'unproven', notChecked: true, detail: 'there was nothing to compare' };
   return { ...counts, result: 'pass', detail: detail ?? `${compared} compared, all equal` };
 }
 

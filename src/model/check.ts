@@ -53,10 +53,13 @@ export type Observation =
   /** Nothing could be observed here, and why. */
   | {
       readonly unproven: string;
-      /** True where it can't be otherwise, such as with the first backup: even a required check may stay unproven then. */
+      /** True if there is nothing to compare, as with the first backup. The check is shown as "not checked", and does not change the verdict. */
       readonly isOpen?: boolean;
       readonly findings?: readonly FindingFact[];
     };
+
+/** For an automatic check that does not apply to this application. */
+export const notChecked = (reason: string): Observation => ({ unproven: reason, isOpen: true });
 
 /** A comparison of the restored swarm with the baseline or with an expectation. */
 export interface Check {
@@ -97,6 +100,10 @@ export const CheckResult = z.object({
   /** What could not be observed is `unproven`, never a pass. */
   result: z.enum(['pass', 'fail', 'unproven']),
   required: z.boolean(),
+  notChecked: z
+    .literal(true)
+    .optional()
+    .describe('set if it is unproven because there was nothing to compare; `detail` has the reason'),
   /** How many things were compared; 0 never passes. */
   compared: count,
   mismatched: count,
