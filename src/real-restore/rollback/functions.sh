@@ -4,6 +4,8 @@
 set -euo pipefail
 now=$(date -u +%Y%m%dT%H%M%SZ)-rollback
 holder=swarm-drill.rollback=$subject
+held_for=swarm-drill.rollback.container
+paused=
 
 fail() {
   echo "rollback: $*" >&2
@@ -36,14 +38,28 @@ containers() {
   docker ps --all --no-trunc --format "$format" | awk -v wanted=" $* " 'NF > 1 && index(wanted, " " $2 " ") { print $1 }'
 }
 
-# writers <volume or path>...: prints the ids of the running containers that mount it, or a part of it.
+# needs_stop <mounted volume or path> <is writable> <target> <option>...: the rule by which the restore's plan finds writers.
+needs_stop() {
+  local mount=$1 writable=$2 target=$3 option is_file=false
+  for option in "${@:4}"; do
+    case $option in
+      --file) is_file=true ;;
+      --keep=*) [[ $mount/ != "$target/${option#*=}"/* ]] || return 1 ;;
+      --through="$mount") [ "$writable" = false ] || return 0 ;;
+    esac
+  done
+  # Even a read-only mount follows its file or subdirectory when that is set aside.
+  [[ $mount == "$target"/* || ($mount == "$target" && ($writable == true || $is_file == true)) ]]
+}
+
+# writers <volume or path> <option>...: prints the ids of the running containers that must stop while it changes.
 writers() {
-  local id mount target
-  for id in $(docker ps --quiet --no-trunc); do
-    while IFS= read -r mount; do
-      for target in "$@"; do [[ $mount/ != "$target"/* ]] || echo "$id"; done
-    done < <(docker inspect --format '{{range .Mounts}}{{println .Name}}{{println .Source}}{{end}}' "$id")
-  done | sort -u
+  local id writable mount
+  local format='{{range .Mounts}}{{println $.ID .RW .Name}}{{println $.ID .RW .Source}}{{end}}'
+  while read -r id writable mount; do
+    # This script may run in a container that mounts the project.
+    if [ "${id:0:12}" != "$HOSTNAME" ] && needs_stop "$mount" "$writable" "$@"; then echo "$id"; fi
+  done < <(docker ps --quiet | xargs -r docker container inspect --format "$format") | sort -u
 }
 
 # stop <container>...: first saves those that Docker deletes when they stop.
@@ -83,7 +99,8 @@ save() {
     echo "set aside: image $layers:${name:1:90}-$now (from container ${name:1})"
   fi
   for volume in $(anonymous_volumes "$1"); do
-    [[ " ${targets[*]} " == *" $volume "* ]] || docker create --label "$holder" --volume "$volume:/held" "$(tools)" true >/dev/null
+    [[ " ${targets[*]} " == *" $volume "* ]] ||
+      docker create --label "$holder" --label "$held_for=$1" --volume "$volume:/held" "$(tools)" true >/dev/null
   done
 }
 
@@ -142,21 +159,32 @@ await_tasks() {
   done
 }
 
-# stop_writers <volume or path>...: leaves their ids in $paused.
+# stop_writers <volume or path> <option>...: adds their ids to $paused.
 stop_writers() {
-  paused=$(writers "$@")
+  local ids
+  ids=$(writers "$@")
+  paused+=" $ids"
   # shellcheck disable=SC2086
-  stop $paused
+  stop $ids
 }
 
 path_of() {
   if [[ $1 == /* ]]; then echo "$1"; else docker volume inspect --format '{{.Mountpoint}}' "$1"; fi
 }
 
+# Skips a volume that another container mounts. Saved containers don't count: Docker may not have removed them yet.
 set_held_volumes_aside() {
-  local id volume path
+  local id volume path saved others
+  saved=$(docker ps --all --no-trunc --filter "label=$holder" --format "{{.ID}} {{.Label \"$held_for\"}}" | xargs)
   for id in $(docker ps --all --quiet --filter "label=$holder"); do
     volume=$(anonymous_volumes "$id")
+    others=$(docker ps --all --no-trunc --filter "volume=$volume" --format '{{.ID}} {{.Names}}' |
+      awk -v saved="$saved" '!index(saved, $1) { print $2 }' | xargs)
+    if [ -n "$others" ]; then
+      echo "left in place: volume $volume (mounted by $others)"
+      docker rm "$id" >/dev/null
+      continue
+    fi
     path=$(path_of "$volume")
     data clear --name="$volume" --path="$path"
     docker rm "$id" >/dev/null

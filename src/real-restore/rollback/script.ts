@@ -1,15 +1,16 @@
 // The text of the rollback script. It has no secret: Compose gets the drill's variables from `restore --print-env`.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { startConstraint } from '../../own-backup/deploy/adapt.ts';
 import { areProjects } from '../../own-backup/deploy/session.ts';
+import { isOfHost } from '../../own-backup/places/data.ts';
 import { commandLine, quoteForShell } from '../../support/program/shell.ts';
 import { LAYERS, TRANSIENT } from '../aside/containers.ts';
 import { optionsOf, readProgram, toArguments } from '../aside/move-data.ts';
 import { overlayOf } from '../deploy/real-deployment.ts';
 import { typedCompose, typedDeploy } from '../deploy/users-docker.ts';
 import type { Helper } from '../machine/helper.ts';
-import { type Attempt, stateDirectory } from '../machine/record.ts';
+import { type Attempt, type Cleared, stateDirectory } from '../machine/record.ts';
 import type { Plan } from '../plan/plan.ts';
 import { type EarlierState, stateBefore } from './earlier-state.ts';
 
@@ -119,14 +120,22 @@ async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): P
   ];
 }
 
-function putBack({ places }: Plan, { targets, containers }: EarlierState): string[] {
-  const names = targets.flatMap(({ source }) => [
-    source,
+const parentsOf = (path: string): string[] =>
+  path.lastIndexOf('/') > 0 ? [posix.dirname(path), ...parentsOf(posix.dirname(path))] : [];
+
+function stopWriters({ places }: Plan, { source, isFile, keep }: Cleared): string {
+  // A container can also write through a volume that is bound to the path, or through a parent directory.
+  const through = [
     ...places.flatMap((one) => (one.source === source && one.volume?.Name) || []),
-  ]);
+    ...parentsOf(source).filter((path) => !isOfHost(path)),
+  ].filter((one) => one !== source);
+  return call('stop_writers', source, ...toArguments({ file: isFile, keep, through }));
+}
+
+function putBack(plan: Plan, { targets, containers }: EarlierState): string[] {
   return [
     "trap 'data show' EXIT",
-    call('stop_writers', ...new Set(names)),
+    ...targets.map((target) => stopWriters(plan, target)),
     'set_held_volumes_aside',
     ...targets.flatMap((target) => {
       const { source, labels } = target;
