@@ -64,6 +64,21 @@ run clear --attempt=1 || echo $?; run put-back --attempt=2 --since=1; stat --for
     expect(said).toMatch(/^data: a copy needs 3 MB, .*\n3\n3145728$/);
   });
 
+  test('refuses a rollback without space for a copy, and needs none for a rename', async () => {
+    const prepare = `mount -t tmpfs -o size=1m tmpfs state; echo old >data/a; run clear --attempt=1; head -c 3M /dev/urandom >data/a
+check() { run check-rollback --since=1 --item="$PWD/data"; }`;
+    expect(await inSandbox(`${prepare}; check`)).toBe('');
+    const said = await inSandbox(`${ON_OTHER_DISK}; ${prepare}
+check || echo $?; stat --format=%s data/a; cat state/aside-1/data/a; mount -o remount,size=4m state; check`);
+    expect(said).toMatch(/^data: a copy needs 3 MB, .*\n3\n3145728\nold$/);
+  });
+
+  test('skips a journal entry that a parallel command removes after it was listed', async () => {
+    const said = await inSandbox(`echo old >data/a; mkdir state/journal
+patched 'sorted(os.listdir(self.journal))' '["removed.json"]' clear --attempt=1; cat data.aside-1/a`);
+    expect(said).toBe('old');
+  });
+
   test('refuses another directory than the plan saw, and a mounted disk unless that stays', async () => {
     const said =
       await inSandbox(`mkdir -p data/in/disk; mount -t tmpfs tmpfs data/in/disk; touch data/in/a data/in/disk/b

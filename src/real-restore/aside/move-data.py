@@ -244,7 +244,8 @@ class Machine:
     def moves(self) -> Iterator[Move]:
         for name in sorted(os.listdir(self.journal)) if lexists(self.journal) else []:
             if name.endswith(".json"):
-                with open(join(self.journal, name), "rb") as file:
+                # A parallel command may remove the entry of another target.
+                with contextlib.suppress(FileNotFoundError), open(join(self.journal, name), "rb") as file:
                     yield Move(**json.load(file))
 
     def first_move(self, name: str, attempts: list[str]) -> Move | None:
