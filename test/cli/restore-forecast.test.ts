@@ -31,6 +31,11 @@ const PROJECTS = {
   },
   'left-out': withRadio(KEYS),
   elsewhere: withRadio({ 'host/volumes/elsewhere_radio/_data/keys': 'keys' }),
+  large: withRadio({
+    ...Object.fromEntries(Array.from({ length: 2100 }, (_, index) => [`${'az'[index % 2]}/${index}`, 'x'])),
+    'host/volumes/large_radio/_data/keys': 'keys',
+  }),
+  packed: withRadio({ 'host/tars/keys': 'keys' }),
   'no-data': withRadio({}),
   restored: withRadio(KEYS, { radio: { files: '/radio' } }),
   declared: withRadio(
@@ -70,6 +75,7 @@ describe('validate', () => {
   beforeAll(async () => {
     shop = await Shop.open();
     for (const [name, project] of Object.entries(PROJECTS)) await writeProject(shop, name, project);
+    await execa('tar', ['-cf', 'radio.tar', 'keys'], { cwd: join(shop.data, 'packed/host/tars') });
     results = JSON.parse((await validate('--json')).stdout) as typeof results;
   });
   afterAll(() => shop[Symbol.asyncDispose]());
@@ -107,6 +113,8 @@ describe('validate', () => {
   test.each([
     ['left-out', 'radio', false, 'radio: { files: /radio }'],
     ['elsewhere', 'radio', false, '/host/volumes/elsewhere_radio/_data'],
+    ['large', 'radio', false, '/host/volumes/large_radio/_data'],
+    ['packed', 'radio', false, '/host/tars/radio.tar'],
     ['declared', 'radio', true, '/var/lib/docker/volumes/declared_radio/_data'],
     ['no-entry', 'notes', false, 'notes: { files:'],
     ['dump', 'db', false, 'remove db from `leave-out`'],

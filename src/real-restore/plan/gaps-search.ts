@@ -2,18 +2,27 @@
 import { posix } from 'node:path';
 import type { StackFacts } from '../../own-backup/compose/facts.ts';
 import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
-import { hostPathOf } from '../../own-backup/locate/search/archive.ts';
-import { findPlace } from '../../own-backup/locate/search/folders.ts';
+import { hostPathOf, pathsInCompanions } from '../../own-backup/locate/search/archive.ts';
+import { type Files, findPlace } from '../../own-backup/locate/search/folders.ts';
 import { listNight } from '../../own-backup/locate/search/look-into.ts';
 import { findOwnArchives, inOwnArchive } from '../../own-backup/locate/search/own-archives.ts';
 import { dumpFor, findDumps, seriesOf } from '../../own-backup/locate/search/stored-dumps.ts';
-import { bareNameOf, findTars, tarsAmong } from '../../own-backup/locate/search/tars.ts';
-import type { KeptPlace } from '../../own-backup/places/kept.ts';
+import {
+  bareNameOf,
+  filesIn,
+  findTars,
+  type Stored,
+  type Tar,
+  tarsAmong,
+} from '../../own-backup/locate/search/tars.ts';
+import { findKept, type KeptPlace } from '../../own-backup/places/kept.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { isTar } from '../../store/archives/archives.ts';
+import { openInside } from '../../store/archives/inside.ts';
 import type { StoredFile, StoredItem } from '../../store/store.ts';
 import { iterate } from '../../support/backports/backports.ts';
 import { once } from '../../support/once.ts';
+import { sampleFiles, sampleStore } from './gaps-sample.ts';
 
 export interface FoundData {
   /** The path in the backup, with `*` for a date. */
@@ -80,23 +89,49 @@ const firstIn = async (item: StoredItem, directory: string): Promise<StoredFile 
 
 const patternOf = (path: string): string => seriesOf([path])[0] ?? path;
 
+/** Returns the base names by which `findPlace` recognises the stack's data. */
+const soughtNames = (stack: StackFacts): string[] =>
+  [
+    ...stack.files,
+    ...stack.volumes.map(({ fullName }) => fullName),
+    ...findKept(stack).flatMap((one) => [
+      one.name,
+      hostPathOf(one, stack) ?? '',
+      ...pathsInCompanions(one, stack),
+    ]),
+  ].flatMap((path) => posix.basename(path) || []);
+
+async function hasFiles(files: Files, path: string): Promise<boolean> {
+  if (iterate(files.values()).some(({ file }) => file.type === 'file' && isWithin(file.path, path)))
+    return true;
+  // The sample may lack all files of this directory.
+  return iterate((await files.get(path)?.point.listAll(path)) ?? []).some(({ type }) => type === 'file');
+}
+
+const sampledTars = (files: Files, names: readonly string[]): Tar[] =>
+  tarsAmong(files.values()).map((tar) => ({
+    ...tar,
+    async list() {
+      const { point, file } = files.get(tar.path) as Stored;
+      const inside = openInside(point, file);
+      return filesIn(inside, sampleFiles(await inside.listAll('/'), names), tar.path);
+    },
+  }));
+
 /** Lists the whole newest backup on first use, and matches by the rules of `init`. */
 export function searchEverywhere(stored: readonly StoredTarget[], stack: StackFacts): Search {
+  const names = soughtNames(stack);
   const sources = distinct(stored, ({ target }) => target.from).map((beside) => ({
     beside,
-    list: once(() => listNight(beside.store, stack, beside.target.from.host)),
+    list: once(() => listNight(sampleStore(beside.store, names), stack, beside.target.from.host)),
   }));
   return async (place) => {
     for (const { beside, list } of sources) {
       const { files, lists } = await list();
-      const hasFiles = (path: string): boolean =>
-        iterate(files.values()).some(({ file }) => file.type === 'file' && isWithin(file.path, path));
-      const folder = findPlace(files, place, stack).find(
-        ({ path }) => !holdsRestored(path, stored) && hasFiles(path),
-      );
-      if (folder) return { pattern: folder.pattern, beside };
+      for (const { path, pattern } of findPlace(files, place, stack))
+        if (!holdsRestored(path, stored) && (await hasFiles(files, path))) return { pattern, beside };
       const archives = findOwnArchives(beside.target.from, lists);
-      const tars = await findTars([...archives, ...tarsAmong(files.values())], [place], stack);
+      const tars = await findTars([...archives, ...sampledTars(files, names)], [place], stack);
       const [packed] = tars.get(place.name)?.folders ?? [];
       const own = packed && inOwnArchive(packed.pattern, archives);
       if (packed)
