@@ -59,8 +59,10 @@ export async function fill(
     beforeServers: (unfilled) =>
       create((place) => isInner(place) && !unfilled.some((outer) => isWithin(place.source, outer))),
   });
+  // A directory that is recorded as filled has its committed files already.
   for (const { helper, seen } of destinations)
-    for (const { source } of seen.places) await addCommitted(helper, source);
+    for (const { source } of seen.places)
+      if (!Object.hasOwn(helper.record.filled, source)) await addCommitted(helper, source);
   await create(isInner);
   return { entries, differences: [...remarks, ...differences] };
 }

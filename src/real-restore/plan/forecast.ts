@@ -14,7 +14,7 @@ import { judgeJob } from './judge-job.ts';
 import { listPlaces } from './places.ts';
 import { listRequirements } from './requirements.ts';
 import { startedServices } from './services.ts';
-import { announceVariables } from './variables.ts';
+import { DRILL_VARIABLES } from './variables.ts';
 
 /** Never throws, because it must not change a verdict. An error of the planner would stop `restore` too, so it counts as a refusal. */
 export async function forecastRestore(drill: Drill, found: FoundBackup): Promise<RestoreForecast> {
@@ -28,11 +28,10 @@ export async function forecastRestore(drill: Drill, found: FoundBackup): Promise
 
 async function forecastJob(job: Job): Promise<RestoreForecast> {
   const services = startedServices(job);
-  const [rows, images, gaps, variables] = await Promise.all([
+  const [rows, images, gaps] = await Promise.all([
     judgeJob(job, listPlaces(job)),
     forecastImages(job, services),
     findGaps(job),
-    announceVariables(job),
   ]);
   const inOwnWords = ownWordsOf(job.stacks);
   const record = ({ subject, detail, fix }: ForecastRow): ForecastRow => ({
@@ -49,7 +48,7 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
       fix,
       isDeclared,
     })),
-    warnings: variables.map(record),
+    warnings: rows.filter(({ subject }) => subject === DRILL_VARIABLES).map(record),
   };
 }
 

@@ -8,17 +8,23 @@ import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 import type { Job } from './job.ts';
 import { note, type Row, stop } from './row.ts';
 
+/** The subject of the row that names the variables. */
+export const DRILL_VARIABLES = 'variables from the drill';
+
 export async function judgeVariables(job: Job): Promise<Row[]> {
-  const conflicts = await Promise.all(job.stacks.map((stack) => compareWithDotenv(job, stack)));
-  return [...(await announceVariables(job)), ...conflicts.flat()];
+  if (Object.keys(job.env).length === 0) return [];
+  const used = await Promise.all(
+    job.stacks.map(async (stack) => ({ stack, names: await findUsed(job, stack) })),
+  );
+  const conflicts = await Promise.all(used.map(({ stack, names }) => compareWithDotenv(job, stack, names)));
+  return [...announce(new Set(used.flatMap(({ names }) => names))), ...conflicts.flat()];
 }
 
-export async function announceVariables(job: Job): Promise<Row[]> {
-  const names = new Set((await Promise.all(job.stacks.map((stack) => findUsed(job, stack)))).flat());
+function announce(names: ReadonlySet<string>): Row[] {
   if (names.size === 0) return [];
   return [
     note(
-      'variables from the drill',
+      DRILL_VARIABLES,
       `the services get ${[...names].join(', ')} from \`env:\` in the drill file`,
       "Replace any value that is only meant for the lab with production's before you restore.",
     ),
@@ -47,11 +53,11 @@ async function findUsed({ env }: Job, stack: StackFacts): Promise<string[]> {
 const contentsOf = (stack: StackFacts, file: string): Promise<string> =>
   readFile(hereOf(stack, file), 'utf8').catch(() => '');
 
-async function compareWithDotenv(job: Job, stack: StackFacts): Promise<Row[]> {
+async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly string[]): Promise<Row[]> {
   const { project, name } = stack;
   const file = join(project?.folder ?? dirname(stack.files[0] ?? ''), '.env');
   const text = await contentsOf(stack, file);
-  const shared = (await findUsed(job, stack)).filter((one) => text.includes(one));
+  const shared = used.filter((one) => text.includes(one));
   if (shared.length === 0) return [];
   const here = hereOf(stack, file);
   const subject = `.env of ${name}`;
