@@ -43,15 +43,19 @@ export const outputInFull = (error: DrillError): string =>
 
 export const showInFull = (text: string): string => audience().show(text);
 
+const NOT_CHECKED = 'not checked';
+
 export function printOutcome(outcome: Outcome): void {
   const { result, reason, error, checks, remarks } = outcome;
   const { bold, green, yellow, red } = createPalette(process.stdout);
   print('');
+  const width = checks.some(({ notChecked }) => notChecked) ? NOT_CHECKED.length : 'unproven'.length;
   for (const check of checks) {
     const paint = { pass: green, unproven: yellow, fail: red }[check.result];
-    print(`  ${paint(check.result.padEnd(8))}  ${check.name}: ${check.detail}`);
+    const label = check.notChecked ? NOT_CHECKED : check.result;
+    print(`  ${paint(label.padEnd(width))}  ${check.name}: ${check.detail}`);
   }
-  for (const remark of remarks) print(`  ${yellow('note    ')}  ${remark}`);
+  for (const remark of remarks) print(`  ${yellow('note'.padEnd(width))}  ${remark}`);
   const { word, tone } = SIGNS[result];
   print(
     `${checks.length > 0 ? '\n' : ''}${bold({ good: green, open: yellow, bad: red }[tone](word))}: ${reason}`,

@@ -38,6 +38,7 @@ export function judgeChecks(
   const open = checks.find(({ result, required }) => result === 'unproven' && required);
   if (open) return { checks, result: 'unproven', reason: `${open.name}: ${open.detail}` };
   const passed = checks.filter(({ result }) => result === 'pass').length;
+  const skipped = checks.filter(({ notChecked }) => notChecked).length;
   const data = job.only ? `the data of ${[...job.only].join(', ')}` : 'the data';
   const except =
     gaps.length > 0
@@ -46,7 +47,7 @@ export function judgeChecks(
   return {
     checks,
     result: 'restored',
-    reason: `${data} is back${job.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${except}`,
+    reason: `${data} is back${job.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${skipped > 0 ? ` (${skipped} not checked)` : ''}${except}`,
   };
 }
 
