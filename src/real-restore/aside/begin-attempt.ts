@@ -2,7 +2,14 @@
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import type { Helper } from '../machine/helper.ts';
-import { type Attempt, type Cleared, helperName, plainTarget, RestoreRecord } from '../machine/record.ts';
+import {
+  type Attempt,
+  type Cleared,
+  filledExcept,
+  helperName,
+  plainTarget,
+  RestoreRecord,
+} from '../machine/record.ts';
 import { homesOf } from '../plan/placement.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasUserData, type SeenMachine, type SeenPlace } from '../plan/survey.ts';
@@ -12,7 +19,10 @@ import { adopt, clear, pathOf } from './move-data.ts';
 export async function beginAttempt(plan: Plan, helper: Helper, seen: SeenMachine, id: string): Promise<void> {
   const { job, survey, placement } = plan;
   const { scope } = survey;
-  const before = seen.record ? RestoreRecord.parse(seen.record) : helper.record;
+  // Other projects must still recognise a shared volume that `--only` does not select.
+  const before = seen.record
+    ? RestoreRecord.parse(seen.record)
+    : { ...helper.record, filled: filledExcept(seen.lastFilled, seen.places) };
   const earlier: Attempt[] = [];
   for (const one of before.attempts) earlier.push(await adoptReleased(helper, one, seen));
   const containers = containersToStop(seen).map((one) => describeStopped(job, scope, one));

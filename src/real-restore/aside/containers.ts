@@ -10,7 +10,7 @@ import { serviceOf } from '../../swarm/service/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Stopped } from '../machine/record.ts';
 import type { Job } from '../plan/job.ts';
-import { unnamedVolumesOf } from '../plan/obstacles.ts';
+import { unnamedVolumesOf } from '../plan/obstacles-containers.ts';
 import type { Scope } from '../plan/scope.ts';
 import { isDefined, type SeenMachine } from '../plan/survey.ts';
 

@@ -6,9 +6,9 @@ import { step } from '../../support/trace.ts';
 import { serviceOf } from '../../swarm/service/containers.ts';
 import type { RealDeployment } from '../deploy/real-deployment.ts';
 import type { Helper } from '../machine/helper.ts';
-import { type Attempt, plainTarget } from '../machine/record.ts';
+import { type Attempt, filledExcept, plainTarget } from '../machine/record.ts';
 import { createFor } from '../machine/run-script.ts';
-import { judgeImmovable } from '../plan/obstacles.ts';
+import { judgeImmovable } from '../plan/obstacles-targets.ts';
 import { describePlace } from '../plan/places.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasUserData, isDefined, type SeenMachine, type SeenPlace, takeSurvey } from '../plan/survey.ts';
@@ -96,11 +96,9 @@ async function removeReplaced(plan: Plan, helper: Helper, seen: SeenMachine): Pr
 
 async function clearTargets(helper: Helper, seen: SeenMachine, staying: SeenPlace[]): Promise<SeenPlace[]> {
   const { id, targets } = attemptOf(helper);
-  const filled = Object.entries(helper.record.filled).filter(([source]) =>
-    staying.some((one) => one.source === source),
-  );
-  await helper.write({ stage: 'filling', filled: Object.fromEntries(filled) });
-  const occupied = seen.places.filter((place) => place.contents?.hasData && !staying.includes(place));
+  const cleared = seen.places.filter((place) => !staying.includes(place));
+  await helper.write({ stage: 'filling', filled: filledExcept(helper.record.filled, cleared) });
+  const occupied = cleared.filter(({ contents }) => contents?.hasData);
   for (const place of occupied) {
     const target = targets.find(({ source }) => source === place.source);
     if (!target)

@@ -27,6 +27,8 @@ export interface Records {
   readonly all: ReadonlyMap<string, FoundRecord>;
   /** By source, what that restore or one of another project has last filled since the machine started. */
   readonly filled: ReadonlyMap<string, Filled & { readonly subject: string }>;
+  /** What the last restore of this project has filled, even if it has finished. */
+  readonly lastFilled: RestoreRecord['filled'];
 }
 
 /** In seconds: the programs of a killed restore write what they have read already. */
@@ -61,6 +63,7 @@ export async function readRecords(machine: Machine): Promise<Records> {
     unfinished: all.get(machine.subject) ?? (await readReleased(machine)),
     all,
     filled: new Map(filled),
+    lastFilled: own?.record?.filled ?? {},
   };
 }
 

@@ -113,6 +113,12 @@ export const newRecord = (): RestoreRecord => ({
   attempts: [],
 });
 
+export const filledExcept = (
+  filled: RestoreRecord['filled'],
+  targets: readonly Pick<Cleared, 'source'>[],
+): RestoreRecord['filled'] =>
+  Object.fromEntries(Object.entries(filled).filter(([key]) => !targets.some(({ source }) => source === key)));
+
 export const RECORD_FILE = 'record.json';
 
 /** Has the record, and the data of volumes that was set aside. It is no volume, so no `prune` removes it, and it is on their disk. */

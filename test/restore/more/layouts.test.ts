@@ -124,6 +124,36 @@ describe('a restore', needs('root'), () => {
     expect(await running()).toBe('shop-debug-1 shop-web-1');
   });
 
+  test('rolls back around other containers: stops only writers, and keeps an anonymous volume that they share', async () => {
+    await layOut(machine, {
+      'compose.yml': { services: { web: webWith('./data:/media', '/shared', '/own') } },
+      'drills/shop.drill.yml': drillWith({
+        './data': FILES,
+        'web:/shared': { empty: 'cache' },
+        'web:/own': { empty: 'cache' },
+      }),
+      'data/1.txt': 'old',
+    });
+    const said = await restored('shop --set-aside');
+    await ok(`docker exec shop-web-1 sh -c 'echo shared >/shared/a; echo own >/own/own'
+volume=$(docker inspect --format '{{range .Mounts}}{{if eq .Destination "/shared"}}{{.Name}}{{end}}{{end}}' shop-web-1)
+start() { docker run --detach --init --network none --name "$1" "\${@:2}" python:3.13-slim sleep 600; }
+start parent -v /srv/shop:/m; start file -v ./data/1.txt:/m:ro; start sharer -v $volume:/m
+start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v ./data-2:/sibling`);
+    const starts = async () =>
+      (await ok("docker inspect --format '{{.Name}} {{.State.StartedAt}}' parent file sharer monitor")).split(
+        '\n',
+      );
+    const before = await starts();
+    const rolledBack = await ok(commandsAfter(said, 'old state back'));
+    const restarted = (await starts()).filter((line) => !before.includes(line));
+    expect.soft(restarted.map((line) => line.split(' ')[0])).toEqual(['/parent', '/file']);
+    expect(await ok('docker exec sharer cat /m/a; docker exec file cat /m')).toBe('shared\nold');
+    expect(rolledBack).toMatch(/left in place: volume \w+ \(mounted by sharer\)/);
+    expect(await ok('cat /var/lib/docker/swarm-drill/shop/aside-*/*/own')).toBe('own');
+    expect(await running()).toBe('file monitor parent sharer');
+  });
+
   describe('of projects that share a network and a volume', () => {
     const layOutBoth = () =>
       layOut(machine, {
@@ -158,6 +188,15 @@ describe('a restore', needs('root'), () => {
       expect(await ok('docker exec traefik-web-1 cat /media/1.txt')).toBe('picture one');
       await ok(commandsAfter(said, 'old state back'));
       expect(await ok('docker exec traefik-web-1 cat /media/1.txt')).toBe('picture new');
+    });
+
+    test('still recognises the shared volume after --only has restored another target', async () => {
+      await layOutBoth();
+      await restored('traefik');
+      await restored('traefik --only ./certs --set-aside');
+      expect(await restored('shop --dry-run')).toContain(
+        'volume media: the restore of another project has filled it',
+      );
     });
 
     test('keeps a volume that the later one declares empty, and refuses two backups for it', async () => {
