@@ -20,17 +20,17 @@ export {
   type StoredBackup,
   storedBackup,
   type StoredBackupSource,
-  type StoredPart,
 } from './own-backup/typescript/stored-backup.ts';
 export {
   composeProject,
   stack,
-  type DeployedStacks,
   type RunbookOptions,
-  type StackData,
   type StackOptions,
   type StackWorkload,
 } from './own-backup/typescript/workload.ts';
+export type { DeployedStacks } from './own-backup/typescript/deployed-stacks.ts';
+export type { StackData } from './own-backup/typescript/stack-data.ts';
+export type { StoredPart } from './own-backup/typescript/stored-part.ts';
 export { minutes, seconds, type Seconds } from './support/clock.ts';
 
 export type { EngineVersion } from './lab/lab.ts';

@@ -1,7 +1,7 @@
 // The hash of what a check is. Evidence counts only the faults that a check with the same hash has found.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CHECK_RULES, type CheckKind, isCheckKind } from '../model/check-kinds.ts';
+import { CHECK_RULES } from '../model/check-kinds.ts';
 import type { Check } from '../model/check.ts';
 import { sha256 } from '../support/sha256.ts';
 
@@ -12,17 +12,24 @@ import { sha256 } from '../support/sha256.ts';
 export function hashDefinition(check: Check): string {
   const { name, kind, required, doesNotProve, covers, aspect, mustDiffer } = check;
   const text = check.observe.toString();
-  if (isCheckKind(kind)) return sha256(JSON.stringify([kind, codeOf(text), hashRule(kind)]));
+  const rule = ruleOf(check);
+  if (rule) return sha256(JSON.stringify([kind, codeOf(text), hashRule(rule)]));
   const turned = mustDiffer ? ['must differ'] : [];
   return sha256(JSON.stringify([name, required, doesNotProve, covers, aspect ?? null, text, ...turned]));
 }
 
-const COMPILED = join(import.meta.dirname, '..');
-const hashes = new Map<CheckKind, string>();
+const RULES = new Map<unknown, readonly string[]>(Object.entries(CHECK_RULES));
 
-function hashRule(kind: CheckKind): string {
-  const hash = hashes.get(kind) ?? hashFiles(CHECK_RULES[kind], COMPILED);
-  hashes.set(kind, hash);
+/** Returns undefined for a drill's own check, which may have any `kind`. */
+export const ruleOf = ({ kind, ruleFiles }: Check): readonly string[] | undefined =>
+  ruleFiles ?? RULES.get(kind);
+
+const COMPILED = join(import.meta.dirname, '..');
+const hashes = new Map<string, string>();
+
+function hashRule(paths: readonly string[]): string {
+  const hash = hashes.get(paths.join()) ?? hashFiles(paths, COMPILED);
+  hashes.set(paths.join(), hash);
   return hash;
 }
 

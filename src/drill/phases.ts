@@ -25,6 +25,7 @@ import { readRecordedText } from './shown-text.ts';
 import { readChecks } from './read-checks.ts';
 import { runCheck, observeOwn } from './run-check.ts';
 import type { RunContext } from './runtime.ts';
+import { storedChecks } from './stored-checks.ts';
 import { DEFAULT_TAGS } from './tags.ts';
 import { collectLogs } from './teardown.ts';
 import type { Writer } from './writes/writer.ts';
@@ -281,19 +282,18 @@ export async function verifyRestore(
   const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
   journal.write({ event: 'topology', when: 'after', nodes: topology });
   // Before a node may stay stopped.
-  const { reports, at, keep } = run.options;
+  const { reports, keep } = run.options;
   // A watched drill, which has a spare, makes its checks again on the same swarm.
   const mayDestroy =
     !keep && !run.spare && last.length === 0 && results.every(({ result }) => result !== 'fail');
   const stored = {
     drillFile: run.drill.file,
     reports,
-    isAside: at !== undefined,
     rpo: plan.objectives.rpo,
     rto: plan.objectives.rto,
     mayDestroy,
   };
-  await runChecks(run, app.checksOfStored?.(stored) ?? []);
+  if (run.restoresStored) await runChecks(run, (await storedChecks.get(swarm)?.(stored)) ?? []);
   // A swarm that is kept has to be whole.
   results.push(...(await runChecks(run, last, { areLast: !run.options.keep })));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
@@ -305,18 +305,16 @@ export async function verifyRestore(
  * @param areLast whether nothing comes after them that needs the swarm
  */
 export async function runChecks(
-  { journal, drill }: RunContext,
+  { journal }: RunContext,
   checks: readonly Check[],
   { areLast = false }: { readonly areLast?: boolean } = {},
 ): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
   for (const check of checks) {
-    // A check whose look fails says why.
-    if ((await check.applies?.().catch(() => true)) === false) continue;
     const result = await runCheck(
       check,
       areLast && check === checks.at(-1),
-      'find' in drill.plan ? observeOwn : undefined,
+      check.ruleFiles ? observeOwn : undefined,
     );
     journal.write({ event: 'check', check: result });
     results.push(result);

@@ -25,23 +25,6 @@ export interface Application {
   write(id: string): Promise<void>;
   /** Which of `ids` are there, in any order. */
   present(ids: readonly string[]): Promise<readonly string[]>;
-  /**
-   * @internal Returns the checks that each drill of a stored backup makes, if one was restored into it.
-   * @param context.mayDestroy whether nothing needs the restored data after them
-   */
-  checksOfStored?(context: StoredContext): readonly Check[];
-}
-
-/** @internal */
-export interface StoredContext {
-  readonly drillFile: string;
-  /** The directory of all runs; undefined: nothing is kept. */
-  readonly reports: string | undefined;
-  /** Whether an older backup than the newest was asked for. */
-  readonly isAside: boolean;
-  readonly rpo: Seconds | undefined;
-  readonly rto: Seconds | undefined;
-  readonly mayDestroy: boolean;
 }
 
 /** How much data a workload seeds. */

@@ -1,10 +1,9 @@
 // Runs one check and turns what it saw into a result. An exception never becomes a pass, and neither does comparing nothing.
-import { isCheckKind } from '../model/check-kinds.ts';
 import type { Check, CheckResult, Observation } from '../model/check.ts';
 import { monotonic } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
 import { currentSignal, step } from '../support/trace.ts';
-import { hashDefinition } from './check-definition.ts';
+import { hashDefinition, ruleOf } from './check-definition.ts';
 import { readObservation } from './read-observation.ts';
 import { blameFor } from './verdict/blame.ts';
 import { reasonWithPlace } from './verdict/own-code.ts';
@@ -22,7 +21,7 @@ export const observeOwn: typeof observe = (check, isLast) =>
 export async function runCheck(check: Check, isLast = false, ask = observe): Promise<CheckResult> {
   const began = monotonic();
   const observation = await step(`check: ${check.name}`, () => ask(check, isLast)).then(
-    readObservation,
+    (returned) => withAdvice(check, readObservation(returned)),
     (error: unknown) => observationOf(error, check),
   );
   currentSignal().throwIfAborted();
@@ -31,7 +30,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   const result = resultOf(observation);
   return {
     name,
-    ...(isCheckKind(kind) && { kind, ...(subject !== undefined && { subject }) }),
+    ...(ruleOf(check) && { kind, ...(subject !== undefined && { subject }) }),
     required,
     doesNotProve,
     definition: hashDefinition(check),
@@ -44,6 +43,11 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
       observation.findings.length > 0 && { findings: observation.findings }),
   };
 }
+
+export const withAdvice = ({ adviceIfUnproven }: Check, seen: Observation): Observation =>
+  adviceIfUnproven !== undefined && 'unproven' in seen && !seen.isOpen
+    ? { ...seen, unproven: `${seen.unproven.replace(/\.$/, '')}. ${adviceIfUnproven}` }
+    : seen;
 
 /** What can't be read because the restore is at fault, such as a damaged table, did not come back. */
 function observationOf(error: unknown, { mustDiffer = false }: Check): Observation {
@@ -66,7 +70,10 @@ function aspectsOf(
   );
 }
 
-type Outcome = Pick<CheckResult, 'result' | 'notChecked' | 'compared' | 'mismatched' | 'detail' | 'differences'>;
+type Outcome = Pick<
+  CheckResult,
+  'result' | 'notChecked' | 'compared' | 'mismatched' | 'detail' | 'differences'
+>;
 
 function resultOf(observation: Observation): Outcome {
   if ('unproven' in observation)

@@ -1,7 +1,6 @@
 // A check: a name, what a pass leaves open, and an observation that compares things and says how many.
 import { z } from 'zod';
 import type { Aspect } from './aspect.ts';
-import type { CheckKind } from './check-kinds.ts';
 import { Comparison } from './contents.ts';
 import { count, duration, type Fact } from './fact.ts';
 import type { ObjectKind } from './object-kind.ts';
@@ -65,7 +64,11 @@ export const notChecked = (reason: string): Observation => ({ unproven: reason, 
 export interface Check {
   readonly name: string;
   /** @internal Set for checks that swarm-drill adds to a drill. */
-  readonly kind?: CheckKind | undefined;
+  readonly kind?: string | undefined;
+  /** @internal Files and folders of `src/` with the rule of its kind. */
+  readonly ruleFiles?: readonly string[];
+  /** @internal A sentence to add to the reason why it is unproven. */
+  readonly adviceIfUnproven?: string;
   /** @internal What it looks at, if a drill may have several of its kind: `db`. */
   readonly subject?: string | undefined;
   /** A required check that stays unproven makes the drill inconclusive. */
@@ -80,8 +83,6 @@ export interface Check {
   readonly disrupts?: boolean;
   /** Whether it passes if it finds differences, and fails if all is equal. `checks.mustDiffer` sets it. Default false. */
   readonly mustDiffer?: boolean;
-  /** @internal Whether there is anything for it to look at, where only a look can tell. Default: there is. */
-  applies?(): Promise<boolean>;
   /**
    * Compares, and returns what it saw. One that throws a finding fails; with any other error it is unproven.
    * @param situation `isLast`: nothing comes after it, so what it has stopped may stay stopped

@@ -15,26 +15,14 @@ import { checkNeeds } from './needs.ts';
 import { readDrill, type ReadDrill } from './read-drill.ts';
 import { prepareSwarm, restoreBackup } from './restore-backup.ts';
 import { DEFAULT_LIMIT } from './restore/restore-stacks.ts';
-import { swarmCameBack } from './restore/swarm/swarm-contents.ts';
 import { type FoundBackup, restorerOf } from './restorer.ts';
-import { runbookWorks } from './runbook/check.ts';
 import { scopeOf } from './scope.ts';
-import { hasAllOfBefore } from './checks/changes.ts';
-import { checksOfAnswers, checksOfRestore } from './checks/checks.ts';
-import { databasesHaveRows } from './checks/copied-databases.ts';
-import { storesHaveData } from './checks/counted-stores.ts';
 import { coverageOfStack } from './checks/coverage.ts';
-import { tarsAreInPlace } from './checks/folder-of-tar.ts';
-import { partsCameBack } from './checks/parts.ts';
 import type { RestoredStacks } from './checks/restored.ts';
-import { dataCanBeUsed, servicesWork } from './checks/application.ts';
-import { needsData } from './checks/without-data.ts';
-import { filesCanBeUsed } from './checks/file-access.ts';
-import { lacksNothing } from './checks/lacks-nothing.ts';
+import { selectChecks } from './checks/select.ts';
 import { areProjects } from './deploy/session.ts';
 import { helpersOf, isInParts } from './drill-file/targets.ts';
 import { ownWordsOf } from './compose/own-words.ts';
-import { filesSurvive } from './checks/files-survive.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
 import { readFields } from './drill-file/read-fields.ts';
 import { storesOf } from './locate/find-stored.ts';
@@ -105,28 +93,10 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       return { answered: answers.length > 0 && answers.every(({ reply }) => reply.holds) };
     },
 
-    // Did everything come back?
-    verify: ({ restored, reports }) => [
-      ...(restored.found.swarm ? [swarmCameBack(restored.session.swarm, restored.found.swarm.manifest)] : []),
-      ...(restored.runbook ? [runbookWorks(restored.runbook)] : []),
-      ...checksOfRestore(restored),
-      // Before the answers: a file of zeros is the reason why a page fails.
-      ...dataCanBeUsed(restored, { drillFile: file, reports }),
-      ...checksOfAnswers(restored),
-      ...partsCameBack(restored),
-      ...databasesHaveRows(restored),
-      ...tarsAreInPlace(restored),
-      ...storesHaveData(restored),
-      ...filesCanBeUsed(restored),
-      ...lacksNothing(restored),
-      ...(restored.found.findCopies ? [filesSurvive(restored.found.findCopies)] : []),
-    ],
-    // Does the application work, does that prove anything, and is it all that there was?
-    controls: ({ restored, reports, spare }) => [
-      ...servicesWork(restored, { drillFile: file, reports, spare }),
-      ...needsData(restored, file, spare),
-      ...hasAllOfBefore(restored, { drillFile: file, reports, spare }),
-    ],
+    verify: ({ restored, reports }) =>
+      selectChecks(restored, { runner: 'yaml', stages: ['arrival', 'data'], drillFile: file, reports }),
+    controls: ({ restored, reports, spare }) =>
+      selectChecks(restored, { runner: 'yaml', stages: ['controls'], drillFile: file, reports, spare }),
     coverage: ({ restored, results }) => coverageOfStack(restored, results),
   };
   const declared = declare(drill.title ?? titleOf(read), file, plan as unknown as BackupPlan);

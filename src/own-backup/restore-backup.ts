@@ -91,8 +91,8 @@ export async function restoreBackup(
   };
 }
 
-const describeGoneImages = ({ images }: ReadDrill, { site }: Swarm): string[] =>
-  site.lab.images.flatMap(({ reference, gone }) =>
+const describeGoneImages = ({ images }: ReadDrill, { lab }: Swarm): string[] =>
+  lab.images.flatMap(({ reference, gone }) =>
     gone !== undefined && images.some(({ name }) => parseImageName(name).local === reference)
       ? describeGone(reference, gone)
       : [],

@@ -3,8 +3,7 @@ import { ignoreNotFound, unlessNotModified } from '../lab/engine/errors.ts';
 import type { ImageFact } from '../lab/lab.ts';
 import { areProjects, type Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
-import { sessionOn } from '../own-backup/restore-backup.ts';
-import { patientLimit } from '../own-backup/restore/restore-stacks.ts';
+import { patientLimit, sessionOn, startAndCheck } from '../own-backup/shared-restore.ts';
 import { orAborted } from '../support/abort.ts';
 import { monotonic, utcNow } from '../support/clock.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
@@ -24,7 +23,6 @@ import { realStacks } from './deploy/stacks.ts';
 import { Helper } from './machine/helper.ts';
 import { RealSwarm } from './machine/real-swarm.ts';
 import { newRecord } from './machine/record.ts';
-import { startAndCheck } from './outcome/checks.ts';
 import { listLeftToDo } from './outcome/left-to-do.ts';
 import { isFinished, judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { judgePlaces, judgeUse } from './plan/obstacles.ts';
@@ -135,8 +133,19 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     helpers.map((helper, index) => restartWriters(helper, seenOn(index))),
   );
 
-  const filled = { session, data: { entries, differences: [] }, seconds: monotonic() - began };
-  const checks = await startAndCheck(whole, plan.job, filled, limit);
+  const filled = {
+    session,
+    // With `--only`, a volume that the drill leaves empty has kept its data.
+    targets: plan.job.targets.filter(
+      ({ kind, services }) => !job.only || kind !== 'empty' || services.length === 0,
+    ),
+    drill: job.drill,
+    found: job.found,
+    gaps: whole.gaps,
+    data: { entries, differences: [] },
+    seconds: monotonic() - began,
+  };
+  const checks = await startAndCheck(job, filled, { limit, isPartial: job.only !== undefined });
   await deployment.settle();
   const verdict = judgeChecks(whole, checks);
   return {

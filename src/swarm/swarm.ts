@@ -6,6 +6,7 @@ import { EngineError } from '../lab/engine/errors.ts';
 import { execInContainer } from '../lab/engine/process.ts';
 import type { ExecOptions } from '../lab/engine/start-process.ts';
 import { imageReference } from '../lab/image/images.ts';
+import type { LabFacts } from '../lab/lab.ts';
 import { type Seconds, seconds } from '../support/clock.ts';
 import { count } from '../support/count.ts';
 import { DrillError, labFailure, reasonOf, usage } from '../support/errors.ts';
@@ -39,13 +40,22 @@ export const TASK_ANSWER_LIMIT = seconds(20);
 
 /** A running swarm: its nodes, and what an operator does with it. */
 export class Swarm {
-  readonly site: Site;
+  /** @internal */
+  readonly lab: LabFacts;
+  readonly #site: Site | undefined;
   readonly #nodes: Node[];
 
-  /** @param nodes the first is a manager */
-  constructor(site: Site, nodes: readonly Node[]) {
-    this.site = site;
+  /** @param site real machines have no site, only the facts about their images @param nodes the first is a manager */
+  constructor(site: Site | LabFacts, nodes: readonly Node[]) {
+    this.#site = 'images' in site ? undefined : site;
+    this.lab = 'images' in site ? site : site.lab;
     this.#nodes = [...nodes];
+  }
+
+  /** Where its nodes are started. */
+  get site(): Site {
+    if (!this.#site) throw new Error('real machines have no site: nothing may start or destroy their nodes');
+    return this.#site;
   }
 
   /** Starts nodes in parallel; the first manager initialises the swarm, and the others join. */
@@ -169,7 +179,7 @@ export class Swarm {
 
   /** Reference of a workload image for a compose file. */
   imageOf(role: string): string {
-    return imageReference(this.site.lab, role);
+    return imageReference(this.lab, role);
   }
 
   /** @internal Returns where this process finds the files of a node's volume or folder; undefined if only a container can reach them. */

@@ -7,7 +7,6 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
-import type { CheckKind } from '../../src/model/check-kinds.ts';
 import type { BackupDrillInput } from '../../src/own-backup/drill-file/definition.ts';
 import type { Report } from '../../src/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
@@ -240,7 +239,7 @@ async function inTypeScript(): Promise<string> {
 }
 
 type Control = readonly [
-  kind: CheckKind,
+  kind: string,
   drill: string,
   fault: string,
   result: 'fail' | 'unproven',

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { disasters, drill, methods, operator, recoveries, stack } from '../../src/index.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
-import type { DeployedStacks, StackWorkload } from '../../src/own-backup/typescript/workload.ts';
+import type { DeployedStacks, StackWorkload } from '../../src/index.ts';
 import { Scope } from '../../src/support/scope.ts';
 import { Site } from '../../src/swarm/site.ts';
 import { Swarm } from '../../src/swarm/swarm.ts';

@@ -6,12 +6,12 @@ import type { ServiceContainer } from './service-containers.ts';
 /**
  * Run by root, with a command as arguments that runs another one as the user: root may do anything. Links are left out, since their own
  * permissions mean nothing. Paths are absolute, because the user may have no access to the volume itself, and in no arguments, where
- * each user of the machine could read them.
+ * each user of the machine could read them. `.swarm-drill` has the drill's own records.
  */
 const LOOK = `
 stat --format='%u:%g %04a' /volume
 "$@" sh -c 'if [ -w /volume ] && [ -x /volume ]; then echo writable; fi'
-find /volume -mindepth 1 ! -type l -print0 | "$@" python3 -I -S -c 'import os, sys
+find /volume -mindepth 1 -path /volume/.swarm-drill -prune -o ! -type l -print0 | "$@" python3 -I -S -c 'import os, sys
 entries = unreadable = unwritable = 0
 rest = b""
 while chunk := sys.stdin.buffer.read(1 << 16):

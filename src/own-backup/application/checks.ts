@@ -38,7 +38,6 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     required: true,
     doesNotProve: 'that each file has the contents that it had, or anything about those that were not read',
     covers: [],
-    applies: async () => hasSeen((await all()).files),
     observe: async () => (await all()).files,
   };
   const rows: Check = {
@@ -48,7 +47,6 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     doesNotProve:
       'that a column has its files if fewer than five of them came back, or if it does not have their names',
     covers: [],
-    applies: async () => hasSeen((await all()).rows),
     observe: async () => (await all()).rows,
   };
   const folders: Check = {
@@ -57,7 +55,6 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     required: true,
     doesNotProve: 'that a folder is still in use which never got files every day',
     covers: [],
-    applies: async () => hasSeen((await all()).folders),
     async observe() {
       const { surveyed, folders: observation } = await all();
       for (const { entry, newest } of surveyed)
@@ -81,10 +78,6 @@ function failedItself(error: unknown): Observation {
   currentSignal().throwIfAborted();
   return { unproven: `the check itself failed: ${reasonOf(error)}` };
 }
-
-/** An application without a database has no rows, and one without a web server no pages. */
-const hasSeen = (observation: Observation): boolean =>
-  !('unproven' in observation && observation.isOpen === true && (observation.findings ?? []).length === 0);
 
 const onceAsStep = <T>(name: string, work: () => Promise<T>): (() => Promise<T>) =>
   once(() => step(name, work));
@@ -120,7 +113,6 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
     required: true,
     doesNotProve: 'that the pages show the data, or anything behind a sign-in: `expect` asks that',
     covers: [],
-    applies: async () => hasSeen((await all()).answers),
     observe: async () => (await all()).answers,
   };
   return [run, answer];

@@ -1,38 +1,37 @@
-// Hands what a drill file has restored to the checks of the application.
+// Hands the restored stacks to the checks of the application.
 import type { Check } from '../../model/check.ts';
 import type { RestoredApplication } from '../application/application.ts';
 import { checksOfData, checksOfServices } from '../application/checks.ts';
 import type { Remembering } from '../application/findings.ts';
 import { describeStored } from '../application/stored.ts';
-import type { Memory } from './changes.ts';
 import { startEmpty } from './empty-stacks.ts';
-import type { RestoredStacks } from './restored.ts';
+import { answeringServices, type CheckContext, type RestoredStacks } from './restored.ts';
 
 /** A watched drill asks the same restored stacks again after each change of an expectation, which changes nothing of what these checks see. */
 const madeOf = { data: new WeakMap<object, Check[]>(), services: new WeakMap<object, Check[]>() };
 
 /** Returns the checks of rows and files; none if only databases came back. */
-export function dataCanBeUsed(restored: RestoredStacks, memory: Memory): Check[] {
-  const checks =
-    madeOf.data.get(restored.data) ?? checksOfData(applicationOf(restored), remembering(restored, memory));
+export function dataCanBeUsed(restored: RestoredStacks, context: CheckContext): Check[] {
+  const application = { ...applicationOf(restored), startedAt: restored.releasedAt ?? restored.startedAt };
+  const checks = madeOf.data.get(restored.data) ?? checksOfData(application, remembering(restored, context));
   madeOf.data.set(restored.data, checks);
   return checks;
 }
 
 /** Returns the checks of services and pages. If an expectation is not met, the drill has its result: no empty volumes are needed then. */
-export function servicesWork(restored: RestoredStacks, memory: Memory): Check[] {
-  const { spare = async () => restored } = memory;
+export function servicesWork(restored: RestoredStacks, context: CheckContext): Check[] {
+  const { spare = async () => restored, mayDestroy = true } = context;
   const application = applicationOf(restored);
-  if (restored.answers.some(({ reply }) => !reply.holds))
-    return checksOfServices(application, remembering(restored, memory));
+  if (!mayDestroy || restored.answers.some(({ reply }) => !reply.holds))
+    return checksOfServices(application, remembering(restored, context));
   const withEmpty = { ...application, startEmpty: async () => startEmpty(await spare()) };
   const checks =
-    madeOf.services.get(restored.data) ?? checksOfServices(withEmpty, remembering(restored, memory));
+    madeOf.services.get(restored.data) ?? checksOfServices(withEmpty, remembering(restored, context));
   madeOf.services.set(restored.data, checks);
   return checks;
 }
 
-const remembering = ({ found }: RestoredStacks, { drillFile, reports }: Memory): Remembering => ({
+const remembering = ({ found }: RestoredStacks, { drillFile, reports }: CheckContext): Remembering => ({
   drillFile,
   reports,
   isAside: found.at !== undefined,
@@ -53,6 +52,6 @@ const applicationOf = ({
   rpo: drill.rpo,
   rto: drill.rto,
   meantEmpty: Object.entries(drill.restore).flatMap(([name, entry]) => ('empty' in entry ? name : [])),
-  answered: new Set(answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName))),
+  answered: answeringServices({ answers }),
   startEmpty: undefined,
 });

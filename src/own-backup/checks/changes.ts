@@ -14,19 +14,11 @@ import { reasonOf } from '../../support/errors.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
-import type { RestoredStacks } from './restored.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
 import { readCountsOf } from './production-counts.ts';
 
-export interface Memory {
-  readonly drillFile: string;
-  /** The directory of all runs, which remembers what earlier backups had; undefined: nothing is kept. */
-  readonly reports: string | undefined;
-  /** Returns stacks that may lose their data. Default: the restored ones do. */
-  readonly spare?: (() => Promise<RestoredStacks>) | undefined;
-}
-
 /** Returns a check for each database and volume that came back. They are made last: the dump of an earlier backup takes the place of the data. */
-export function hasAllOfBefore(restored: RestoredStacks, memory: Memory): Check[] {
+export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext): Check[] {
   let compared: Promise<ReadonlyMap<string, Observation>> | undefined;
   const names = [
     ...restored.found.stored.map(({ target }) => target.name),
@@ -40,7 +32,7 @@ export function hasAllOfBefore(restored: RestoredStacks, memory: Memory): Check[
     doesNotProve: 'that each row and file has the contents that it had: only their number is compared',
     covers: [],
     async observe() {
-      const all = await (compared ??= compareAll(restored, memory));
+      const all = await (compared ??= compareAll(restored, context));
       return all.get(name) ?? { unproven: 'what came back was not counted' };
     },
   }));
@@ -48,7 +40,7 @@ export function hasAllOfBefore(restored: RestoredStacks, memory: Memory): Check[
 
 async function compareAll(
   restored: RestoredStacks,
-  { drillFile, reports, spare }: Memory,
+  { drillFile, reports, spare, mayDestroy }: CheckContext,
 ): Promise<ReadonlyMap<string, Observation>> {
   const { name: drill } = toDrillFile(drillFile);
   const file = reports && contentsFile(reports, drill);
@@ -58,7 +50,7 @@ async function compareAll(
   const production = await readProduction(restored);
   const observations = new Map<string, Observation>();
   const added: Record<string, readonly Contents[]> = {};
-  for (const night of await countNights(restored, known, { accepted, spare })) {
+  for (const night of await countNights(restored, known, { accepted, spare, mayDestroy })) {
     const { name, now, earlier, problem: unknown, smaller = [] } = night;
     const before = withoutRepeats([...earlier, ...(known[name] ?? [])], now);
     const compared = { of: name, now, before, accepted, production: production.counted[name] };

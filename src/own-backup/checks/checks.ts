@@ -11,7 +11,7 @@ import { describeAbsent } from '../expect/in-parts.ts';
 import { proposeLine } from '../expect/proposal.ts';
 import type { Reply } from '../expect/question.ts';
 import { describeMissing } from '../origins/missing-entries.ts';
-import type { FoundInStores } from '../restore/restore-stacks.ts';
+import type { Arrived } from '../restore/files.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
 import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
 import { mayExplain } from './may-explain.ts';
@@ -37,19 +37,23 @@ type Named = readonly [name: string, entry: RestoredEntry];
 
 function allHasArrived([name, entry]: Named): Check[] {
   if (entry.kind !== 'files' || 'partSeconds' in entry) return [];
-  const { compared, differences } = entry;
   const check = recorded({
     kind: 'files-arrived',
     subject: name,
     name: `${name}: all that the backup lists has arrived`,
     doesNotProve: 'that production had nothing else: the backup is not compared with it',
     covers: ['volume contents'],
-    observation:
-      compared === 0
-        ? { compared: 1, differences: [`${name}: the backup is empty`] }
-        : { compared, differences: differences.map((difference) => `${name}: ${difference}`) },
+    observation: observeArrival(name, entry),
   });
   return [check];
+}
+
+function observeArrival(name: string, { compared, differences, isUnlisted }: Arrived): Observation {
+  if (compared === 0) return { compared: 1, differences: [`${name}: the backup is empty`] };
+  if (!isUnlisted)
+    return { compared, differences: differences.map((difference) => `${name}: ${difference}`) };
+  const detail = `the archive was unpacked without an error, and has ${count(compared, 'entry', 'entries')}`;
+  return { compared: 1, differences: [], detail };
 }
 
 function dumpIsLoaded([name, entry]: Named): Check[] {
@@ -75,7 +79,7 @@ function dumpIsLoaded([name, entry]: Named): Check[] {
 
 function dumpLoadsWithoutWarning([name, entry]: Named): Check[] {
   if (entry.kind !== 'dump') return [];
-  const { tables, warnings } = entry;
+  const { warnings } = entry;
   const check = recorded({
     kind: 'dump-without-warning',
     subject: name,
@@ -84,7 +88,9 @@ function dumpLoadsWithoutWarning([name, entry]: Named): Check[] {
     doesNotProve: 'that each value is as production had it',
     covers: [],
     observation:
-      warnings.length > 0 ? { unproven: warnings.join('; ') } : { compared: tables, differences: [] },
+      warnings.length > 0
+        ? { unproven: warnings.join('; ') }
+        : { compared: 1, differences: [], detail: 'no warning' },
   });
   return [check];
 }
@@ -121,7 +127,7 @@ const recorded = ({ observation, ...rest }: Recorded): Check => ({
   observe: async () => observation,
 });
 
-function isRecent({ stored, swarm }: FoundInStores, rpo: number): Check {
+function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Check {
   const now = Date.now();
   const files = [
     ...stored.map(({ target, item }) => ({
@@ -158,7 +164,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     reply.missing === 'service' &&
     servicesOf(session)
       .filter(({ fullName }) => question.services.some((one) => one.fullName === fullName))
-      .map(({ image }) => replacementOf(image, session.swarm.site.lab.images))
+      .map(({ image }) => replacementOf(image, session.swarm.lab.images))
       .find((one) => one !== undefined);
   const differences = reply.holds ? [] : [describeAnswer(question.name, reply)];
   const { missingEntries = [] } = session;

@@ -1,6 +1,7 @@
 // Databases that came back as files, or with a runbook, without a dump of which the drill knows: their rows are counted.
 import { countDatabase } from '../../databases/query.ts';
 import type { Check } from '../../model/check.ts';
+import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import { count } from '../../support/count.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { whenServerIsUp } from '../application/when-server-is-up.ts';
@@ -33,7 +34,10 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
         };
         const counted = await whenServerIsUp(starting, service, () => countDatabase(ref));
         servers.set(name, counted);
-        const tables = Object.values(counted.amounts.tables ?? {});
+        const tables = Object.entries(counted.amounts.tables ?? {}).flatMap(([table, rows]) =>
+          // A TypeScript drill has written to its own table by now.
+          table.includes(OWN_SCHEMA) ? [] : rows,
+        );
         const rows = tables.reduce((sum, one) => sum + one, 0);
         return {
           compared: tables.length,

@@ -20,7 +20,7 @@ import { fillServers } from '../restore/fill-servers.ts';
 import { isPhysical, type LoadTarget } from '../drill-file/load-target.ts';
 import { countedServices } from './counted-services.ts';
 import { emptyStacks } from './empty-stacks.ts';
-import type { RestoredStacks } from './restored.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
 
 /** From then on, the rule knows what is usual. */
 const NIGHTS = 8;
@@ -37,17 +37,15 @@ export interface Nights {
   readonly smaller?: readonly string[];
 }
 
-interface CountOptions {
+interface CountOptions extends Pick<CheckContext, 'spare' | 'mayDestroy'> {
   readonly accepted: readonly Accepted[];
-  /** Returns stacks that may lose their data. Default: the restored ones do. */
-  readonly spare?: (() => Promise<RestoredStacks>) | undefined;
 }
 
 /** @param known what drills have counted already */
 export async function countNights(
   restored: RestoredStacks,
   known: Remembered,
-  { accepted, spare = async () => restored }: CountOptions,
+  { accepted, spare = async () => restored, mayDestroy = true }: CountOptions,
 ): Promise<Nights[]> {
   const { found, data, servers, session } = restored;
   const images = servicesOf(session).map(({ image }) => image);
@@ -78,7 +76,7 @@ export async function countNights(
       if (target.kind === 'files') nights.push({ name, ...compareListings(items, now, ofBackup) });
       else {
         nights.push({ name, ...compareSizes(items, now, ofBackup) });
-        if (items.length > 1 && hasMoreThanSize(now))
+        if (mayDestroy && items.length > 1 && hasMoreThanSize(now))
           dumps.push({ one: { ...one, target }, items: items.slice(1) });
       }
     } catch (error) {

@@ -1,6 +1,5 @@
 // Takes the data of the restored stacks away again: for what is asked of empty volumes, and for an earlier backup.
 import { posix } from 'node:path';
-import { evictAndEmptyVolume } from '../../containers/evict.ts';
 import { minutes, monotonic } from '../../support/clock.ts';
 import type { Started } from '../application/application.ts';
 import { startServers } from '../restore/fill-servers.ts';
@@ -11,6 +10,7 @@ import { isOfHost } from '../places/data.ts';
 import { isWithin, type ProjectPath } from '../places/project.ts';
 import { replaceValues } from '../restore/swarm/swarm-contents.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
+import { emptyMount } from '../deploy/empty-mount.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** How long services may wait for each other. */
@@ -46,14 +46,10 @@ export async function emptyStacks({ session, targets, found, state }: RestoredSt
     .filter((source) => source.startsWith('/'));
   for (const node of swarm.nodes) {
     const there = (await node.engine.volumes.list()).map(({ Name }) => Name);
-    for (const name of volumes.filter((one) => there.includes(one)))
-      await evictAndEmptyVolume({ swarm, node, name });
-    for (const path of paths) await node.exec(['sh', '-c', EMPTY, path]);
+    for (const name of [...volumes.filter((one) => there.includes(one)), ...paths])
+      await emptyMount({ swarm, node, name });
   }
 }
-
-/** A service can't start without a file that it mounts: that one stays, without its contents. */
-const EMPTY = 'if test -d "$0"; then find "$0" -mindepth 1 -delete; elif test -f "$0"; then : >"$0"; fi';
 
 /** Returns the volumes, directories and files that the target filled. */
 function sourcesOf(target: Target, ofProject: readonly ProjectPath[]): readonly string[] {

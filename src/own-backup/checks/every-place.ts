@@ -1,19 +1,35 @@
 // The check that the drill says for each place with data what brings it back.
-import type { Check } from '../../model/check.ts';
+import { type Check, notChecked } from '../../model/check.ts';
+import { count } from '../../support/count.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
+import { findKept } from '../places/kept.ts';
 import type { RestoredStacks } from './restored.ts';
 
-export const everyPlaceHasEntry = ({ session }: Pick<RestoredStacks, 'session'>): Check => ({
+export const everyPlaceHasEntry = ({
+  session,
+  runbook,
+}: Pick<RestoredStacks, 'session' | 'runbook'>): Check => ({
   kind: 'places-have-entries',
   name: 'every place with data has an entry in `restore`',
   required: true,
   doesNotProve: 'that there is no other: an image may declare volumes that no compose file names',
   covers: [],
   async observe() {
-    const { missingEntries, stacks } = session;
+    if (runbook) return notChecked('the runbook decides what is restored');
+    const { missingEntries, stacks, leftOut } = session;
     if (!missingEntries) return { unproven: 'nobody has looked for places with data' };
-    if (missingEntries.length === 0)
-      return { compared: stacks.flatMap(({ services }) => services).length, differences: [] };
+    if (missingEntries.length === 0) {
+      const { length } = stacks.flatMap((stack) =>
+        findKept({ ...stack, services: stack.services.filter(({ fullName }) => !leftOut.has(fullName)) }),
+      );
+      return length === 0
+        ? notChecked('no service of the drill has a volume or bind mount')
+        : {
+            compared: length,
+            differences: [],
+            detail: count(length, 'volume or bind mount', 'volumes and bind mounts'),
+          };
+    }
     const texts = missingEntries.map(({ text }) => text).join(', ');
     return {
       unproven: `${texts} started empty, since the drill restores nothing there: ${missingEntries.map(adviceFor).join('; ')}`,

@@ -3,7 +3,7 @@
 import type { ServiceContainer } from '../../check/volumes/service-containers.ts';
 import { readProcessUser, readVolumeFacts, type VolumeFacts } from '../../check/volumes/volume-facts.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import type { Check, Observation } from '../../model/check.ts';
+import { type Check, notChecked, type Observation } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { asWritten } from '../compose/names.ts';
@@ -49,12 +49,20 @@ export function filesCanBeUsed(restored: RestoredStacks): Check[] {
         const uses = (await Promise.all(services.map((one) => listUses(session, one))))
           .flat()
           .filter(isRestored);
-        const places = [...groupBy(uses, ({ source }) => source)];
+        if (uses.length === 0) return notChecked('no service has started with them');
+        const places = [...groupBy(uses, ({ source }) => source)].filter(([, own]) => canBeDenied(own));
+        if (places.length === 0) return notChecked('their services start as root, who can use any file');
         const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
-        return summarise(seen.flat(), uses.length);
+        return summarise(seen.flat(), places.length);
       },
     },
   ];
+}
+
+/** Root is never denied, and it is enough that one service can read, and one can write. */
+function canBeDenied(uses: readonly Use[]): boolean {
+  const writers = uses.filter(({ mayWrite }) => mayWrite);
+  return (writers.length > 0 ? writers : uses).every(({ user }) => user !== undefined);
 }
 
 async function listUses({ swarm }: Session, service: ServiceFacts): Promise<Use[]> {
@@ -126,17 +134,16 @@ async function judgePlace(
   return [{ text: say(writer, `write to ${all(facts)}`, facts), is: hasDatabase ? 'fault' : 'doubt' }];
 }
 
-function summarise(objections: readonly Objection[], uses: number): Observation {
+function summarise(objections: readonly Objection[], compared: number): Observation {
   const textsOf = (kind: Objection['is']): string[] =>
     objections.flatMap(({ text, is }) => (is === kind ? text : []));
   const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
-  if (uses === 0) return { unproven: 'no service has started with them', isOpen: true };
   if (faults.length === 0 && doubts.length > 0)
     return {
       unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If it only reads them, mount them with :ro, or add \`read-only: true\` to their entry`,
     };
   return {
-    compared: uses,
+    compared,
     differences: faults.map((text) => `${text}: keep the owners in the backup (cp -a, rsync -a)`),
     excluded: textsOf('remark').map((what) => ({ what, count: 1 })),
   };

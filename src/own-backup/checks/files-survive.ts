@@ -1,5 +1,5 @@
 // The check that the files from which the services have started would still be there without this machine.
-import type { Check } from '../../model/check.ts';
+import { type Check, notChecked } from '../../model/check.ts';
 import { adviseOnLost, describeCopy, isLost } from '../copies/describe.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
 
@@ -13,13 +13,13 @@ export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>)
     const files = await findCopies();
     const lost = files.filter(isLost);
     if (lost.length > 0) return { unproven: `${lost.map(describeCopy).join('; ')}. ${adviseOnLost(lost)}` };
-    return {
-      compared: files.length,
-      differences: [],
-      detail: files.map(describeCopy).join('; '),
-      findings: files
-        .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
-        .map((file) => ({ is: 'remark', text: describeCopy(file) })),
-    };
+    const detail = files.map(describeCopy).join('; ');
+    const findings = files
+      .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
+      .map((file) => ({ is: 'remark' as const, text: describeCopy(file) }));
+    const compared = files.filter(({ hasSecrets }) => hasSecrets).length;
+    return compared === 0
+      ? { ...notChecked(`no file has secrets; ${detail}`), findings }
+      : { compared, differences: [], detail, findings };
   },
 });

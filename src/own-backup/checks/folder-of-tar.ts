@@ -11,7 +11,7 @@ import type { RestoredStacks } from './restored.ts';
 /** The application may look in either place: no fact decides, so the author of the drill does. Returns a check for each such tar. */
 export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[] =>
   found.stored.flatMap(({ target, item, mounted }) => {
-    if (target.kind !== 'files' || mounted) return [];
+    if (target.kind !== 'files' || target.forRunbook || mounted) return [];
     const entry = data.entries.get(target.name);
     const folder = folderInTar(target, item, entry?.kind === 'files' ? entry : undefined, session);
     if (folder === undefined) return [];
@@ -32,7 +32,7 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
   });
 
 /** Returns the folder of the tar that may be the volume itself; undefined if the files are in no such folder. */
-export const folderInTar = (
+const folderInTar = (
   target: FilesTarget,
   { kind }: Pick<StoredItem, 'kind'>,
   arrived: Pick<Arrived, 'top'> | undefined,

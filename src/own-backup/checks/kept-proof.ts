@@ -99,7 +99,7 @@ async function digestOf(
   mounted: readonly HostFile[],
 ): Promise<string> {
   const { local } = parseImageName(image);
-  const fact = session.swarm.site.lab.images.find(({ reference }) => reference === local);
+  const fact = session.swarm.lab.images.find(({ reference }) => reference === local);
   // What is built on each machine differs in its bytes.
   const software = fact?.origin === 'debian' ? fact.source : fact?.digest;
   const files = mounts.flatMap(({ source, target }) =>

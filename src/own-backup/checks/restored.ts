@@ -1,5 +1,6 @@
 // What every check of a restored stack gets.
 import type { Counted } from '../../model/contents.ts';
+import { monotonic } from '../../support/clock.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import type { Target } from '../drill-file/targets.ts';
@@ -9,17 +10,25 @@ import type { FoundInStores } from '../restore/restore-stacks.ts';
 import type { RestoredData } from '../restore/restored-data.ts';
 import type { FollowedRunbook } from '../runbook/follow-runbook.ts';
 
-/** What was restored, and what it answered. */
-export interface RestoredStacks {
+/** The stacks with their restored data. */
+export interface Filled {
   readonly session: Session;
-  readonly drill: BackupDrill;
+  readonly drill: Pick<BackupDrill, 'restore' | 'unused' | 'rto' | 'rpo'>;
   readonly targets: readonly Target[];
-  readonly found: FoundInStores;
+  readonly found: Omit<FoundInStores, 'ofProject' | 'missingEntries' | 'remarks'>;
   readonly data: RestoredData;
   /** Set if the user's own runbook has restored them. */
   readonly runbook?: FollowedRunbook | undefined;
   /** How long it took to restore them. */
   readonly seconds: number;
+  /** Data that the plan of a real restore has found, and does not restore. */
+  readonly gaps?: readonly { readonly name: string; readonly reason: string; readonly isDeclared: boolean }[];
+}
+
+/** The same after their services were started, with what these answered. */
+export interface RestoredStacks extends Filled {
+  /** Since when services may have written to the data, if that is before `startedAt`. */
+  readonly releasedAt?: number;
   /** When the last services were let start, on the monotonic clock. */
   readonly startedAt: number;
   readonly questions: readonly Question[];
@@ -32,3 +41,28 @@ export interface RestoredStacks {
   /** By the name of their volume, databases that started with restored files. Empty until then. */
   readonly servers: Map<string, Counted>;
 }
+
+export interface CheckContext {
+  readonly drillFile: string;
+  /** The directory of all runs, which has the history of earlier backups; undefined: nothing is read or kept. */
+  readonly reports: string | undefined;
+  /** Whether checks may empty the volumes. Default true. */
+  readonly mayDestroy?: boolean | undefined;
+  /** Returns other stacks to empty instead. */
+  readonly spare?: (() => Promise<RestoredStacks>) | undefined;
+}
+
+/** Returns the stacks as started just now, before any query. */
+export const newRestored = (filled: Filled): RestoredStacks => ({
+  ...filled,
+  startedAt: monotonic(),
+  asked: filled.session,
+  questions: [],
+  answers: [],
+  state: {},
+  servers: new Map(),
+});
+
+/** Returns the full names of the services that an expectation has queried. */
+export const answeringServices = ({ answers }: Pick<RestoredStacks, 'answers'>): Set<string> =>
+  new Set(answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName)));

@@ -1,8 +1,9 @@
 // Checks that the drill proves something: a service has to answer what it can only know from the data. Started on empty volumes, the same stacks
 // must not meet the expectations.
 import { isShownAs } from '../../drill/shown-text.ts';
-import type { Check } from '../../model/check.ts';
+import { type Check, notChecked } from '../../model/check.ts';
 import { minutes, seconds } from '../../support/clock.ts';
+import { count } from '../../support/count.ts';
 import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { nameOf } from '../compose/names.ts';
@@ -11,9 +12,8 @@ import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
-import { everyPlaceHasEntry } from './every-place.ts';
 import { keepProof, readProof } from './kept-proof.ts';
-import type { RestoredStacks } from './restored.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
 
 /** A clear answer counts sooner than with data. An application that sets itself up for the first time must not seem to need its data. */
 const PATIENCE = {
@@ -23,18 +23,14 @@ const PATIENCE = {
   crashes: minutes(1),
 };
 
-/**
- * The expectations are not asked again if there are none or one is not met: the drill already has its result then.
- * @param spare returns stacks that may lose their data. Default: the restored ones do
- */
+/** Returns none if there is no expectation or one is not met: the drill already has its result then. */
 export function needsData(
   restored: RestoredStacks,
-  drillFile: string,
-  spare = async (): Promise<RestoredStacks> => restored,
+  { drillFile, spare = async () => restored }: CheckContext,
 ): Check[] {
   const { answers } = restored;
   const hasResult = answers.length === 0 || answers.some(({ reply }) => !reply.holds);
-  if (hasResult) return [everyPlaceHasEntry(restored)];
+  if (hasResult) return [];
   /** Names of the expectations that hold without any data; empty until the first check has asked. */
   let worthless: readonly string[] = [];
   const proofs = (): Answered[] =>
@@ -60,7 +56,6 @@ export function needsData(
       },
     },
     servicesAsked(restored, proofs),
-    everyPlaceHasEntry(restored),
   ];
 }
 
@@ -75,10 +70,11 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     const { session } = restored;
     const asked = proofs().flatMap(({ question }) => question.services.map(({ fullName }) => fullName));
     // A database that speaks SQL has counted its rows when they came back.
-    const silent = servicesWithData(restored).filter(
-      (service) => !runsSql(service) && !asked.includes(service.fullName),
-    );
-    if (silent.length === 0) return { compared: servicesOf(session).length, differences: [] };
+    const others = servicesWithData(restored).filter((service) => !runsSql(service));
+    if (others.length === 0) return notChecked('no service other than a database has restored data');
+    const silent = others.filter(({ fullName }) => !asked.includes(fullName));
+    if (silent.length === 0)
+      return { compared: others.length, differences: [], detail: count(others.length, 'service') };
     const names = silent.map((service) => nameOf(service, session.stacks)).join(', ');
     const whose = silent.length === 1 ? 'its' : 'their';
     // Where nothing was asked at all, the check before has the line for it.

@@ -12,10 +12,10 @@ import { readStack } from '../compose/read-stack.ts';
 import { type BackupDrillInput, namesStacks, type Source } from '../drill-file/definition.ts';
 import type { AddedVolumes } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
-import { findService, sourceOf, usersOf } from '../places/lookup.ts';
+import { findPath, findService, sourceOf, usersOf } from '../places/lookup.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
-import { type StoredTarget, storesOf } from '../locate/find-stored.ts';
+import { storesOf } from '../locate/find-stored.ts';
 import type { ReadValue } from './externals.ts';
 import { type NodePlan, type PlannedNode, planNodes } from './nodes.ts';
 import { type Backup, readBackedUp, readBackedUpVariables } from '../backed-up/read-backed-up.ts';
@@ -43,11 +43,11 @@ export interface Session extends Stacks {
   readonly missingEntries?: readonly MissingEntry[];
   /** Full names of database servers whose accounts no backup has brought: their image has created them anew. */
   readonly newAccounts?: Set<string> | undefined;
-  /** What a drill in TypeScript has restored of a stored backup, so far. */
-  readonly fromStore?: StoredTarget[] | undefined;
+  /** Volumes and bind mounts that a TypeScript drill declares `empty`, as it names them, each with the reason. */
+  readonly disposable?: ReadonlyMap<string, string>;
   /** Single files that are mounted, and restored by the drill. */
   readonly restoredFiles?: readonly string[];
-  /** Set on a real machine, where the user's files are deployed as they are. Default: those of the lab. */
+  /** Set on a real machine, and in a TypeScript drill. Default: that of a drill file. */
   readonly deployment?: Deployment;
   readonly composeUp?: ComposeUp | undefined;
 }
@@ -197,12 +197,12 @@ export function homeOf({ swarm, nodes }: Session, services: readonly string[]): 
   return home === undefined ? (swarm.nodes[0] as Node) : swarm.node(home);
 }
 
-/** @param name as the compose file has it, or as the swarm does @throws DrillError `usage` */
-export const volumeOf = (session: Session, name: string): Volume => ({
-  swarm: session.swarm,
-  node: homeOf(session, usersOf(name, session.stacks)),
-  name: sourceOf(name, session.stacks),
-});
+/** @param written a volume or bind mount, as the compose file or the swarm names it @throws DrillError `usage` */
+export function volumeOf(session: Session, written: string): Volume {
+  const { swarm, stacks } = session;
+  const name = findPath(written, stacks);
+  return { swarm, node: homeOf(session, usersOf(name, stacks)), name: sourceOf(name, stacks) };
+}
 
 /**
  * Returns the volume on the node where a service uses it. That may not be the one that was filled: unless its constraints say where its data

@@ -78,6 +78,8 @@ async function unpack(
 export interface Arrived {
   readonly compared: number;
   readonly differences: readonly string[];
+  /** Set for a tar, whose entries the store does not list: they were counted, and not compared. */
+  readonly isUnlisted?: true;
   /** What is there now. */
   readonly counted: Counted;
   /** The folder that all files are in, as a path in the volume; empty if there is none. */
@@ -160,6 +162,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     });
   return {
     compared,
+    ...(!hasList && { isUnlisted: true }),
     differences: differences.toArray(),
     counted: counter.counted(),
     top: (folders ?? []).join('/'),

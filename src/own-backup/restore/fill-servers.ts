@@ -16,7 +16,7 @@ import type { StoredTarget } from '../locate/find-stored.ts';
 import { loadDump, openStoredDump } from './load-dumps.ts';
 import { countWhenReady } from './load/count-service.ts';
 import { awaitSetUp, type LoadedByTool, loadWithTool, toolOf } from './load/load-with-tool.ts';
-import type { RestoredEntry } from './restored-data.ts';
+import type { Artifacts, RestoredEntry } from './restored-data.ts';
 import { describeUnasked, isUnasked } from '../../support/own-question.ts';
 import { mountedBy, overlap } from './early-services.ts';
 
@@ -27,6 +27,7 @@ interface ForServers {
   /** Those that a running server loads. */
   readonly dumps: readonly StoredTarget<DumpTarget>[];
   readonly loads: readonly StoredTarget<LoadTarget>[];
+  readonly artifacts?: Artifacts['servers'];
 }
 
 /**
@@ -34,7 +35,11 @@ interface ForServers {
  * @param limit how long servers may take to start
  * @returns what came back, by the names of the entries; and the services that run now
  */
-export async function fillServers(session: Session, { dumps, loads }: ForServers, limit: Seconds) {
+export async function fillServers(
+  session: Session,
+  { dumps, loads, artifacts = [] }: ForServers,
+  limit: Seconds,
+) {
   const entries = new Map<string, RestoredEntry>();
   const runTool = (one: StoredTarget<LoadTarget>): Promise<LoadedByTool> =>
     step(`restore ${one.target.name} with its own tool`, () => loadWithTool(session, one, limit));
@@ -43,7 +48,7 @@ export async function fillServers(session: Session, { dumps, loads }: ForServers
   const written = new Map(await Promise.all(stopped.map(async (one) => [one, await runTool(one)] as const)));
 
   const needed = loads.filter((one) => !written.has(one) || isCountable(one.target.service));
-  const started = servicesOf([...dumps, ...needed]);
+  const started = [...servicesOf([...dumps, ...needed]), ...artifacts.map(({ service }) => service)];
   const byServer = [...groupBy(dumps, ({ target }) => target.service).values()];
   using first = openAhead(byServer.flatMap((ofServer) => ofServer.slice(0, 1)));
   await startServers(session, started, limit, { withDumps: servicesOf(dumps), filled: servicesOf(stopped) });
@@ -58,6 +63,7 @@ export async function fillServers(session: Session, { dumps, loads }: ForServers
         entries.set(name, { ...loaded, kind: 'dump' });
       }
     }),
+    ...artifacts.map(({ name, restore }) => step(`restore ${name}`, restore)),
     ...loads.map(async (one) => {
       const loaded = written.get(one) ?? (await runTool(one));
       entries.set(one.target.name, { ...loaded, kind: 'load', ...(await countLoaded(session, one.target)) });

@@ -73,7 +73,7 @@ async function judged(
   { head }: Pick<Dump, 'head'>,
   load: () => Promise<Loaded>,
 ): Promise<Loaded> {
-  const { replaced, unproven, explain } = judgeOf(service.image, swarm.site.lab.images, head);
+  const { replaced, unproven, explain } = judgeOf(service.image, swarm.lab.images, head);
   try {
     const loaded = await load();
     const other = replaced === undefined || unproven !== undefined ? [] : [`it was loaded into ${replaced}`];

@@ -1,4 +1,5 @@
-// The order of a restore. Most stacks have nothing that holds a service back: started at once, an application would set up an empty
+// The order of every restore: of a drill file, of a TypeScript drill, and on a real machine.
+// Most stacks have nothing that holds a service back: started at once, an application would set up an empty
 // database, and the dump would then fail on it.
 import type { ProofRow } from '../../model/disaster.ts';
 import { seconds, type Seconds } from '../../support/clock.ts';
@@ -19,7 +20,7 @@ import { putDump } from './load-dumps.ts';
 import { type Arrived, compareArrived, createDestination } from './files.ts';
 import { fillServers } from './fill-servers.ts';
 import { putFiles } from './bring-files.ts';
-import type { RestoredData, RestoredEntry } from './restored-data.ts';
+import type { Artifacts, RestoredData, RestoredEntry } from './restored-data.ts';
 import { withoutKnown } from './swarm/swarm-contents.ts';
 import type { SwarmFile } from './swarm/file.ts';
 import { isNeededEarly } from './early-services.ts';
@@ -98,6 +99,8 @@ async function hasFiles(
 
 interface RestoreOptions {
   readonly onArtifact: OnArtifact;
+  /** What a TypeScript drill restores in addition to the stored backup. */
+  readonly artifacts?: Artifacts;
   /** Whether `onArtifact` gets the digests of files. Default true. */
   readonly hasDigests?: boolean;
   /** How long database servers may take to start. */
@@ -129,9 +132,10 @@ export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
  */
 export async function restoreData(
   session: Session,
-  { stored, externals, swarm }: FoundInStores,
+  { stored, externals, swarm }: Pick<FoundInStores, 'stored' | 'externals' | 'swarm'>,
   {
     onArtifact,
+    artifacts = { volumes: [], servers: [] },
     hasDigests = true,
     limit,
     restoreFiles = (one) => putFiles(session, one),
@@ -190,13 +194,17 @@ export async function restoreData(
   const deploying = step(areProjects(session) ? 'prepare the projects' : 'deploy the stacks', () =>
     deployment.deploy(externals, lacking),
   );
-  const unfilled = [...filling.keys()].filter((source) => !isNeededEarly(source, session.stacks, targets));
+  const unfilled = [...filling.keys()].filter(
+    (source) => artifacts.servers.length === 0 && !isNeededEarly(source, session.stacks, targets),
+  );
   const awaited = [...filling].flatMap(([source, filled]) => (unfilled.includes(source) ? [] : filled));
   const failed = new AbortController();
   const loading = withSignal(AbortSignal.any([currentSignal(), failed.signal]), async () => {
     await orAborted(currentSignal(), () => Promise.all([deploying, ...awaited]));
+    // After the deployment: a method may create its volume again.
+    await Promise.all(artifacts.volumes.map(({ name, restore }) => step(`restore ${name}`, restore)));
     await beforeServers?.(unfilled);
-    return fillServers(session, { dumps: servers, loads }, limit);
+    return fillServers(session, { dumps: servers, loads, artifacts: artifacts.servers }, limit);
   });
   // If both fail, the reason is that of the files each night, whichever is faster.
   const ended = Promise.allSettled([loading]);

@@ -1,9 +1,22 @@
 // What came back for each entry of `restore`, in whatever way it was restored.
 import type { Counted } from '../../model/contents.ts';
+import type { ServiceFacts } from '../compose/facts.ts';
 import type { ArrivedPart } from './bring-part.ts';
 import type { Loaded } from '../../databases/dumps.ts';
 import type { Arrived } from './files.ts';
 import type { LoadedByTool } from './load/load-with-tool.ts';
+
+/** A backup that a method has made during the drill. The method restores it, and compares it with its own record. */
+interface Artifact {
+  readonly name: string;
+  readonly restore: () => Promise<unknown>;
+}
+
+export interface Artifacts {
+  readonly volumes: readonly Artifact[];
+  /** They are loaded into a running server. */
+  readonly servers: readonly (Artifact & { readonly service: ServiceFacts })[];
+}
 
 export type RestoredEntry =
   | ({ readonly kind: 'files' } & (Arrived | ArrivedPart))

@@ -8,6 +8,7 @@ import type { Node } from '../../swarm/node/node.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { isOfHost } from '../places/data.ts';
 import { isOfSwarm, listOwn } from '../deploy/containers.ts';
+import { emptyMount } from '../deploy/empty-mount.ts';
 import { copyFiles } from '../deploy/host-files.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BroughtAlong } from './brought-along.ts';
@@ -28,7 +29,7 @@ export async function startWithoutData(
     swarm.nodes.map(async (node) => {
       await removeData(swarm, node);
       for (const path of new Set([...folders, ...(await foldersOfContainers(node))]))
-        await node.exec(['sh', '-c', EMPTY, path]);
+        await emptyMount({ swarm, node, name: path });
     }),
   );
   // A service may write to the folder of its settings.
@@ -38,9 +39,6 @@ export async function startWithoutData(
     for (const { Id, Labels } of await own.containers.list({ all: true }))
       if (!isOfSwarm({ Labels })) await own.containers.start(Id);
 }
-
-/** A service can't start without a folder or file that it mounts. */
-const EMPTY = 'if test -d "$0"; then find "$0" -mindepth 1 -delete; elif test -f "$0"; then : >"$0"; fi';
 
 const writtenFolders = ({ TaskTemplate }: ServiceSpec): string[] =>
   (TaskTemplate.ContainerSpec?.Mounts ?? []).flatMap(({ Type, Source = '', ReadOnly }) =>

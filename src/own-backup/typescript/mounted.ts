@@ -15,7 +15,9 @@ export async function findMounted(
   { stacks, leftOut }: Stacks,
   mounts: Readonly<Record<string, RestoreEntry>> = {},
 ): Promise<readonly ProjectPath[]> {
-  const { restore } = withFullPaths({ restore: mounts, expect: [] }, stacks);
+  // `uploads/media` is a directory in a volume, which only the checks of a stored backup look at.
+  const whole = Object.entries(mounts).filter(([name]) => !/^\w[^:]*\//.test(name));
+  const { restore } = withFullPaths({ restore: Object.fromEntries(whole), expect: [] }, stacks);
   const targets = findTargets({ restore }, stacks);
   const { withoutEntry, ofProject } = await sortPlaces(stacks, {
     targets,

@@ -8,20 +8,16 @@ import { usage } from '../../support/errors.ts';
 import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
-import { dumpTarget, filesTarget, restoreDump, restoreFiles } from './stored-part.ts';
-import type { Session } from '../deploy/session.ts';
+import { dumpTarget, filesTarget, type StoredPart } from './stored-part.ts';
 import type { DatabaseTarget } from './stack-database.ts';
 import { askedBackup } from '../../store/asked.ts';
 
 /** The fields of `from` in a drill file: `{ restic: 's3:https://s3.example/backup', env: '../ops/backup.env' }`. */
 export type StoredBackupSource = z.input<typeof StoreSource>;
 
-/** Something of a stored backup, which `restoreInto` of a stack takes like an artifact that the drill kept. */
-export interface StoredPart<Target> {
-  /** Its path in the backup. */
-  readonly name: string;
-  /** @internal @param session of the stack that restores it */
-  restoreInto(target: Target, session?: Session): Promise<void>;
+export interface FilesOptions {
+  /** Whether the services only read these files, so that they need no write permission. Default false. */
+  readonly readOnly?: boolean;
 }
 
 export interface DumpOptions {
@@ -34,7 +30,7 @@ export interface DumpOptions {
 /** What production's own backup job has stored. Nothing in the store is changed. */
 export interface StoredBackup {
   /** Returns a folder, or a tar of one, for a volume. @param path as the store has it; `*` and `?` match within one part of it */
-  files(path: string): StoredPart<Volume>;
+  files(path: string, options?: FilesOptions): StoredPart<Volume>;
   /** Returns the newest match, for the Postgres, MariaDB or MySQL server that it is restored into. */
   dump(path: string, options?: DumpOptions): StoredPart<DatabaseTarget>;
 }
@@ -65,18 +61,20 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
     return { ...one, target };
   };
   return {
-    files: (path) => ({
+    files: (path, options = {}) => ({
       name: path,
-      async restoreInto(volume, session) {
-        if (!session || !('node' in volume)) throw misplaced(`files('${path}')`, 'volume');
-        await restoreFiles(session, await find(filesTarget(volume, { path, from }, session)));
+      restoreInto: () => Promise.reject(misplaced(`files('${path}')`, 'volume')),
+      async findFor(volume, stacks) {
+        if (typeof volume !== 'string') throw misplaced(`files('${path}')`, 'volume');
+        return find(filesTarget(volume, { ...options, path, from }, stacks));
       },
     }),
     dump: (path, options = {}) => ({
       name: path,
-      async restoreInto(database, session) {
-        if (!session || !('service' in database)) throw misplaced(`dump('${path}')`, 'database');
-        await restoreDump(session, await find(dumpTarget(database, { ...options, path, from }, session)));
+      restoreInto: () => Promise.reject(misplaced(`dump('${path}')`, 'database')),
+      async findFor(service, stacks) {
+        if (typeof service === 'string') throw misplaced(`dump('${path}')`, 'database');
+        return find(dumpTarget(service, { ...options, path, from }, stacks));
       },
     }),
   };

@@ -1,36 +1,42 @@
-// A drill in TypeScript that has restored a stored backup gets the checks of the application, as a drill file does.
-import type { StoredContext } from '../../drill/plan.ts';
+// Runs the table of checks for a TypeScript drill that has restored a stored backup.
+import { storedChecks, type StoredContext } from '../../drill/stored-checks.ts';
+import { withAdvice } from '../../drill/run-check.ts';
 import type { Check } from '../../model/check.ts';
-import { once } from '../../support/once.ts';
-import type { RestoredApplication, Started } from '../application/application.ts';
-import { checksOfData, checksOfServices } from '../application/checks.ts';
-import { describeStored } from '../application/stored.ts';
+import { finding, labFailure } from '../../support/errors.ts';
+import type { RestoredStacks } from '../checks/restored.ts';
+import { selectChecks } from '../checks/select.ts';
+import { findUnused } from '../locate/unused.ts';
 
-/** How stacks were restored. */
-export interface Restore extends Pick<
-  RestoredApplication,
-  'session' | 'startedAt' | 'seconds' | 'isByRunbook'
-> {
-  readonly startEmpty: () => Promise<Started>;
+/** Adds none if the drill has made its backups itself: it compares with its baseline. @throws as `requireArrived` */
+export async function addStoredChecks(restored: RestoredStacks, drillFile: string): Promise<void> {
+  if (restored.found.stored.length === 0) return;
+  await requireArrived(restored, drillFile);
+  storedChecks.set(restored.session.swarm, (context) => checksOfStored(restored, context));
 }
 
-/** Returns none if the drill has made its backups itself: it compares with what it had before. */
-export function checksOfStored(
-  restore: Restore,
-  { rpo, rto, mayDestroy, ...memory }: StoredContext,
-): Check[] {
-  const { session, startedAt, seconds, startEmpty } = restore;
-  const { fromStore = [] } = session;
-  if (fromStore.length === 0) return [];
-  const application = {
-    ...describeStored(session, fromStore, restore),
-    startedAt,
-    seconds,
-    rpo,
-    rto,
-    meantEmpty: [],
-    answered: new Set<string>(),
-    startEmpty: mayDestroy ? once(startEmpty) : undefined,
-  };
-  return [...checksOfData(application, memory), ...checksOfServices(application, memory)];
+async function checksOfStored(
+  restored: RestoredStacks,
+  { rpo, rto, ...context }: StoredContext,
+): Promise<Check[]> {
+  const { session, drill, targets, found, runbook } = restored;
+  const unused = runbook ? [] : await findUnused(found.stored, { drill, targets, stacks: session.stacks });
+  return selectChecks(
+    { ...restored, drill: { ...drill, rpo, rto }, found: { ...found, unused } },
+    { ...context, runner: 'typescript' },
+  );
+}
+
+/**
+ * Ends the restore if its data has not arrived. A drill may use the backup only in `seed`, where no checks follow.
+ * @throws DrillError a finding for a failed check; a failure of the lab for a required one that is unproven
+ */
+async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {
+  const context = { drillFile, reports: undefined };
+  for (const check of selectChecks(restored, { ...context, runner: 'typescript', stages: ['arrival'] })) {
+    const seen = withAdvice(check, await check.observe());
+    if (!('unproven' in seen)) {
+      if (seen.differences[0] !== undefined) throw finding(seen.differences[0], { code: 'not-arrived' });
+    } else if (check.required && !seen.isOpen)
+      throw labFailure(`${check.subject ?? check.name}: ${seen.unproven}`, { code: 'not-arrived' });
+  }
 }

@@ -1,7 +1,6 @@
 // Real machines as the code of a drill sees its nodes: this is why a restore and a drill fill, load and check with the same functions.
 import type { ImageFact, LabFacts } from '../../lab/lab.ts';
 import { Node } from '../../swarm/node/node.ts';
-import type { Site } from '../../swarm/site.ts';
 import { Swarm } from '../../swarm/swarm.ts';
 import type { Helper } from './helper.ts';
 
@@ -12,9 +11,8 @@ export class RealSwarm extends Swarm {
   /** @param helpers the first is on a manager, or on the only machine @param images those of the restore's own tools */
   constructor(helpers: readonly Helper[], images: readonly ImageFact[]) {
     const lab: LabFacts = { host: '', kind: 'engine', description: 'real machines', images, template: '' };
-    // Of a site, a restore reads only the images. All that starts or destroys nodes is missing on purpose.
     super(
-      { lab } as Site,
+      lab,
       helpers.map((helper, index) => nodeOf(helper, lab, index === 0 ? 'manager' : 'worker')),
     );
     this.#helpers = helpers;

@@ -1,5 +1,4 @@
 // Finds the data that a restore does not restore, so that "Restored" never covers a volume that was left empty.
-import type { Check } from '../../model/check.ts';
 import type { StackFacts } from '../../own-backup/compose/facts.ts';
 import { isAbout } from '../../own-backup/drill-file/is-about.ts';
 import { adviseOnUnused, type Unused } from '../../own-backup/locate/unused.ts';
@@ -39,22 +38,6 @@ export async function findGaps(job: Job): Promise<Gap[]> {
 
 export const describeGaps = (gaps: readonly Gap[]): Row[] =>
   gaps.map(({ name, reason, fix }) => note(name, `not restored: ${reason}`, fix));
-
-/** Returns a required check that is unproven, or none if every gap is declared. */
-export function checkOfGaps(gaps: readonly Gap[]): Check[] {
-  const open = gaps.filter(({ isDeclared }) => !isDeclared);
-  if (open.length === 0) return [];
-  const unproven = open.map(({ name, reason }) => `${name} was not restored: ${reason}`).join('; ');
-  return [
-    {
-      name: 'all data is restored',
-      required: true,
-      doesNotProve: 'that the backup has no further data under other names',
-      covers: [],
-      observe: async () => ({ unproven }),
-    },
-  ];
-}
 
 const gapOfMissing = (entry: MissingEntry, { stacks }: Job): Gap => ({
   name: nameInDrill(entry, stacks),

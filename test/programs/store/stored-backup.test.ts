@@ -11,7 +11,7 @@ import { askForBackup } from '../../../src/store/asked.ts';
 import { checkStores } from '../../../src/own-backup/typescript/declared-stores.ts';
 import { readStacks, type Session } from '../../../src/own-backup/deploy/session.ts';
 import { type StoredBackup, storedBackup } from '../../../src/own-backup/typescript/stored-backup.ts';
-import type { DatabaseTarget } from '../../../src/own-backup/typescript/stack-database.ts';
+import { findService } from '../../../src/own-backup/places/lookup.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { initRestic } from '../../support/restic.ts';
 import { createStage, hashOf, type Stage } from './tools.ts';
@@ -25,17 +25,16 @@ volumes: { db: {}, uploads: {} }
 `;
 
 let stage: Stage;
-let session: Session;
+let stacks: Session['stacks'];
 let night: StoredBackup;
 /** No test gets as far as a node. */
 const uploads = { node: {}, name: 'shop_uploads' } as Volume;
-const db = { service: 'shop_db' } as DatabaseTarget;
 
 beforeAll(async () => {
   stage = await createStage();
   await writeFile(join(stage.path, 'shop.yml'), COMPOSE);
   await writeFile(join(stage.path, 'restic.env'), 'RESTIC_PASSWORD=secret\n');
-  session = { ...(await readStacks({ stack: { shop: 'shop.yml' } }, stage.path)), swarm: {} as never };
+  ({ stacks } = await readStacks({ stack: { shop: 'shop.yml' } }, stage.path));
   night = storedBackup({ restic: join(stage.path, 'nas'), env: join(stage.path, 'restic.env') });
 });
 afterAll(() => stage[Symbol.asyncDispose]());
@@ -55,7 +54,7 @@ describe('a repository', needs('restic'), () => {
     const before = await hashOf(join(stage.path, 'nas'));
     const needs = await checkStores('/shop/drills/shop.drill.ts');
     expect(needs).toMatchObject([{ state: 'ok', detail: expect.stringMatching(/nas can be read$/) }]);
-    await expect(night.files('/nothing').restoreInto(uploads, session)).rejects.toThrow();
+    await expect(night.files('/nothing').findFor('shop_uploads', stacks)).rejects.toThrow();
     expect(await hashOf(join(stage.path, 'nas'))).toBe(before);
   });
 
@@ -64,7 +63,7 @@ describe('a repository', needs('restic'), () => {
     ['empty', /^uploads: \/srv\/empty: empty in snapshot /],
   ] as const)('without the files is a finding that names the volume: %s', async ([folder, reason]) => {
     const files = night.files(`/srv/${folder}`);
-    await expect(files.restoreInto(uploads, session)).rejects.toMatchObject({
+    await expect(files.findFor('shop_uploads', stacks)).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(reason),
     });
@@ -78,7 +77,7 @@ describe('a repository', needs('restic'), () => {
     await expect(findReady([other], asked, () => undefined)).rejects.toThrow('restores no stored backup');
     askForBackup('2001-01-01');
     const files = night.files('/srv/uploads');
-    await expect(files.restoreInto(uploads, session)).rejects.toMatchObject({ code: 'no-backup-then' });
+    await expect(files.findFor('shop_uploads', stacks)).rejects.toMatchObject({ code: 'no-backup-then' });
   });
 });
 
@@ -97,13 +96,13 @@ test('a missing program is named as for a drill file', async () => {
 test.for<[string, () => Promise<unknown>, string, string]>([
   [
     'files for a database',
-    () => night.files('/srv').restoreInto(db as never, session),
+    () => night.files('/srv').findFor(findService('db', stacks, ''), stacks),
     "files('/srv'): expected a volume of a stack",
     'volumes: { uploads: night.files(…) }',
   ],
   [
     'a dump for a volume',
-    () => night.dump('/a.sql').restoreInto(uploads as never, session),
+    () => night.dump('/a.sql').findFor('shop_uploads', stacks),
     "dump('/a.sql'): expected a database of a stack",
     'databases: { db: night.dump(…) }',
   ],
@@ -115,7 +114,7 @@ test.for<[string, () => Promise<unknown>, string, string]>([
   ],
   [
     'a dump for a server that loads none',
-    () => night.dump('/a.rdb').restoreInto({ ...db, service: 'shop_cache' }, session),
+    () => night.dump('/a.rdb').findFor(findService('cache', stacks, ''), stacks),
     'cache: expected a Postgres, MariaDB or MySQL server, got valkey',
     'volumes',
   ],

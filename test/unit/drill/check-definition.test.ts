@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { hashDefinition, hashFiles } from '../../../src/drill/check-definition.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
-import { CHECK_RULES, type CheckKind } from '../../../src/model/check-kinds.ts';
+import { CHECK_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
+import { ruleFilesOf } from '../../../src/own-backup/checks/select.ts';
+import { CHECKS } from '../../../src/own-backup/checks/table.ts';
 
 const check: Check = {
   name: 'a',
@@ -17,12 +19,15 @@ const check: Check = {
 };
 
 test('each kind has a rule that can be read, and a hash of its own', () => {
-  const kinds = Object.keys(CHECK_RULES) as CheckKind[];
-  expect(new Set(kinds.map((kind) => hashDefinition({ ...check, kind }))).size).toBe(kinds.length);
+  const kinds = [
+    ...Object.keys(CHECK_RULES).map((kind) => ({ kind })),
+    ...CHECKS.map((row) => ({ kind: row.kind, ruleFiles: ruleFilesOf(row) })),
+  ];
+  expect(new Set(kinds.map((kind) => hashDefinition({ ...check, ...kind }))).size).toBe(kinds.length);
 });
 
 test('a check of a kind is the same under each name, and another one if it observes otherwise', () => {
-  const ofKind: Check = { ...check, kind: 'has-all' };
+  const ofKind: Check = { ...check, kind: 'files-match' };
   expect(hashDefinition({ ...ofKind, name: 'b', subject: 'b' })).toBe(hashDefinition(ofKind));
   expect(hashDefinition({ ...ofKind, observe: async () => ({ compared: 1, differences: [] }) })).not.toBe(
     hashDefinition(ofKind),
@@ -47,7 +52,7 @@ test('a changed limit in the rule changes the hash, and a comment or a moved imp
 });
 
 test('a drill’s own check may have a property `kind`', async () => {
-  const result = await runCheck({ ...check, kind: 'prices' as CheckKind, subject: 'shop' });
+  const result = await runCheck({ ...check, kind: 'prices', subject: 'shop' });
   expect(result.definition).toBe(hashDefinition(check));
   expect(Object.keys(result)).not.toContain('kind');
 });

@@ -14,6 +14,7 @@ import {
 } from '../../../src/drill/writes/acknowledged-writes.ts';
 import { EvidencePredicate, type Fault } from '../../../src/evidence/format/predicate.ts';
 import { findCaught, readFaults } from '../../../src/evidence/statement/faults.ts';
+import { CHECKS } from '../../../src/own-backup/checks/table.ts';
 import { CHECK_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
@@ -115,5 +116,7 @@ test('every fault of the record is one of a control', async () => {
 
 test('each kind of check has found a fault', async () => {
   const tried = new Set((await readFaults()).map(({ kind }) => kind));
-  expect(Object.keys(CHECK_RULES).filter((kind) => !tried.has(kind))).toEqual([]);
+  // Only drills have evidence.
+  const ofDrills = CHECKS.filter(({ except }) => !except?.yaml).map(({ kind }) => kind);
+  expect([...Object.keys(CHECK_RULES), ...ofDrills].filter((kind) => !tried.has(kind))).toEqual([]);
 });

@@ -1,19 +1,20 @@
 import { expect, test } from 'vitest';
-import { checkOfGaps, type Gap } from '../../../src/real-restore/plan/gaps.ts';
 import { sampleFiles } from '../../../src/real-restore/plan/gaps-sample.ts';
 import type { StoredFile } from '../../../src/store/store.ts';
+import { allDataIsRestored } from '../../../src/own-backup/checks/gaps.ts';
+import type { Gap } from '../../../src/real-restore/plan/gaps.ts';
 
 const declared: Gap = { name: 'cache', isDeclared: true, reason: 'it is declared empty', fix: '' };
 const open: Gap = { name: 'radio', isDeclared: false, reason: 'it has no entry', fix: '' };
 
 test('a gap leaves a required check unproven', async () => {
-  const [check] = checkOfGaps([declared, open]);
+  const [check] = allDataIsRestored({ gaps: [declared, open] });
   expect(check?.required).toBe(true);
   expect(await check?.observe()).toEqual({ unproven: 'radio was not restored: it has no entry' });
 });
 
 test('a declared gap adds no check', () => {
-  expect(checkOfGaps([declared])).toEqual([]);
+  expect(allDataIsRestored({ gaps: [declared] })).toEqual([]);
 });
 
 test('the search keeps a bounded sample of a backup, with deeply nested candidates', () => {

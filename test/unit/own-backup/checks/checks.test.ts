@@ -37,7 +37,7 @@ async function findFaults(restored: {
     session: {
       stacks: [{ services: [DB], problems: [] }],
       leftOut: new Set(),
-      swarm: { site: { lab: { images: [{ reference: DB.image, ...restored.image }] } } },
+      swarm: { lab: { images: [{ reference: DB.image, ...restored.image }] } },
     },
   } as unknown as RestoredStacks;
   const checks = [...checksOfRestore(stacks), ...checksOfAnswers(stacks)];

@@ -37,7 +37,9 @@ async function check(
     options: { base: '/', rpo: undefined, open: storesOf('/') },
   });
   const { result, detail } = await runCheck(
-    everyPlaceHasEntry({ session: { stacks, missingEntries } } as unknown as RestoredStacks),
+    everyPlaceHasEntry({
+      session: { stacks, missingEntries, leftOut: new Set(leftOut) },
+    } as unknown as RestoredStacks),
   );
   return { result, detail };
 }
@@ -85,7 +87,10 @@ services:
   web: { image: web, volumes: ["prices:/prices:ro"] }
 volumes: { prices: {} }`;
   expect(await check({}, ['shop_import'], compose)).toMatchObject({ result: 'unproven' });
-  expect(await check({}, ['shop_import', 'shop_web'], compose)).toMatchObject({ result: 'pass' });
+  expect(await check({}, ['shop_import', 'shop_web'], compose)).toEqual({
+    result: 'unproven',
+    detail: 'no service of the drill has a volume or bind mount',
+  });
 });
 
 test('that one volume of a database may be empty says nothing about its rows', async () => {

@@ -89,7 +89,7 @@ async function judge(met: readonly Met[], tonight: Tonight = {}): Promise<Record
     session: {
       swarm: {
         nodes: [node],
-        site: { lab },
+        lab,
         manager: async () => node,
         label: async () => undefined,
         converged: async () => undefined,
@@ -109,7 +109,7 @@ async function judge(met: readonly Met[], tonight: Tonight = {}): Promise<Record
     answers,
   } as unknown as RestoredStacks;
   const results: Record<string, CheckResult> = {};
-  for (const check of needsData(restored, join(directory, 'kv.drill.yml')))
+  for (const check of needsData(restored, { drillFile: join(directory, 'kv.drill.yml'), reports: undefined }))
     results[check.name] = await runCheck(check);
   return results;
 }

@@ -32,13 +32,13 @@ interface Image {
 async function prove(of = project, images?: readonly Image[]): Promise<CheckResult | undefined> {
   const file = of.path('drills/shop.drill.yml');
   const drill = parseYaml(BackupDrill, await readFile(file, 'utf8'), { name: file, hint: '' });
-  const swarm = images && { site: { lab: { images } } };
+  const swarm = images && { lab: { images } };
   const session = { ...(await readStacks(drill, dirname(file))), swarm } as unknown as Session;
   const questions = drill.expect.map((one) => toQuestion(one, session, { backupAt: new Date() }));
   const answers = questions.map((question) => ({ question, reply: { holds: true, found: '' }, seconds: 1 }));
   const [check] = needsData(
     { session, questions, answers, found: { externals: [] } } as unknown as RestoredStacks,
-    file,
+    { drillFile: file, reports: undefined },
   );
   return check && runCheck(check);
 }

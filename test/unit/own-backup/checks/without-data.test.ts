@@ -57,7 +57,7 @@ async function run(mounts: readonly object[] = []) {
   };
   const swarm = {
     nodes: [node],
-    site: { lab: { images: [] } },
+    lab: { images: [] },
     manager: async () => node,
     label: async () => undefined,
     converged: async () => undefined,
@@ -79,7 +79,7 @@ async function run(mounts: readonly object[] = []) {
     state: {},
     answers: [{ question, reply: { holds: true, found: '1' }, seconds: 1 }],
   } as unknown as RestoredStacks;
-  const [check] = needsData(restored, join(directory, 'shop.drill.yml'));
+  const [check] = needsData(restored, { drillFile: join(directory, 'shop.drill.yml'), reports: undefined });
   return check && runCheck(check);
 }
 const kept = (): string => join(directory, 'shop.proof.json');

@@ -1,0 +1,36 @@
+// The read-only check that the services run: it follows no link, and does not compare with empty volumes.
+import { type Check, notChecked } from '../../model/check.ts';
+import { count } from '../../support/count.ts';
+import { lookAtService } from '../application/services/look-at-service.ts';
+import { servicesToStart } from '../deploy/session.ts';
+import { answeringServices, type RestoredStacks } from './restored.ts';
+
+export const servicesAreUp = (restored: RestoredStacks): Check[] => [
+  {
+    kind: 'services-run',
+    name: 'services run',
+    required: true,
+    doesNotProve: 'that they do their work: the expectations ask them',
+    covers: ['services', 'tasks'],
+    async observe() {
+      const { session, startedAt } = restored;
+      const answered = answeringServices(restored);
+      const looking = { session, startedAt, answered, before: () => 'unknown' as const };
+      const all = await Promise.all(
+        servicesToStart(session).map((service) => lookAtService(service, looking)),
+      );
+      if (all.length === 0) return notChecked('the restore has started no service');
+      // Many files publish a port that nothing uses.
+      const differences = all
+        .flatMap(({ seen: [service, ...ports] }) =>
+          ports.every(({ trouble }) => trouble) ? [service, ...ports] : [service],
+        )
+        .flatMap(({ trouble }) => trouble?.reason ?? []);
+      return {
+        compared: all.length,
+        differences,
+        detail: differences.join('; ') || count(all.length, 'service'),
+      };
+    },
+  },
+];

@@ -1,0 +1,206 @@
+// The one list of the checks of a restored backup. A drill file, a TypeScript drill and `swarm-drill restore` all run every row, in this
+// order, unless the row gives a reason for an exemption.
+import { dataCanBeUsed, servicesWork } from './application.ts';
+import { hasAllOfBefore } from './changes.ts';
+import { checksOfAnswers, checksOfRestore } from './checks.ts';
+import { databasesHaveRows } from './copied-databases.ts';
+import { storesHaveData } from './counted-stores.ts';
+import { everyPlaceHasEntry } from './every-place.ts';
+import { filesCanBeUsed } from './file-access.ts';
+import { filesSurvive } from './files-survive.ts';
+import { tarsAreInPlace } from './folder-of-tar.ts';
+import { allDataIsRestored } from './gaps.ts';
+import { lacksNothing } from './lacks-nothing.ts';
+import { partsCameBack } from './parts.ts';
+import type { CheckRow } from './row.ts';
+import { servicesAreUp } from './services-up.ts';
+import { needsData } from './without-data.ts';
+import { swarmCameBack } from '../restore/swarm/swarm-contents.ts';
+import { runbookWorks } from '../runbook/check.ts';
+
+const HAS_VERIFY = 'it has `verify` instead of expectations';
+const IN_GAPS = '`all-data-restored` includes it';
+const EMPTIES = 'the check restarts the services on empty volumes';
+
+export const CHECKS: readonly CheckRow[] = [
+  {
+    kind: 'swarm-of-file',
+    stage: 'data',
+    make: ({ session, found }) => (found.swarm ? [swarmCameBack(session.swarm, found.swarm.manifest)] : []),
+    rule: ['restore/swarm/swarm-contents.ts'],
+    except: { restore: 'it verifies the swarm state when it restores it, and may use an existing swarm' },
+  },
+  {
+    kind: 'runbook-works',
+    stage: 'data',
+    make: ({ runbook }) => (runbook ? [runbookWorks(runbook)] : []),
+    rule: ['runbook/check.ts', 'runbook/judge.ts'],
+  },
+  {
+    kind: 'backup-recent',
+    stage: 'data',
+    make: checksOfRestore,
+    rule: ['checks/checks.ts', '../store/age.ts'],
+    except: {
+      typescript: 'its RPA is at least the age of the backup, and is compared with the RPO',
+      restore: 'the plan shows the age, and the operator confirms it',
+    },
+  },
+  {
+    kind: 'files-arrived',
+    stage: 'arrival',
+    make: checksOfRestore,
+    rule: ['checks/checks.ts', 'restore/files.ts'],
+  },
+  { kind: 'dump-loaded', stage: 'arrival', make: checksOfRestore, rule: ['checks/checks.ts'] },
+  { kind: 'dump-without-warning', stage: 'arrival', make: checksOfRestore, rule: ['checks/checks.ts'] },
+  {
+    kind: 'tool-restored',
+    stage: 'arrival',
+    make: checksOfRestore,
+    rule: ['checks/checks.ts', 'restore/load/'],
+  },
+  // Before the expectations: a file of zeros is the reason why a page fails.
+  {
+    kind: 'files-whole',
+    stage: 'data',
+    make: dataCanBeUsed,
+    rule: ['application/findings.ts', 'application/judge-files.ts', 'application/formats/'],
+  },
+  {
+    kind: 'rows-find-files',
+    stage: 'data',
+    make: dataCanBeUsed,
+    rule: ['application/findings.ts', 'application/rows/'],
+  },
+  {
+    kind: 'folders-in-use',
+    stage: 'data',
+    make: dataCanBeUsed,
+    rule: ['application/findings.ts', 'application/folders-in-use.ts'],
+  },
+  {
+    kind: 'expectation',
+    stage: 'data',
+    make: checksOfAnswers,
+    rule: [
+      'checks/checks.ts',
+      'expect/ask.ts',
+      'expect/question.ts',
+      'expect/questions.ts',
+      'expect/http.ts',
+    ],
+    except: { typescript: HAS_VERIFY },
+  },
+  {
+    kind: 'something-expected',
+    stage: 'data',
+    make: checksOfAnswers,
+    rule: ['checks/checks.ts'],
+    except: { typescript: HAS_VERIFY, restore: 'the check judges the drill file, not the data' },
+  },
+  { kind: 'part-arrived', stage: 'data', make: partsCameBack, rule: ['checks/parts.ts', 'restore/files.ts'] },
+  { kind: 'whole-in-time', stage: 'data', make: partsCameBack, rule: ['checks/parts.ts'] },
+  { kind: 'database-has-rows', stage: 'data', make: databasesHaveRows, rule: ['checks/copied-databases.ts'] },
+  {
+    kind: 'tar-in-place',
+    stage: 'arrival',
+    make: tarsAreInPlace,
+    rule: ['checks/folder-of-tar.ts'],
+    inTypeScript: 'pass that path to `files()`',
+  },
+  { kind: 'store-has-data', stage: 'data', make: storesHaveData, rule: ['checks/counted-stores.ts'] },
+  {
+    kind: 'file-access',
+    stage: 'data',
+    make: filesCanBeUsed,
+    rule: ['checks/file-access.ts'],
+    inTypeScript: 'that is `files(path, { readOnly: true })`',
+  },
+  {
+    kind: 'places-have-data',
+    stage: 'data',
+    make: lacksNothing,
+    rule: ['checks/lacks-nothing.ts', 'origins/came-back-empty.ts'],
+    inTypeScript: 'that entry belongs in the option `mounts` of the stack',
+  },
+  { kind: 'links-lead-to-data', stage: 'data', make: lacksNothing, rule: ['checks/lacks-nothing.ts'] },
+  {
+    kind: 'backup-all-used',
+    stage: 'data',
+    make: lacksNothing,
+    rule: ['checks/lacks-nothing.ts', 'locate/unused.ts'],
+    except: { restore: IN_GAPS },
+    inTypeScript: '`unused` is an option of the stack',
+  },
+  { kind: 'replicas-have-data', stage: 'data', make: lacksNothing, rule: ['checks/lacks-nothing.ts'] },
+  {
+    kind: 'files-survive',
+    stage: 'data',
+    make: ({ found }) => (found.findCopies ? [filesSurvive(found.findCopies)] : []),
+    rule: ['checks/files-survive.ts', 'copies/'],
+    except: {
+      typescript: 'the check is about the files that `restore` needs, and `restore` takes no such drill',
+      restore: 'these files are present, or it would not have started',
+    },
+  },
+  {
+    kind: 'services-run',
+    stage: 'controls',
+    make: servicesWork,
+    rule: ['application/findings.ts', 'application/services/'],
+    writes: EMPTIES,
+    readOnly: servicesAreUp,
+  },
+  {
+    kind: 'application-answers',
+    stage: 'controls',
+    make: servicesWork,
+    rule: ['application/findings.ts', 'application/services/'],
+    writes: 'the check follows links, and a request may change data',
+  },
+  {
+    kind: 'needs-data',
+    stage: 'controls',
+    make: needsData,
+    rule: ['checks/without-data.ts'],
+    writes: EMPTIES,
+    except: { typescript: HAS_VERIFY },
+  },
+  {
+    kind: 'services-asked',
+    stage: 'controls',
+    make: needsData,
+    rule: ['checks/without-data.ts'],
+    except: { typescript: HAS_VERIFY, restore: 'the check needs the result of `needs-data`' },
+  },
+  {
+    kind: 'places-have-entries',
+    stage: 'controls',
+    make: (restored) => [everyPlaceHasEntry(restored)],
+    rule: ['checks/every-place.ts', 'origins/find-origins.ts'],
+    except: {
+      typescript:
+        'it may restore only what its disaster has destroyed; `checks(baseline)` compares every mount',
+      restore: IN_GAPS,
+    },
+  },
+  {
+    kind: 'all-data-restored',
+    stage: 'data',
+    make: allDataIsRestored,
+    rule: ['checks/gaps.ts'],
+    except: {
+      yaml: '`places-have-entries` and `backup-all-used` cover the services that it starts',
+      typescript: '`backup-all-used` and `checks(baseline)` cover it',
+    },
+  },
+  // Last: the dump of an earlier backup may replace the data.
+  {
+    kind: 'has-all',
+    stage: 'controls',
+    make: hasAllOfBefore,
+    rule: ['checks/changes.ts', '../contents/compare.ts', '../contents/judge.ts', '../contents/gone.ts'],
+    writes: 'the check loads an earlier dump, and updates the history of the drill',
+  },
+];

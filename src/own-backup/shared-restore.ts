@@ -1,0 +1,72 @@
+// What `swarm-drill restore` shares with drills: `restoreData` fills the targets, and `startAndCheck` does the rest. The caller brings its own
+// machines and `Deployment` in the session. The linter keeps it from importing the rooms behind this file.
+import { observeOwn, runCheck } from '../drill/run-check.ts';
+import type { CheckResult } from '../model/check.ts';
+import { monotonic, type Seconds } from '../support/clock.ts';
+import { step } from '../support/trace.ts';
+import { type Filled, newRestored } from './checks/restored.ts';
+import { selectChecks } from './checks/select.ts';
+import { copiesOf } from './drill-file/targets.ts';
+import { askAll, sinceStart, WITH_DATA } from './expect/ask.ts';
+import type { Question } from './expect/question.ts';
+import { questionsOf } from './expect/questions-of-drill.ts';
+import type { ReadDrill } from './read-drill.ts';
+import { startOthers } from './restore/restore-stacks.ts';
+
+export { sessionOn } from './restore-backup.ts';
+export { putFiles } from './restore/bring-files.ts';
+export { type Arrived, compareArrived } from './restore/files.ts';
+export { patientLimit, restoreData } from './restore/restore-stacks.ts';
+export type { RestoredData } from './restore/restored-data.ts';
+export { namedIn, type SwarmFile } from './restore/swarm/file.ts';
+export { withoutKnown } from './restore/swarm/swarm-contents.ts';
+
+interface Options {
+  /** How long the services may take to start. */
+  readonly limit: Seconds;
+  /** Whether only some of the drill's targets were restored. */
+  readonly isPartial: boolean;
+}
+
+/**
+ * Starts the services, queries them, and runs the checks that only read. A failed check stops nothing.
+ * @throws what keeps the services from starting
+ */
+export async function startAndCheck(
+  read: ReadDrill,
+  filled: Filled,
+  { limit, isPartial }: Options,
+): Promise<CheckResult[]> {
+  const { session, found } = filled;
+  // A command may write.
+  const drill = { ...read.drill, expect: read.drill.expect.filter((one) => !('command' in one)) };
+  const questions = questionsOf(
+    { ...read, drill },
+    { ...session, leftOut: read.leftOut },
+    found.stored,
+  ).filter((question) => !isPartial || isAboutRestored(question, filled));
+  const releasedAt = monotonic();
+  await startOthers(session, limit);
+  const started = newRestored(filled);
+  const answers = await step('ask the expectations', () =>
+    askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, started.startedAt)),
+  );
+  const checks = selectChecks(
+    { ...started, releasedAt, questions, answers },
+    // A restore does not change the history of drills.
+    { runner: 'restore', drillFile: read.file, reports: undefined, mayDestroy: false },
+  );
+  return step('check the data and the services', () =>
+    Promise.all(checks.map((check) => runCheck(check, false, observeOwn))),
+  );
+}
+
+function isAboutRestored({ services, about }: Question, { found, session }: Filled): boolean {
+  const asked = [...about, ...services.map(({ fullName }) => fullName)];
+  return (
+    !services.some(({ fullName }) => session.leftOut.has(fullName)) &&
+    found.stored.some(({ target }) =>
+      [target.name, ...copiesOf(target), ...target.services].some((name) => asked.includes(name)),
+    )
+  );
+}

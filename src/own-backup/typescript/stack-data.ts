@@ -1,0 +1,134 @@
+// Translates the arguments of `restoreInto` and `runbook` for the restore sequence that drill files use.
+import { hideNamesIn } from '../../check/files/without-names.ts';
+import { removeVolume } from '../../containers/empty-volume.ts';
+import type { Volume } from '../../containers/volume.ts';
+import { step } from '../../support/trace.ts';
+import type { Node } from '../../swarm/node/node.ts';
+import { isDataDirectory } from '../../databases/recognise.ts';
+import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
+import { asWritten } from '../compose/names.ts';
+import { mountedBy } from '../restore/early-services.ts';
+import { emptyMount } from '../deploy/empty-mount.ts';
+import { type Session, volumeOf } from '../deploy/session.ts';
+import type { FilesTarget } from '../drill-file/targets.ts';
+import type { StoredTarget } from '../locate/find-stored.ts';
+import { findService } from '../places/lookup.ts';
+import type { Artifacts } from '../restore/restored-data.ts';
+import { databaseTarget, type DatabaseTarget } from './stack-database.ts';
+import { isStoredPart, type StoredPart } from './stored-part.ts';
+
+export interface RestoresInto<Target> {
+  restoreInto(target: Target): Promise<unknown>;
+}
+
+/** Artifacts of any method to restore, by the names of the compose files. */
+export interface StackData {
+  /** By volume or bind mount, restored while nothing uses it. */
+  readonly volumes?: Readonly<Record<string, RestoresInto<Volume>>>;
+  /** By service, restored into its running, new server. */
+  readonly databases?: Readonly<Record<string, RestoresInto<DatabaseTarget>>>;
+}
+
+interface Resolved {
+  readonly stored: readonly StoredTarget[];
+  readonly artifacts: Artifacts;
+  /** Volumes and bind mounts that have to be empty first. */
+  readonly replaced: readonly Volume[];
+}
+
+/** @throws DrillError `usage` for an unknown name; a finding for a part that the backup lacks */
+export async function resolveData(session: Session, data: StackData): Promise<Resolved> {
+  const { swarm, stacks } = session;
+  const volumes = Object.entries(data.volumes ?? {}).map(([name, from]) => ({
+    volume: volumeOf(session, name),
+    from,
+  }));
+  const servers = Object.entries(data.databases ?? {}).map(([name, from]) => ({
+    name,
+    service: findService(name, stacks, 'service'),
+    from,
+  }));
+  const stored = await Promise.all([
+    ...volumes.flatMap(({ volume, from }) => (isStoredPart(from) ? from.findFor(volume.name, stacks) : [])),
+    ...servers.flatMap(({ service, from }) => (isStoredPart(from) ? from.findFor(service, stacks) : [])),
+  ]);
+  for (const { target } of stored) if (target.kind === 'files') hideNamesIn(target.source);
+  // A server that has started too early has to initialise its data directory again.
+  const ofServers = servers.flatMap(({ service }) => dataMountsOf(service, stacks));
+  const replaced = [
+    ...volumes.map(({ volume }) => volume),
+    ...ofServers.map((name) => volumeOf(session, name)),
+  ];
+  return {
+    stored: withDistinctNames(stored),
+    replaced: [...new Map(replaced.map((volume) => [volume.name, volume])).values()],
+    artifacts: {
+      volumes: volumes
+        .filter(({ from }) => !isStoredPart(from))
+        .map(({ volume, from }) => ({
+          name: asWritten(volume.name, stacks),
+          async restore() {
+            // The deployment has copied the committed files there.
+            if (volume.name.startsWith('/')) await emptyMount(volume);
+            await from.restoreInto(volume);
+          },
+        })),
+      servers: servers
+        .filter(({ from }) => !isStoredPart(from))
+        .map(({ name, service, from }) => ({
+          name,
+          service,
+          restore: async () => from.restoreInto(await databaseTarget(swarm, service)),
+        })),
+    },
+  };
+}
+
+/** Returns the full names of the server's volumes, and the path of its data directory if that is a bind mount. */
+function dataMountsOf(service: ServiceFacts, stacks: readonly StackFacts[]): string[] {
+  const mounts = service.mounts.filter(
+    ({ kind, target }) => kind === 'volume' || isDataDirectory(service, target),
+  );
+  return mountedBy(
+    { ...service, mounts },
+    stacks.filter(({ services }) => services.includes(service)),
+  );
+}
+
+/** Results are kept by name, and a volume may be called like a service. */
+const withDistinctNames = (stored: readonly StoredTarget[]): StoredTarget[] =>
+  stored.map((one) =>
+    one.target.kind === 'files' &&
+    stored.some((other) => other !== one && other.target.name === one.target.name)
+      ? { ...one, target: { ...one.target, name: one.target.source } }
+      : one,
+  );
+
+const STAGING_VOLUME = 'drill-backup';
+
+/** Returns the part as a directory of the first manager, where a runbook expects it. A tar is unpacked, as for a volume. */
+export async function findForRunbook(
+  { stacks }: Session,
+  path: string,
+  part: StoredPart<unknown>,
+): Promise<StoredTarget> {
+  const found = (await part.findFor(STAGING_VOLUME, stacks)) as StoredTarget<FilesTarget>;
+  const forRunbook = { address: { kind: 'manager', path }, isRepository: false } as const;
+  return { ...found, target: { ...found.target, name: path, source: path, forRunbook } };
+}
+
+/** Restores the artifact of a volume to a directory of the first manager. */
+export async function putOnManager(
+  { swarm }: Session,
+  path: string,
+  artifact: RestoresInto<Volume>,
+): Promise<void> {
+  const [node] = swarm.nodes as readonly [Node];
+  const volume = { swarm, node, name: STAGING_VOLUME };
+  await step(`put the backup into ${path}`, async () => {
+    await artifact.restoreInto(volume);
+    const { Mountpoint } = await node.engine.volumes.inspect(volume.name);
+    await node.exec(['sh', '-euc', 'mkdir -p "$1" && cp -a "$0/." "$1"', Mountpoint, path]);
+    await removeVolume(volume);
+  });
+}
