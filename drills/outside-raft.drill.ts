@@ -76,7 +76,9 @@ export default drill('outside of raft: networks, containers and files of the hos
       doesNotProve: 'that other hosts have theirs',
       covers: ['bind-mount sources'],
       async observe() {
-        const found = (await swarm.execInTask(pad.service, ['cat', `${ASSETS}/logo`])).trim();
+        // A missing file is a difference, not an error of the check.
+        const read = `cat ${ASSETS}/logo || true`;
+        const found = (await swarm.execInTask(pad.service, ['sh', '-c', read])).trim();
         return {
           compared: 1,
           differences: found === 'logo' ? [] : [`${ASSETS}/logo: expected "logo", got "${found}"`],

@@ -26,7 +26,7 @@ const UNKNOWN: Partial<Record<EngineVersion, RegExp>> = {
 };
 
 /** The check, which must find exactly what the engine does not know: when it comes back after all, docs/reference/engine-versions.md is wrong. */
-const losing = (check: Check, unknown: RegExp | undefined): Check =>
+export const losing = (check: Check, unknown: RegExp | undefined): Check =>
   unknown === undefined
     ? check
     : {

@@ -84,7 +84,7 @@ export const recoveredToNamedTime = (shop: Ledger): Check => ({
   },
 });
 
-const recoveryRefused = (refusal: string): Check => ({
+export const recoveryRefused = (refusal: string): Check => ({
   name: 'recovery across the gap refused',
   required: true,
   covers: [],

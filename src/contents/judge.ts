@@ -1,5 +1,5 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
-import type { Observation } from '../model/check.ts';
+import { notChecked, type Observation } from '../model/check.ts';
 import type { AmountKind, Change, Contents, Counted, Numbers } from '../model/contents.ts';
 import { count } from '../support/count.ts';
 import { type Compared, compareContents, largestFirst, partMissing } from './compare.ts';
@@ -13,10 +13,13 @@ export function observeChanges(
   changes: readonly Change[],
   notes: readonly string[] = [],
 ): Observation {
-  const { of, now, before, production } = compared;
+  const { of, before, production } = compared;
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
-    return { unproven: 'there is no earlier backup to compare with', isOpen: true };
+    return notChecked('there is no earlier backup to compare with');
+  const comparable = countComparable(compared, changes);
+  if (comparable === 0)
+    return notChecked('no count of an earlier backup or of production is comparable with this backup');
   const facts = describeChanges(compared, changes, accept);
   const differences = facts.filter(({ isLoss }) => isLoss).map(({ text }) => text);
   const others = [
@@ -26,7 +29,7 @@ export function observeChanges(
       : [`${count(before.length, 'backup')} before, the last of ${last.slice(0, 10)}`]),
   ];
   return {
-    compared: Object.values(now.amounts).reduce((sum, numbers) => sum + Object.keys(numbers).length, 1),
+    compared: comparable,
     differences,
     ...(differences.length === 0 && {
       detail: `no loss, compared with ${others.join(' and ')}`,
@@ -39,6 +42,25 @@ export function observeChanges(
       changes: [...notes.map((text) => ({ text, isLoss: false })), ...facts],
     },
   };
+}
+
+/** Counts what could have been lost: only what an earlier backup or production had, of the kinds that were counted in this backup. */
+function countComparable({ now, before, production }: Compared, changes: readonly Change[]): number {
+  const byKind = ({
+    amounts,
+    flaws,
+    definitions,
+  }: Counted): Readonly<Record<string, object | undefined>> => ({ ...amounts, flaws, definitions });
+  const earlier = before.map(byKind);
+  const keys = new Set(changes.map(({ kind, name }) => `${kind} ${name}`));
+  for (const [kind, counted] of Object.entries(byKind(now))) {
+    const had = {
+      ...earlier.findLast((one) => one[kind])?.[kind],
+      ...(production && byKind(production)[kind]),
+    };
+    if (counted) for (const name of Object.keys(had)) keys.add(`${kind} ${name}`);
+  }
+  return keys.size;
 }
 
 type Named = Pick<Change, 'kind' | 'name'>;

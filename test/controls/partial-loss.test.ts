@@ -1,4 +1,5 @@
 // Drills that destroy some of the nodes, written as a drill author would: the swarm lives on, and the lost nodes are replaced.
+import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
   baselines,
@@ -15,6 +16,7 @@ import {
 import { waitUntil } from 'swarm-drill/workload';
 import { Ledger, ledger } from '../../fixtures/ledger/ledger.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
+import { lateSentinelAsExpected } from '../../src/drill/writes/acknowledged-writes.ts';
 import type { CheckResult } from '../../src/model/check.ts';
 import type { Report } from '../../src/report/schema.ts';
 import { outcome } from '../support/control.ts';
@@ -108,16 +110,62 @@ const expectRecovered = (report: Report): void => {
   ]);
 };
 
-test('recovers: the worker with the files is lost', async () => {
-  expectRecovered(await outcome(() => lostWorker.plan));
+/** Runs checks with the options that the other controls do not use, each against something that must turn it red. */
+async function tryOptions(swarm: Swarm): Promise<CheckResult[]> {
+  const shop = new Ledger(swarm);
+  const change = (note: string): Promise<unknown> =>
+    shop.database.asSuperuser((client) =>
+      client.query(`UPDATE receipts SET note = ${note} WHERE number = 1500`),
+    );
+  const contents = await shop.contents();
+  await change("note || '!'");
+  const results: CheckResult[] = [];
+  for (const check of [
+    ...shop.checks(contents, { laterWrites: true }).filter(({ name }) => name === 'rows match'),
+    lateSentinelAsExpected(shop, 'never-written', 'latest'),
+    checks.rootCertificateStable(swarm, 'another certificate'),
+    checks.identityMatches(swarm, { ...(await baselines.identity(swarm)), cluster: 'another swarm' }),
+    // No service publishes this port.
+    checks.routingMeshAnswers(swarm, 8099),
+  ])
+    results.push(await runCheck(check));
+  await change('left(note, -1)');
+  return results;
+}
+
+test('recovers: the worker with the files is lost; checks with other options can fail', async () => {
+  let tried: CheckResult[] = [];
+  const report = await outcome((): Plan => ({
+    ...lostWorker.plan,
+    async backup(context) {
+      tried = await tryOptions(context.swarm);
+      return lostWorker.plan.backup(context);
+    },
+  }));
+  expectRecovered(report);
+  expect(tried).toMatchObject([
+    { result: 'fail', differences: [expect.stringMatching(/^row of receipts: seed-/)] },
+    { result: 'fail', differences: ['never-written: is missing'] },
+    { result: 'fail', differences: ['expected the same root certificate, got another one'] },
+    { result: 'fail', differences: [expect.stringMatching(/^identity: cluster/)] },
+    { result: existsSync('/proc/net/ip_vs') ? 'fail' : 'unproven' },
+  ]);
 });
 
 test('recovers: one of three managers is lost, which two checks find until it is replaced', async () => {
   const unreplaced: CheckResult[] = [];
+  let ofPool: CheckResult | undefined;
   const report = await outcome((): Plan => ({
     ...lostManager.plan,
     // The checks take their time, too.
     objectives: {},
+    async seed(context) {
+      // With three managers, this check also asks the next leader.
+      ofPool = await runCheck(
+        checks.newNetworksFromPool(context.swarm, { pools: ['10.77.0.0/16'], subnetSize: 24 }),
+      );
+      return lostManager.plan.seed(context);
+    },
     async restore(context) {
       const survivors = context.survivors as Swarm;
       // Raft calls a lost manager reachable until its heartbeats time out.
@@ -142,6 +190,7 @@ test('recovers: one of three managers is lost, which two checks find until it is
     'survives leader loss',
     'one of three managers did not return before the leader is lost',
   );
+  expect(ofPool).toMatchObject({ result: 'fail', compared: 2, mismatched: 2 });
   expect(unreplaced).toMatchObject([
     {
       name: 'managers reachable',

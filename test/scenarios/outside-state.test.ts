@@ -68,7 +68,7 @@ test('offline image: without the saved image no task starts', async () => {
   expect(report).toMatchObject({ verdict: 'not-recovered', failure: { phase: 'first-response' } });
 });
 
-test('outside of raft: daemon.json comes back, and the engine has not read it', async () => {
+test('outside of raft: daemon.json comes back, the engine has not read it, and a mounted file is missing', async () => {
   const report = await outcome(() => ({
     ...outsideRaft.plan,
     async restore(context) {
@@ -85,10 +85,12 @@ test('outside of raft: daemon.json comes back, and the engine has not read it', 
         return Labels?.length ? { notYet: Labels.join(', ') } : { done: true };
       });
       await manager.exec(['mv', '/etc/docker/kept', '/etc/docker/daemon.json']);
+      await manager.exec(['rm', '/srv/assets/logo']);
       return restored;
     },
   }));
   expect(resultOf(report, 'inventory matches').result).toBe('pass');
+  expect(resultOf(report, 'mounted directory has its files').result).toBe('fail');
   expect(resultOf(report, 'engine has its settings')).toMatchObject({
     result: 'fail',
     differences: ['labels of the engine: expected rack=a4, got none'],

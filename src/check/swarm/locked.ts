@@ -32,8 +32,10 @@ export const swarmLocked = (swarm: Swarm): Check => ({
     for (const node of swarm.managers)
       if (!(await readNodeKey(node)).isEncrypted) differences.push(`${node.name}: its key is not encrypted`);
     // Unlocked engines need not be stopped to see that they are.
-    if (differences.length === 0) differences.push(...(await restart(swarm, key)));
-    return { compared: 2 + 2 * swarm.managers.length, differences };
+    const compared = 1 + 2 * swarm.managers.length;
+    return differences.length > 0
+      ? { compared, differences }
+      : { compared: compared + 1, differences: await restart(swarm, key) };
   },
 });
 

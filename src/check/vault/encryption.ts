@@ -23,14 +23,19 @@ export const vaultContentsEncrypted = (vault: Vault, canaries: readonly string[]
 });
 
 async function isEncryptedAtRest(vault: Vault, canaries: readonly string[]): Promise<Observation> {
-  const sizes = (await vault.host.exec(['find', '/vault', '-type', 'f', '-printf', '%s\\n']))
-    .trim()
-    .split('\n');
-  const bytes = sizes.reduce((sum, size) => sum + Number(size), 0);
+  const listed = await vault.host.exec(['find', '/vault', '-type', 'f', '-printf', '%s %P\\0']);
+  const files = [...listed.matchAll(/(\d+) ([^\0]+)\0/g)].map(([, size, file = '']) => ({
+    size: Number(size),
+    file,
+  }));
+  const bytes = files.reduce((sum, { size }) => sum + size, 0);
   const found = await findInVault(vault, canaries);
   const declared = new Set<string>(vault.unencryptedAccounts);
+  const mustBeEncrypted = ({ file }: { readonly file: string }): boolean =>
+    !declared.has(file.split('/')[0] ?? '');
+  const compared = files.filter(mustBeEncrypted).length;
   const differences = found
-    .filter(({ file }) => !declared.has(file.split('/')[0] ?? ''))
+    .filter(mustBeEncrypted)
     .map(({ file, text }) => `${file}: contains "${text}" in plain text`);
   if (!(await isWrongKeyRefused(vault)))
     differences.push('an artifact: can be decrypted with a new, unrelated key');
@@ -39,10 +44,11 @@ async function isEncryptedAtRest(vault: Vault, canaries: readonly string[]): Pro
       ? `; in plain text, as the method declares: ${found.length} files`
       : '';
   return {
-    compared: sizes.length,
+    compared,
     differences,
-    aspects: [{ aspect: 'encrypted in the vault', compared: sizes.length, mismatched: found.length }],
-    detail: `${sizes.length} files of ${bytes} bytes searched for ${canaries.length} seeded strings, a wrong key tried${readable}`,
+    excluded: [{ what: 'files of methods that declare no encryption', count: files.length - compared }],
+    aspects: [{ aspect: 'encrypted in the vault', compared: files.length, mismatched: found.length }],
+    detail: `${files.length} files of ${bytes} bytes searched for ${canaries.length} seeded strings, a wrong key tried${readable}`,
   };
 }
 

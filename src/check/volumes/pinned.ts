@@ -7,7 +7,8 @@ import type { Swarm } from '../../swarm/swarm.ts';
 /**
  * Expects each service that mounts a local volume to have exactly one node where it may start. With more, Swarm starts it anywhere after
  * a failure, and the engine there creates an empty volume of the same name. Global services, names with a template such as
- * `data-{{.Node.Hostname}}`, and volumes with a driver or options of their storage are left out.
+ * `data-{{.Node.Hostname}}`, and volumes with a driver or options of their storage are left out. So is a service without constraints
+ * in a swarm of one node, where it could not start anywhere else.
  */
 export const volumesPinned = (swarm: Swarm): Check => ({
   name: 'volumes pinned to nodes',
@@ -33,7 +34,13 @@ export const volumesPinned = (swarm: Swarm): Check => ({
             `${spec.Name}: may start on ${hosts.sort().join(', ')}, and finds an empty ${volumes} on all but one of them`,
           ];
     });
-    return { compared: services.length, differences };
+    const compared = services.filter(
+      ({ TaskTemplate }) => members.length > 1 || (TaskTemplate.Placement?.Constraints ?? []).length > 0,
+    ).length;
+    const left = services.length - compared;
+    if (left === 0 || differences.length > 0) return { compared: services.length, differences };
+    const what = 'services without placement constraints, in a swarm of one node';
+    return { compared, differences, excluded: [{ what, count: left }] };
   },
 });
 

@@ -81,6 +81,8 @@ export function notesTests(lab: SwarmLab): void {
   test('accepts a write, and not when its file can no longer be written', async () => {
     expect(await observe([], 'notes accept writes')).toEqual({ compared: 1, differences: [] });
     await inVolume('rm notes.txt; mkdir notes.txt');
-    await expect(observe([], 'notes accept writes')).rejects.toThrow('expected status 2xx, got 503');
+    expect(await observe([], 'notes accept writes')).toMatchObject({
+      differences: [expect.stringContaining('expected status 2xx, got 503')],
+    });
   });
 }

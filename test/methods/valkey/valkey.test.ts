@@ -127,7 +127,7 @@ const secretSettings = async (): Promise<string> => {
   return node.exec(['docker', 'exec', id, 'cat', '/run/secrets/store.conf']);
 };
 
-test('the checks see that a server with an AOF ignores a snapshot in its directory', async () => {
+test('the checks see that a server with an AOF ignores a snapshot in its directory, and that the AOF is off', async () => {
   const artifact = await backUp('rdb');
   const metadata = artifact.metadata as unknown as KeyValueMetadata;
   await loseVolume();
@@ -137,6 +137,8 @@ test('the checks see that a server with an AOF ignores a snapshot in its directo
   await startAgain();
   expect((await (await store.server()).send(['PING']))[0]).toBe('PONG');
   expect(Object.keys(await differences())).toEqual(['keys and values match', 'key expiry matches']);
+  await (await store.server()).send(['CONFIG', 'SET', 'appendonly', 'no']);
+  expect(await differences()).toHaveProperty(['sessions accept writes']);
   await loseVolume();
   await METHODS.rdb.restore(artifact, storeVolume());
   await startAgain();

@@ -138,7 +138,9 @@ test('a backup that nobody has counted is not taken for an empty one, and a new 
     return 'comparison' in observed ? (observed.comparison?.changes.map(({ text }) => text) ?? []) : [];
   };
   expect(texts([sized])).toEqual([]);
-  expect(texts([night(10, {})])).toEqual(['table orders (db): 5 rows on 2026-12-11, none on 2026-12-10']);
+  expect(texts([night(10, {}, { flaws: { 'invalid indexes': 0 } })])).toEqual([
+    'table orders (db): 5 rows on 2026-12-11, none on 2026-12-10',
+  ]);
 });
 
 test('an accepted change says why it was accepted', () => {
@@ -169,4 +171,11 @@ test.for([
   const observed = judge(night(2, { orders: has }), { before: [night(1, { orders: had })] });
   const [change] = ('comparison' in observed && observed.comparison?.changes) || [];
   expect([change?.isLoss, change?.isHalved]).toEqual([false, isHalved]);
+});
+
+test('counts only what could have been lost', () => {
+  const now = night(11, { orders: 20_010, items: 59_850, added: 5 });
+  expect(judge(now)).toMatchObject({ compared: 2, differences: [] });
+  const ofFiles = night(10, {}, { amounts: { folders: { base: 900 } } });
+  expect(judge(now, { before: [ofFiles] })).toMatchObject({ isOpen: true });
 });

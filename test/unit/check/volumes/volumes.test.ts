@@ -100,8 +100,8 @@ interface Deployed {
 
 const VOLUME: ServiceMount = { Type: 'volume', Source: 'data', Target: '/data' };
 
-async function observePinned({ constraints = [], mount = VOLUME, mode }: Deployed) {
-  const { swarm, engine } = createInMemorySwarm({}, { workers: 2 });
+async function observePinned({ constraints = [], mount = VOLUME, mode }: Deployed, workers = 2) {
+  const { swarm, engine } = createInMemorySwarm({}, { workers });
   await engine.services.create({
     Name: 'db',
     Mode: mode ?? { Replicated: { Replicas: 1 } },
@@ -122,6 +122,14 @@ test('finds a service that may start where its volume is not', async () => {
   });
   expect(await observePinned({ constraints: ['node.role == worker'] })).toMatchObject({
     differences: [expect.stringContaining('worker-1, worker-2')],
+  });
+});
+
+test('does not call a service pinned just because the swarm has one node', async () => {
+  expect(await observePinned({}, 0)).toMatchObject({ compared: 0, excluded: [{ count: 1 }] });
+  expect(await observePinned({ constraints: ['node.hostname == manager-1'] }, 0)).toEqual({
+    compared: 1,
+    differences: [],
   });
 });
 
