@@ -5,6 +5,10 @@ import { count, duration, type Fact, utc } from './fact.ts';
 export const ArtifactFact = z.object({
   method: z.string(),
   name: z.string(),
+  recoveryPoint: z
+    .string()
+    .optional()
+    .describe('the snapshot or archive that it was read from, e.g. `snapshot 1a2b3c4d`'),
   /** Size as stored; of a repository, what it grew by. */
   bytes: count,
   /** Of the file as stored; of a repository, of the list of its files' hashes. */

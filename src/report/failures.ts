@@ -2,6 +2,7 @@
 import { listObjectives, type Verdict } from '../drill/verdict/verdict.ts';
 import { roundToThousandths } from '../support/clock.ts';
 import { groupBy } from '../support/backports/backports.ts';
+import { countStatus } from './check-status.ts';
 import { findCriticalPath, sumByStep } from './measure/critical-path.ts';
 import type { FailureClass, FailureRow, Report } from './schema.ts';
 
@@ -58,13 +59,24 @@ function buildRow(report: Report): FailureRow {
     checks: countChecks(checks),
     unproven: checks
       .filter(({ result }) => result === 'unproven')
-      .map(({ name, detail }) => ({ check: name, reason: detail })),
+      .map(({ name, detail, notChecked }) => ({
+        check: name,
+        reason: detail,
+        ...(notChecked && { notChecked }),
+      })),
   };
 }
 
-export function countChecks(checks: readonly { readonly result: string }[]): FailureRow['checks'] {
+export function countChecks(checks: Report['checks']): FailureRow['checks'] {
   const count = (wanted: string): number => checks.filter(({ result }) => result === wanted).length;
-  return { passed: count('pass'), failed: count('fail'), unproven: count('unproven') };
+  const notChecked = countStatus(checks, 'not checked');
+  // `verify` rebuilds run.json of older versions byte by byte, so a zero is left out.
+  return {
+    passed: count('pass'),
+    failed: count('fail'),
+    unproven: count('unproven'),
+    ...(notChecked > 0 && { notChecked }),
+  };
 }
 
 function judgeObjectives(report: Report): FailureRow['objectives'] {

@@ -1,6 +1,7 @@
 // Renders junit.xml of a run, for CI servers: a suite per drill, a case per check, and one each for end, objectives and verdict.
 import { listObjectives } from '../drill/verdict/verdict.ts';
 import { formatSeconds } from '../support/clock.ts';
+import { statusOf } from './check-status.ts';
 import { renderXml } from './html.ts';
 import type { Report, Run } from './schema.ts';
 
@@ -71,7 +72,11 @@ function judgeCheck(check: Report['checks'][number]): Problem | null {
   const detail = check.differences.join('\n');
   if (check.result === 'pass') return null;
   if (check.result === 'fail') return { kind: 'failure', message: check.detail, detail };
-  return { kind: check.required ? 'error' : 'skipped', message: `unproven: ${check.detail}`, detail };
+  return {
+    kind: check.required ? 'error' : 'skipped',
+    message: `${statusOf(check)}: ${check.detail}`,
+    detail,
+  };
 }
 
 function countCases(cases: readonly TestCase[], seconds: number) {

@@ -262,8 +262,17 @@ export const FailureRow = z.object({
     })
     .nullable()
     .describe('the step that the recovery waited for longest'),
-  checks: z.object({ passed: count, failed: count, unproven: count }),
-  unproven: z.array(z.object({ check: z.string(), reason: z.string() })).describe('what could not be tested'),
+  checks: z.object({
+    passed: count,
+    failed: count,
+    unproven: count,
+    notChecked: count
+      .optional()
+      .describe('how many of the unproven checks had nothing to compare; absent if none'),
+  }),
+  unproven: z
+    .array(z.object({ check: z.string(), reason: z.string(), notChecked: CheckResult.shape.notChecked }))
+    .describe('what could not be tested'),
 });
 export type FailureRow = z.infer<typeof FailureRow>;
 

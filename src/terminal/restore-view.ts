@@ -3,12 +3,14 @@ import type { Outcome } from '../real-restore/outcome/outcome.ts';
 import { publishedTasks, SIGNS, type TimedStep } from '../real-restore/outcome/report.ts';
 import type { Plan } from '../real-restore/plan/plan.ts';
 import type { Row } from '../real-restore/plan/row.ts';
+import { statusOf } from '../report/check-status.ts';
 import { formatSeconds, monotonic, roundToThousandths, utcNow } from '../support/clock.ts';
 import { type DrillError, shownOutput } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';
 import { forTerminal } from '../support/redaction/left-out.ts';
 import type { TraceSink } from '../support/trace.ts';
 import { audienceOf, PERSON } from './audience.ts';
+import { colourOfCheck, colourOfTone } from './check-colour.ts';
 import { followSteps } from './command-outcome.ts';
 import type { LastTimes } from './last-times.ts';
 import { createPalette } from './palette.ts';
@@ -43,23 +45,19 @@ export const outputInFull = (error: DrillError): string =>
 
 export const showInFull = (text: string): string => audience().show(text);
 
-const NOT_CHECKED = 'not checked';
-
 export function printOutcome(outcome: Outcome): void {
   const { result, reason, error, checks, remarks } = outcome;
-  const { bold, green, yellow, red } = createPalette(process.stdout);
+  const colours = createPalette(process.stdout);
+  const { bold, yellow } = colours;
   print('');
-  const width = checks.some(({ notChecked }) => notChecked) ? NOT_CHECKED.length : 'unproven'.length;
+  const width = Math.max('unproven'.length, ...checks.map((check) => statusOf(check).length));
   for (const check of checks) {
-    const paint = { pass: green, unproven: yellow, fail: red }[check.result];
-    const label = check.notChecked ? NOT_CHECKED : check.result;
-    print(`  ${paint(label.padEnd(width))}  ${check.name}: ${check.detail}`);
+    const paint = colourOfCheck(check, colours);
+    print(`  ${paint(statusOf(check).padEnd(width))}  ${check.name}: ${check.detail}`);
   }
   for (const remark of remarks) print(`  ${yellow('note'.padEnd(width))}  ${remark}`);
   const { word, tone } = SIGNS[result];
-  print(
-    `${checks.length > 0 ? '\n' : ''}${bold({ good: green, open: yellow, bad: red }[tone](word))}: ${reason}`,
-  );
+  print(`${checks.length > 0 ? '\n' : ''}${bold(colourOfTone(tone, colours)(word))}: ${reason}`);
   const said = error?.output
     ? [outputInFull(error)]
     : audience()

@@ -1,6 +1,8 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
 import { formatRpa } from '../drill/writes/data-loss.ts';
+import type { CheckResult } from '../model/check.ts';
+import { countSuffix, formatPassed, isNotApplicable, statusOf } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn } from '../report/view/advice.ts';
@@ -9,6 +11,7 @@ import { buildFindings } from '../report/view/drill/findings-view.ts';
 import { formatLongDate, formatObjective, formatTime, NOT_MEASURED } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
+import { colourOfCheck } from './check-colour.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
@@ -76,15 +79,11 @@ function formatResult(report: Report, colours: Palette): string[] {
     ...(report.stored
       ? []
       : [`  lost writes: ${actual.lostWrites ?? 'unknown'} of ${actual.acknowledgedWrites} acknowledged`]),
-    `  checks: ${report.checks.length - open.length} of ${report.checks.length} passed`,
+    `  checks: ${formatPassed(report.checks)} passed${countSuffix(report.checks, 'not checked')}`,
     ...open
-      .filter(({ comparison, findings }) => !comparison && !findings)
-      .map(({ name, result, required, detail }) =>
-        [
-          `    ${result === 'fail' ? colours.red('failed') : colours.yellow('unproven')}`,
-          `${required || result === 'fail' ? '' : ' (not required)'}: ${name}: ${detail}`,
-        ].join(''),
-      ),
+      .filter(({ comparison, findings, notChecked }) => notChecked ?? (!comparison && !findings))
+      .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
+      .map((check) => formatCheck(check, colours)),
     ...(buildFindings(report)?.rows ?? []).flatMap(({ is, check, text, accept }) => [
       `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: 'seen' }[is]}: ${check}: ${text}`,
       ...(accept === undefined ? [] : [`      if that is no fault of the backup: ${accept}`]),
@@ -103,6 +102,14 @@ function formatResult(report: Report, colours: Palette): string[] {
         ]
       : []),
   ];
+}
+
+function formatCheck(check: CheckResult, colours: Palette): string {
+  const { name, required, detail } = check;
+  const status = statusOf(check);
+  const word = colourOfCheck(check, colours)(status === 'fail' ? 'failed' : status);
+  if (status === 'unproven' && !required) return `    ${word} (not required): ${name}: ${detail}`;
+  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: ${name}: ${detail}`;
 }
 
 function formatKept({ cleanup }: Report): string[] {

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { judge } from '../drill/verdict/verdict.ts';
 import type { CheckResult } from '../model/check.ts';
+import { statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
 import { asReachedHere } from '../support/project.ts';
 import { lineOfCheck, lineOfDrill } from './lines.ts';
@@ -46,7 +47,7 @@ export function writeTests(file: string, reports: readonly Report[]): string {
 function testOf(file: string, report: Report, check: CheckResult): Test {
   const { name, result, required, detail, differences } = check;
   const line = lineOfCheck(report, name);
-  const unproven = `unproven: ${detail}`;
+  const unproven = `${statusOf(check)}: ${detail}`;
   if (result === 'pass') return { name, line, body: '' };
   if (result === 'unproven' && !required)
     return { name, line, body: `context.skip(${JSON.stringify(unproven)});` };

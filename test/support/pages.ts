@@ -14,6 +14,7 @@ import {
   notRecoveredSample,
   recoveredSample,
 } from './report/samples.ts';
+import { NO_WEB_SERVER, storedSampleWith } from './report/stored.ts';
 import { sampleEvidencePages } from './evidence/pages.ts';
 import { daysAfter, drillResult, night, reportsWith, startOf } from './history/ledger.ts';
 
@@ -30,6 +31,7 @@ export async function samplePages(): Promise<ReadonlyMap<string, string>> {
     ['a kind of failure', renderFailure(failure, '2026-11-23T02-15-07Z')],
     ['a drill that recovered', renderReport(buildReport(recoveredSample()))],
     ['a drill that did not recover', renderReport(buildReport(notRecoveredSample()))],
+    ['a drill with a check that does not apply', renderReport(buildReport(storedSampleWith(NO_WEB_SERVER)))],
     ['an inconclusive drill', renderReport(buildReport(inconclusiveSample()))],
     ['a drill with continuous writes', renderReport(buildReport(continuousWritesSample()))],
     ...Object.entries(rehearsedSamples()).map(

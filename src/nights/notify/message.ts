@@ -2,6 +2,7 @@
 // gets as JSON; docs/notification.schema.json is generated from it.
 import { z } from 'zod';
 import { VERDICTS, type Verdict } from '../../drill/verdict/verdict.ts';
+import { listNotChecked } from '../../report/check-status.ts';
 import { WORST_FIRST } from '../../report/failures.ts';
 import type { Run } from '../../report/schema.ts';
 import { pluralize } from '../../report/view/format.ts';
@@ -24,6 +25,10 @@ export const DrillLine = z.object({
   rpoSeconds: seconds,
   lostWrites: z.int().min(0).nullable(),
   acknowledgedWrites: z.int().min(0),
+  notChecked: z
+    .array(z.object({ check: z.string(), reason: z.string() }))
+    .optional()
+    .describe('checks that had nothing to compare; absent if none'),
 });
 export type DrillLine = z.infer<typeof DrillLine>;
 
@@ -87,7 +92,7 @@ export function endMessage(
   previous: ReadonlyMap<string, Verdict>,
 ): Message {
   const drills = run.drills
-    .map(({ name, verdict, reason, actual, objectives }) =>
+    .map(({ name, verdict, reason, actual, objectives, checks }) =>
       DrillLine.parse({
         name,
         verdict,
@@ -95,6 +100,7 @@ export function endMessage(
         previous: previous.get(name) ?? null,
         ...actual,
         ...objectives,
+        ...(checks.some(({ notChecked }) => notChecked) && { notChecked: listNotChecked(checks) }),
       }),
     )
     .sort((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict));

@@ -1,11 +1,13 @@
 // Words of a message for people: plain lines for mails and chats, Markdown for comments and summaries.
 import { formatRpa } from '../../drill/writes/data-loss.ts';
+import { describeNotChecked } from '../../report/check-status.ts';
 import { formatObjective, formatTime, NOT_MEASURED } from '../../report/view/format.ts';
 import type { DrillLine, Message } from './message.ts';
 
 /** Chats and comments have limits, and no one reads the fiftieth line: the worst drills come first. */
 const MOST_DRILLS = 25;
 const LONGEST_REASON = 300;
+const MOST_NOT_CHECKED = 5;
 
 /** Returns `text` with at most `length` characters, the last of which shows that there were more. */
 export const shorten = (text: string, length: number): string =>
@@ -17,9 +19,18 @@ export function toLines({ drills, reason, run, link }: Message): string[] {
     ...(reason === null ? [] : [reason]),
     ...drills.slice(0, MOST_DRILLS).map(toLine),
     ...(drills.length > MOST_DRILLS ? [`and ${drills.length - MOST_DRILLS} more drills`] : []),
+    ...toNotCheckedLines(drills),
     ...(run === null ? [] : [`run: ${run}`]),
     ...(link === null ? [] : [`job: ${link}`]),
   ];
+}
+
+function toNotCheckedLines(drills: readonly DrillLine[]): string[] {
+  const all = describeNotChecked(drills);
+  const more = all.length - MOST_NOT_CHECKED;
+  return [...all.slice(0, MOST_NOT_CHECKED), ...(more > 0 ? [`${more} more, see the report`] : [])].map(
+    (line) => `not checked: ${shorten(line, LONGEST_REASON)}`,
+  );
 }
 
 function toLine(drill: DrillLine): string {

@@ -151,6 +151,8 @@ export function artifactOf(
   return {
     method: store.name,
     name: `${target.name}: ${item.path}`,
+    // A plain directory has no snapshots, and its recovery point has the name of the store.
+    ...(item.pointName !== store.name && { recoveryPoint: item.pointName }),
     bytes: item.bytes,
     sha256: digest ?? digestOf(item.entries),
     createdAt: item.changedAt.toISOString(),

@@ -2,6 +2,7 @@
 import { listObjectives } from '../../drill/verdict/verdict.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
+import { countStatus, isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 
@@ -70,7 +71,7 @@ export function adviseOn(report: Report): string {
   const failed = checks.filter(({ result }) => result === 'fail');
   const [, advice] = OF_FAILED.find(([kind]) => failed.some((check) => isOfKind(check, kind))) ?? [];
   const isDown = checks.some(
-    (check) => isOfKind(check, 'services-run', 'application-answers') && check.result === 'unproven',
+    (check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check),
   );
   if (advice === ASK_PRODUCTION && isDown) return READ_LOG;
   if (advice === ASK_PRODUCTION && report.runbooks) return ASK_RUNBOOK;
@@ -97,16 +98,17 @@ const LEFT_OPEN: Readonly<Partial<Record<CheckKind, string>>> = {
 };
 
 function adviseOnGreen({ checks, stored }: Report): string {
-  const open = checks.filter(({ result }) => result === 'unproven');
+  const open = checks.filter(isUnresolved);
   for (const check of open) {
     const { kind } = identifyCheck(check);
     const gap = kind && LEFT_OPEN[kind];
     if (gap !== undefined) return `No check has failed, but ${gap}${check.detail}`;
   }
+  const unproven = countStatus(checks, 'unproven');
   const more =
-    open.length === 0
+    unproven === 0
       ? ''
-      : ` The report says why ${open.length === 1 ? 'one check is' : `${open.length} checks are`} unproven.`;
+      : ` The report says why ${unproven === 1 ? 'one check is' : `${unproven} checks are`} unproven.`;
   const first = adviseOnRemarks(checks.filter(({ findings }) => findings));
   return `${first}${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
 }

@@ -2,19 +2,19 @@
 import { describeEstimate, describeShare } from '../../drill/describe-part.ts';
 import { listObjectives } from '../../drill/verdict/verdict.ts';
 import { formatRpa } from '../../drill/writes/data-loss.ts';
+import { rankOf } from '../check-status.ts';
 import type { Report } from '../schema.ts';
 import { adviseOn } from './advice.ts';
 import { refusalsOf } from './drill/restore-view.ts';
 import { formatInteger, formatObjective, formatTime, pluralize } from './format.ts';
-import { FINDING_SIGNS } from './verdict-view.ts';
+import { signOfCheck } from './verdict-view.ts';
 
 /** More would push the advice off the screen of a phone. */
 const SHOWN_LOSSES = 3;
 const SHOWN_CHECKS = 24;
-const ORDER = { fail: 0, unproven: 1, pass: 2 };
 
 export function buildAnswers(report: Report) {
-  const checks = report.checks.toSorted((a, b) => ORDER[a.result] - ORDER[b.result]);
+  const checks = report.checks.toSorted((a, b) => rankOf(a) - rankOf(b));
   return {
     refusals: refusalsOf(report),
     time: describeTime(report),
@@ -22,7 +22,7 @@ export function buildAnswers(report: Report) {
     next: adviseOn(report),
     marks: checks
       .slice(0, SHOWN_CHECKS)
-      .map(({ name, result }) => ({ name, isPassed: result === 'pass', ...FINDING_SIGNS[result] })),
+      .map((check) => ({ name: check.name, isPassed: check.result === 'pass', ...signOfCheck(check) })),
     moreMarks: checks.length > SHOWN_CHECKS && pluralize(checks.length - SHOWN_CHECKS, 'more check'),
   };
 }

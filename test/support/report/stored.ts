@@ -1,5 +1,6 @@
 // A sample journal of a drill that restored a stored backup.
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import type { CheckResult } from '../../../src/model/check.ts';
 import { Recorder } from './recorder.ts';
 
 const check = (name: string, excluded: { what: string; count: number }[] = []) => ({
@@ -103,3 +104,20 @@ export function storedSample(): JournalEvent[] {
   drill.record(34, { event: 'end', at: drill.at(34) });
   return drill.events();
 }
+
+/** The same drill with one more check. */
+export function storedSampleWith(more: Partial<CheckResult>): JournalEvent[] {
+  const events = storedSample();
+  const last = events.findLastIndex(({ event }) => event === 'check');
+  return events.toSpliced(last + 1, 0, { t: 30, event: 'check', check: { ...check('another'), ...more } });
+}
+
+export const NO_WEB_SERVER = {
+  name: 'the application answers',
+  kind: 'application-answers',
+  result: 'unproven',
+  required: false,
+  notChecked: true,
+  compared: 0,
+  detail: 'no service has a port that speaks HTTP',
+} as const;

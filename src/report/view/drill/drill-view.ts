@@ -1,10 +1,11 @@
 // What report.mustache shows of one drill, in addition to the fields of its report.
 import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
+import { isUnresolved, rankOf } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
 import { buildAnswers } from '../answers-view.ts';
 import { capitalize, formatInteger, phaseLabel, pluralize } from '../format.ts';
-import { FINDING_SIGNS, VERDICT_SIGNS } from '../verdict-view.ts';
+import { signOfCheck, VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { buildAvailability } from './availability-view.ts';
 import { buildChanges } from './changes-view.ts';
@@ -83,25 +84,25 @@ const listOpen = ({ coverage, checks }: Report) => [
     .flatMap(({ excluded }) => excluded)
     .map(({ what }) => ({ what, why: 'it says nothing about the backup' })),
   ...checks
-    .filter((check) => isOfKind(check, 'services-run') && check.result === 'unproven')
+    .filter((check) => isOfKind(check, 'services-run') && isUnresolved(check))
     .map(({ detail }) => ({ what: 'services that do not run', why: detail })),
   ...checks
-    .filter((check) => isOfKind(check, 'services-asked') && check.result === 'unproven')
+    .filter((check) => isOfKind(check, 'services-asked') && isUnresolved(check))
     .map(({ detail }) => ({ what: 'services that nothing asked', why: detail })),
   ...checks
     .filter((check) => isOfKind(check, 'has-all') && check.result === 'unproven')
     .map((check) => ({ what: `contents of ${identifyCheck(check).subject}`, why: check.detail })),
 ];
 
-const ORDER = { fail: 0, unproven: 1, pass: 2 };
-
 /** Sorts failures first, then unproven checks; required checks before the others. */
 export const buildChecks = ({ checks }: { readonly checks: readonly CheckResult[] }) =>
   checks
-    .toSorted((a, b) => ORDER[a.result] - ORDER[b.result] || Number(b.required) - Number(a.required))
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || Number(b.required) - Number(a.required))
     .map((check) => ({
       ...check,
-      ...FINDING_SIGNS[check.result],
+      ...signOfCheck(check),
+      // It describes the limits of a pass.
+      doesNotProve: check.notChecked ? '' : check.doesNotProve,
       // Whatever fails counts: only what can't be made may be left open.
       required: check.required || check.result === 'fail',
       differs: check.mismatched > 0,

@@ -1,7 +1,7 @@
 // Objectives and measurements, as figures and as gauges.
 import { formatRpa } from '../../../drill/writes/data-loss.ts';
 import { listObjectives } from '../../../drill/verdict/verdict.ts';
-import { countChecks } from '../../failures.ts';
+import { countStatus, countSuffix, formatPassed } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { formatGap } from './availability-view.ts';
 import { cssPercent, formatInteger, formatObjective, formatTime, NOT_MEASURED } from '../format.ts';
@@ -11,7 +11,7 @@ export function buildFigures(report: Report) {
   const { rtoSeconds: rto, rpoSeconds: rpo } = objectives;
   const { rtaSeconds: rta, rpaSeconds: rpa, lostWrites, acknowledgedWrites } = actual;
   const missed = listObjectives(report).flatMap(({ objective, isMissed }) => (isMissed ? objective : []));
-  const { passed, failed, unproven } = countChecks(checks);
+  const [failed, unproven] = [countStatus(checks, 'fail'), countStatus(checks, 'unproven')];
   return [
     {
       ...figure('Recovery time (RTA)', formatTime(rta), `RTO ${formatObjective(rto, own.rtoSeconds)}`),
@@ -42,7 +42,11 @@ export function buildFigures(report: Report) {
       formatTime(actual.provenSeconds),
       `${stored ? 'empty lab' : 'disaster'} to last check`,
     ),
-    figure('Checks passed', `${passed} of ${checks.length}`, `${failed} failed, ${unproven} unproven`),
+    figure(
+      'Checks passed',
+      formatPassed(checks),
+      `${failed} failed, ${unproven} unproven${countSuffix(checks, 'not checked')}`,
+    ),
   ].filter((one) => one !== false && one !== null);
 }
 

@@ -43,6 +43,7 @@ function buildRow(row: FailureRow, name: string, root: string, scale: number) {
   return {
     ...row,
     ...VERDICT_SIGNS[row.verdict],
+    checks: { ...row.checks, unproven: row.checks.unproven - (row.checks.notChecked ?? 0) },
     words: [...row.tags, ...row.methods].join(' '),
     name: capitalize(name),
     title: name !== row.title && row.title,

@@ -1,0 +1,57 @@
+// How every output names and counts check results. "Not checked" is stored as `unproven` with `notChecked`, and shown separately.
+import type { CheckResult } from '../model/check.ts';
+import { groupBy } from '../support/backports/backports.ts';
+
+export type CheckStatus = CheckResult['result'] | 'not checked';
+
+export const statusOf = ({ result, notChecked }: CheckResult): CheckStatus =>
+  notChecked ? 'not checked' : result;
+
+/**
+ * Whether a check did not apply and needs no attention. A required check makes the drill inconclusive, and a check with findings saw
+ * a problem that it could not attribute to the backup, such as a service that also fails on empty volumes.
+ */
+export const isNotApplicable = ({ notChecked, required, findings = [] }: CheckResult): boolean =>
+  notChecked === true && !required && findings.length === 0;
+
+/** Whether a check is unproven in a way that the reader should look into. */
+export const isUnresolved = (check: CheckResult): boolean =>
+  check.result === 'unproven' && !isNotApplicable(check);
+
+const RANKS = { fail: 0, unproven: 1, pass: 2 };
+
+/** Sort key: failures first, and checks that did not apply last. */
+export const rankOf = (check: CheckResult): number => (isNotApplicable(check) ? 3 : RANKS[check.result]);
+
+export const countStatus = (checks: readonly CheckResult[], status: CheckStatus): number =>
+  checks.filter((check) => statusOf(check) === status).length;
+
+/** Returns e.g. `12 of 13`. Checks that had nothing to compare are in neither number. */
+export const formatPassed = (checks: readonly CheckResult[]): string =>
+  `${countStatus(checks, 'pass')} of ${checks.length - countStatus(checks, 'not checked')}`;
+
+/** Returns e.g. `, 2 not checked`, or an empty string if there are none. */
+export function countSuffix(checks: readonly CheckResult[], status: CheckStatus): string {
+  const number = countStatus(checks, status);
+  return number === 0 ? '' : `, ${number} ${status}`;
+}
+
+export interface NotChecked {
+  readonly check: string;
+  readonly reason: string;
+}
+
+export const listNotChecked = (checks: readonly CheckResult[]): NotChecked[] =>
+  checks.filter(({ notChecked }) => notChecked).map(({ name, detail }) => ({ check: name, reason: detail }));
+
+/** Returns one line per check and reason, with the drills that share it: `rows find their files: no uploads (shop, wiki)`. */
+export function describeNotChecked(
+  drills: readonly { readonly name: string; readonly notChecked?: readonly NotChecked[] | undefined }[],
+): string[] {
+  const all = drills.flatMap(({ name, notChecked = [] }) =>
+    notChecked.map(({ check, reason }) => ({ name, text: `${check}: ${reason}` })),
+  );
+  return [...groupBy(all, ({ text }) => text)].map(
+    ([text, own]) => `${text} (${own.map(({ name }) => name).join(', ')})`,
+  );
+}
