@@ -1,5 +1,6 @@
 // Exports a run as CycloneDX declarations: a claim per control, the drills as evidence for or against it, and the people who signed.
 // The format: https://cyclonedx.org/docs/1.7/json/#declarations
+import { countStatus } from '../../report/check-status.ts';
 import type { Report } from '../../report/schema.ts';
 import { canonicalJson } from '../format/json.ts';
 import { type RunView, uuidOf } from './view.ts';
@@ -8,13 +9,13 @@ const CAN_FAIL = 'the checks of the drills fail if something is broken';
 
 /** Returns the document as canonical JSON. */
 export function exportCycloneDx(view: RunView): string {
-  const { predicate, digest, run, controls, checks, attestations, outcome, isSatisfied } = view;
+  const { predicate, digest, run, controls, tried, attestations, outcome, isSatisfied } = view;
   const { identity } = predicate;
   const system = identity.system ?? 'Docker Swarm';
   const owner = { name: identity.owner ?? 'not stated' };
   const shown = isSatisfied ? 'restores as required' : 'was not shown to restore as required';
   const drills = run.drills.map((report) => evidenceOfDrill(report, view));
-  const faults = evidenceOfChecks(checks);
+  const faults = evidenceOfChecks(view);
   const signatories = attestations.filter(({ role }) => role === 'reviewer' || role === 'approver');
   return `${canonicalJson({
     $schema: 'http://cyclonedx.org/schema/bom-1.7.schema.json',
@@ -53,7 +54,7 @@ export function exportCycloneDx(view: RunView): string {
       attestations: [attestationOf(view)],
       claims: [
         ...controls.map(({ id }) => claimOf(id, shown, outcome, drills)),
-        claimOf('the checks can fail', CAN_FAIL, checks.summary, faults),
+        claimOf('the checks can fail', CAN_FAIL, tried.summary, faults),
       ],
       evidence: [...drills, ...faults].map(({ item }) => item),
       targets: { components: [{ type: 'platform', name: system, 'bom-ref': 'target' }] },
@@ -78,9 +79,10 @@ export function exportCycloneDx(view: RunView): string {
 }
 
 /** Conformance is 1 or 0: a drill that was inconclusive shows nothing. Confidence is the share of checks that were proven. */
-function attestationOf({ run, outcome, isSatisfied, controls }: RunView) {
+function attestationOf({ run, outcome, isSatisfied, controls, notChecked }: RunView) {
   const checks = run.drills.flatMap((report) => report.checks);
   const proven = checks.filter(({ result }) => result !== 'unproven').length;
+  const unproven = countStatus(checks, 'unproven');
   return {
     summary: outcome,
     assessor: 'assessor',
@@ -92,7 +94,8 @@ function attestationOf({ run, outcome, isSatisfied, controls }: RunView) {
         score: checks.length === 0 ? 0 : proven / checks.length,
         rationale:
           `${proven} of ${checks.length} checks compared something` +
-          (proven < checks.length ? '; the others are unproven on the machine that ran the drills' : ''),
+          notChecked.map((line) => `; not checked: ${line}`).join('') +
+          (unproven > 0 ? '; the others are unproven on the machine that ran the drills' : ''),
       },
     })),
   };
@@ -119,20 +122,16 @@ function claimOf(name: string, predicate: string, reasoning: string, all: readon
   };
 }
 
-/** A check that was tried with no fault is evidence against the checks. */
-function evidenceOfChecks({ tried, open }: RunView['checks']): Evidence[] {
-  const found = tried.map(({ check, caught, at }, index) => ({
-    isGood: caught.length > 0,
-    item: {
-      'bom-ref': `evidence check ${index + 1} ${check}`,
-      propertyName: check,
-      description: caught.map((fault) => `found: ${fault}`).join('; '),
-      created: at,
-    },
+/** Only the drills' own negative tests support the claim. Checks without one are counter-evidence. */
+function evidenceOfChecks({ tried: { tests }, run }: RunView): Evidence[] {
+  const found = tests.map(({ check, detected, text }, index) => ({
+    isGood: detected,
+    item: { 'bom-ref': `evidence check ${index + 1} ${check}`, propertyName: check, description: text },
   }));
-  if (open.length === 0) return found;
+  if (run.drills.flatMap(({ checks }) => checks).length === tests.length) return found;
   const name = 'checks without a fault';
-  const item = { 'bom-ref': `evidence ${name}`, propertyName: name, description: open.join('; ') };
+  const description = `this run recorded no negative test of its ${tests.length > 0 ? 'other ' : ''}checks`;
+  const item = { 'bom-ref': `evidence ${name}`, propertyName: name, description };
   return [...found, { isGood: false, item }];
 }
 

@@ -1,9 +1,9 @@
 // Exports a run as OSCAL assessment results: one observation per drill, one finding per control.
 // The model: https://pages.nist.gov/OSCAL-Reference/models/v1.2.1/assessment-results/json-reference/
+import { listNotChecked } from '../../report/check-status.ts';
 import { countChecks } from '../../report/failures.ts';
 import type { Report } from '../../report/schema.ts';
 import type { Attestation } from '../format/attestation.ts';
-import { BUNDLE_FILE, STATEMENT_FILE } from '../format/files.ts';
 import { canonicalJson } from '../format/json.ts';
 import { type RunView, toToken, uuidOf } from './view.ts';
 
@@ -19,7 +19,7 @@ const ROLES: Readonly<Record<Attestation['role'], string>> = {
 export function exportOscal(view: RunView): string {
   const { run, digest, name, attestations, keyId, controls } = view;
   const id = (part: string): string => uuidOf(digest, part);
-  const observations = [...run.drills.map((report) => describeDrill(report, name)), ...describeChecks(view)];
+  const observations = [...run.drills.map((report) => describeDrill(report, name)), describeTried(view)];
   const exceptions = attestations.filter(({ role }) => role === 'exception');
   return `${canonicalJson({
     'assessment-results': {
@@ -139,22 +139,26 @@ const describeAttestation = ({ role, person, at, comment, file }: Attestation) =
 
 function describeDrill(report: Report, run: string) {
   const { actual, objectives, checks, name } = report;
-  const { passed, failed, unproven } = countChecks(checks);
+  const { passed, failed, unproven, notChecked = null } = countChecks(checks);
   return {
     subject: name,
     title: text(report.title),
     description: text(report.reason),
-    props: toProps({
-      verdict: report.verdict,
-      'rta-seconds': actual.rtaSeconds,
-      'rto-seconds': objectives.rtoSeconds,
-      'rpa-seconds': actual.rpaSeconds,
-      'rpo-seconds': objectives.rpoSeconds,
-      'lost-writes': actual.lostWrites,
-      'checks-passed': passed,
-      'checks-failed': failed,
-      'checks-unproven': unproven,
-    }),
+    props: [
+      ...toProps({
+        verdict: report.verdict,
+        'rta-seconds': actual.rtaSeconds,
+        'rto-seconds': objectives.rtoSeconds,
+        'rpa-seconds': actual.rpaSeconds,
+        'rpo-seconds': objectives.rpoSeconds,
+        'lost-writes': actual.lostWrites,
+        'checks-passed': passed,
+        'checks-failed': failed,
+        'checks-unproven': unproven,
+        'checks-not-checked': notChecked,
+      }),
+      ...listNotChecked(checks).map(({ check, reason }) => property('not-checked', `${check}: ${reason}`)),
+    ],
     types: ['finding'],
     'relevant-evidence': [
       { href: `${run}/${name}/report.json`, description: 'Measurements, checks and differences.' },
@@ -164,32 +168,18 @@ function describeDrill(report: Report, run: string) {
   };
 }
 
-/** What the checks were tried with before the run, as an observation of the past; none if that is not recorded. */
-function describeChecks({ checks, name, keyId }: RunView) {
-  const last = checks.tried
-    .map(({ at }) => at)
-    .sort()
-    .at(-1);
-  if (last === undefined) return [];
-  return [
-    {
-      subject: 'of the checks',
-      title: 'Whether the checks can fail',
-      description: text(checks.summary),
-      props: checks.tried.flatMap(({ check, caught }) =>
-        caught.map((fault) => property('fault-found', `${check}: ${fault}`)),
-      ),
-      types: ['historic'],
-      'relevant-evidence': [
-        {
-          href: `${name}/${keyId === null ? STATEMENT_FILE : BUNDLE_FILE}`,
-          description: 'The faults with the definitions of the checks that were tried.',
-        },
-      ],
-      collected: last,
-    },
-  ];
-}
+const describeTried = ({ tried: { summary, tests }, name, run }: RunView) => ({
+  subject: 'of the checks',
+  title: 'Whether the checks can fail',
+  description: summary,
+  props: [
+    ...toProps({ 'negative-tests-in-this-run': tests.filter(({ inThisRun }) => inThisRun).length }),
+    ...tests.map((test) => property('negative-test', test.text)),
+  ],
+  types: ['historic'],
+  'relevant-evidence': [{ href: `${name}/run.json`, description: 'The checks and steps of each drill.' }],
+  collected: run.endedAt,
+});
 
 /** An exception that a person signed: who owns what is open, and until when. */
 const describeRisk = ({ finding, cause, owner, dueDate, ticket, suppressedUntil }: Attestation) => ({

@@ -6,6 +6,7 @@ import { resultsByDrill, type RunState } from '../../history/past-run.ts';
 import { summarize } from '../../history/percentile.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
+import { statusOf } from '../../report/check-status.ts';
 import { formatLongDate, formatObjective, formatTime, pluralize } from '../../report/view/format.ts';
 import { VERDICT_SIGNS } from '../../report/view/verdict-view.ts';
 import { count } from '../../support/count.ts';
@@ -88,7 +89,7 @@ function listUnproven(runs: readonly PeriodRun[]) {
   return [...new Map(reports.map(({ name, checks }) => [name, checks]))].flatMap(([drill, checks]) =>
     checks
       .filter(({ result }) => result === 'unproven')
-      .map(({ name, detail }) => ({ drill, check: name, why: detail })),
+      .map((check) => ({ drill, check: check.name, status: statusOf(check), why: check.detail })),
   );
 }
 

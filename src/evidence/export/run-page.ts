@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeProgress } from '../../drill/describe-part.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
-import { countChecks, WORST_FIRST } from '../../report/failures.ts';
+import { isOfKind } from '../../model/released-words.ts';
+import { countSuffix, formatPassed } from '../../report/check-status.ts';
+import { WORST_FIRST } from '../../report/failures.ts';
 import { renderPage } from '../../report/html.ts';
 import type { Report } from '../../report/schema.ts';
 import {
@@ -25,7 +27,9 @@ import type { RunView } from './view.ts';
 const RESULTS = 30;
 const BACKUPS = 24;
 const FINDINGS = 12;
-const TRIED = 20;
+const MEASURED = 16;
+const TRIED = 4;
+const NOT_CHECKED = 6;
 const LIMITS = 6;
 const LONGEST_TEXT = 220;
 
@@ -36,13 +40,14 @@ export const renderTemplate = (name: string, view: object): string =>
 export const renderRunPage = (view: RunView): string => renderTemplate('run.mustache', buildPage(view));
 
 function buildPage(view: RunView) {
-  const { predicate, name, run, attestations } = view;
+  const { predicate, name, run, attestations, tried, notChecked } = view;
   const { identity, results, plan, scope, backup, exceptions } = predicate;
   const sorted = run.drills.toSorted(
     (a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict),
   );
   const order = sorted.map((drill) => drill.name);
   const findings = exceptions.toSorted((a, b) => order.indexOf(a.drill) - order.indexOf(b.drill));
+  const measured = listMeasured(sorted);
   return {
     ...view,
     verdict: VERDICT_SIGNS[run.verdict],
@@ -70,7 +75,12 @@ function buildPage(view: RunView) {
         checks: describeChecks(checks),
       })),
     moreResults: sayMore(sorted.length - RESULTS, 'drill'),
-    ...describeFaults(view),
+    measured: measured.slice(0, MEASURED),
+    moreMeasured: sayMore(measured.length - MEASURED, 'check'),
+    negativeTests: tried.tests.slice(0, TRIED).map((test) => ({ ...test, detail: shorten(test.detail) })),
+    moreTried: sayMore(tried.tests.length - TRIED, 'negative test'),
+    notChecked: notChecked.slice(0, NOT_CHECKED).map(shorten),
+    moreNotChecked: sayMore(notChecked.length - NOT_CHECKED, 'check'),
     findings: findings.slice(0, FINDINGS).map(({ drill, finding }) => ({
       drill,
       finding: shorten(finding),
@@ -141,26 +151,26 @@ function listPeople({ predicate, attestations, keyId }: RunView) {
   ];
 }
 
-/** Returns e.g. `12 of 13, 1 unproven`. */
-function describeChecks(checks: Report['checks']): string {
-  const { passed, unproven } = countChecks(checks);
-  return `${passed} of ${checks.length}${unproven > 0 ? `, ${unproven} unproven` : ''}`;
-}
+/** Returns e.g. `12 of 13, 1 unproven, 2 not checked`. */
+const describeChecks = (checks: Report['checks']): string =>
+  formatPassed(checks) + countSuffix(checks, 'unproven') + countSuffix(checks, 'not checked');
 
-/** What shows that the checks can fail. */
-function describeFaults({ checks }: RunView) {
-  const { summary, tried, open } = checks;
-  return {
-    triedChecks: `${summary}, before this run.`,
-    tried: tried.slice(0, TRIED).map(({ check, caught, at }) => ({
-      check,
-      faults: caught.join('; '),
-      at: at.slice(0, 10),
-    })),
-    moreTried: sayMore(tried.length - TRIED, 'check'),
-    untried: open.length > 0 ? `${capitalize(open.join('; '))}.` : null,
-  };
-}
+/** The numbers behind the passed checks. The list is truncated, so expectations and checks of restored objects come first. */
+const listMeasured = (drills: readonly Report[]) =>
+  drills
+    .flatMap(({ name: drill, checks, coverage }) =>
+      checks
+        .filter(({ result }) => result === 'pass')
+        .map((check) => ({
+          drill,
+          check: shorten(check.name),
+          detail: shorten(check.detail),
+          isMain:
+            isOfKind(check, 'expectation') ||
+            coverage.some(({ checkedBy }) => checkedBy.includes(check.name)),
+        })),
+    )
+    .toSorted((a, b) => Number(b.isMain) - Number(a.isMain));
 
 export function describeScope({ objects }: Scope): string {
   const kinds = new Set(objects.map(({ object }) => object));

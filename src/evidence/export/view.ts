@@ -1,11 +1,13 @@
 // One run as every export shows it: what was signed, and what that means for the controls that evidence.yml names.
 import { createHash } from 'node:crypto';
+import { describeNotChecked, listNotChecked } from '../../report/check-status.ts';
 import { count } from '../../support/count.ts';
-import { type EvidencePredicate, wasMadeFor } from '../format/predicate.ts';
+import type { EvidencePredicate } from '../format/predicate.ts';
 import { factsOf } from '../format/run.ts';
 import { readUnchangedRun } from '../sealed-run.ts';
 import { describeCircumstances } from '../verify/red-runs.ts';
 import { readReports } from '../verify/reports.ts';
+import { buildTried } from './tried.ts';
 
 export type RunView = Awaited<ReturnType<typeof readRunView>>;
 
@@ -35,7 +37,10 @@ export async function readRunView(directory: string, circumstances?: readonly st
         ? `${count(run.drills.length, 'drill')} recovered`
         : others.map(({ name, verdict, reason }) => `${name}: ${verdict}: ${reason}`).join('; '),
     controls: listControls(predicate),
-    checks: listTriedChecks(predicate.results),
+    tried: buildTried(run),
+    notChecked: describeNotChecked(
+      run.drills.map(({ name, checks }) => ({ name, notChecked: listNotChecked(checks) })),
+    ),
   };
 }
 
@@ -68,34 +73,6 @@ export function toToken(text: string): string {
     .replaceAll(/[^\p{L}\p{N}.]+/gu, '-')
     .replaceAll(/^-|-$/g, '');
   return /^\p{L}/u.test(token) ? token : `_${token}`;
-}
-
-/** Returns what the checks of the run were tried with: a pass only says something if the check can fail. */
-function listTriedChecks({ drills, faults }: EvidencePredicate['results']) {
-  const made = drills.flatMap(({ checks }) => checks);
-  const checks = [...new Map(made.map((check) => [`${check.name} ${check.definition}`, check])).values()];
-  const inState = (state: (typeof made)[number]['faults']) =>
-    checks.filter((check) => check.faults === state);
-  const tried = inState('recorded').map((check) => {
-    const { name, definition, caught } = check;
-    const own = faults.filter((fault) => wasMadeFor(fault, check) && fault.definition === definition);
-    const times = own.map(({ at }) => at).sort();
-    return { check: name, caught: caught ?? [], at: times.at(-1) ?? '' };
-  });
-  /** Only an earlier definition of these checks was tried. */
-  const outdated = [...new Set(inState('outdated').map(({ name }) => name))];
-  const untried = [...new Set(inState('none').map(({ name }) => name))];
-  const good = tried.filter(({ caught }) => caught.length > 0).length;
-  const all = count(tried.length + outdated.length + untried.length, 'check');
-  const summary =
-    tried.length === 0
-      ? 'no check was tried with something that was broken on purpose'
-      : `${good} of ${all} found what was broken on purpose to try them`;
-  const open = [
-    ...(outdated.length > 0 ? [`only an earlier version was tried: ${outdated.join(', ')}`] : []),
-    ...(untried.length > 0 ? [`nothing recorded: ${untried.join(', ')}`] : []),
-  ];
-  return { summary, tried, open };
 }
 
 // Identifiers follow from what they identify (UUID version 5, RFC 9562): the same run is exported to the same bytes.

@@ -3,16 +3,15 @@ import { z } from 'zod';
 import { hex64 } from '../../model/fact.ts';
 import { VERDICTS } from '../../drill/verdict/verdict.ts';
 import { PartFact } from '../../model/part.ts';
-import type { StoredCheck } from '../../model/released-words.ts';
 import { Report } from '../../report/schema.ts';
 import { EvidenceFacts } from './facts.ts';
 import { PlanRecord, Trigger } from './plan.ts';
 import { type PredicateType, Subject } from './statement.ts';
 
-/** A fault that was made on purpose to try a check. */
+/** A fault that swarm-drill's own test suite injected into sample data to try a built-in check. */
 export const Fault = z.object({
   check: z.string(),
-  kind: z.string().optional().describe('of the check; the fault then counts for each check of this kind'),
+  kind: z.string().optional().describe('of the built-in check'),
   definition: hex64.describe('of the check when it was tried'),
   fault: z.string().describe('what was broken on purpose'),
   caught: z
@@ -25,6 +24,16 @@ export type Fault = z.infer<typeof Fault>;
 
 /** Whether there are controls of this definition of a check, only of an earlier one, or none. */
 export const FAULT_STATES = ['recorded', 'outdated', 'none'] as const;
+
+/** A drill's own attempt to make its checks fail. */
+const NegativeTest = z.object({
+  check: z.string(),
+  tried: z.string(),
+  inThisRun: z.boolean().describe('false if the result was read from the proof.json of an earlier run'),
+  detected: z.boolean().describe('whether the missing or different data was noticed'),
+  detail: z.string(),
+});
+export type NegativeTest = z.infer<typeof NegativeTest>;
 
 const count = z.int().min(0);
 const seconds = z.number().min(0).nullable().describe('seconds; null if not measured or not set');
@@ -74,7 +83,7 @@ const Scope = z.object({
 });
 
 const Backup = Report.shape.artifacts.element
-  .pick({ method: true, sha256: true, bytes: true, createdAt: true, encrypted: true })
+  .pick({ method: true, recoveryPoint: true, sha256: true, bytes: true, createdAt: true, encrypted: true })
   .extend({
     ...inDrill,
     artifact: z.string(),
@@ -92,6 +101,7 @@ const Check = Report.shape.checks.element
     subject: true,
     result: true,
     required: true,
+    notChecked: true,
     compared: true,
     mismatched: true,
     doesNotProve: true,
@@ -99,7 +109,9 @@ const Check = Report.shape.checks.element
   .extend({
     /** Of its observing function, and of the rule of its kind or else of its name and what it covers and leaves open; null: not recorded. */
     definition: hex64.nullable(),
-    /** Faults made on purpose that this definition of the check found; null: none is recorded. */
+    /** Why it had nothing to compare; only with `notChecked`. */
+    reason: z.string().optional(),
+    /** Faults that this definition of a built-in check found in swarm-drill's test suite; null: none is recorded. */
     caught: z.array(z.string()).nullable(),
     /** `outdated`: only an earlier definition of the check was tried; older programs state nothing. */
     faults: z.enum(FAULT_STATES).optional(),
@@ -122,6 +134,7 @@ const Result = Report.pick({
   acknowledgedWrites: count,
   lostWrites: count.nullable(),
   checks: z.array(Check),
+  negativeTests: z.array(NegativeTest).optional(),
   parts: z.array(PartFact).optional().describe('of a backup that comes back in parts'),
 });
 
@@ -167,8 +180,9 @@ export const EvidencePredicate = z.object({
     endedAt: utc,
     clock: z.string().describe('where times and durations come from'),
     drills: z.array(Result),
-    /** Faults made on purpose that the checks of the run were tried with before it. */
+    /** Faults with which swarm-drill's test suite tried the built-in checks that the run used. */
     faults: z.array(Fault),
+    faultsSource: z.string().optional().describe('who tried `faults` and the `caught` of each check'),
   }),
   /** What failed or stayed open: each needs an exception with cause and owner, or a later run that closes it. */
   exceptions: z.array(z.object({ ...inDrill, finding: z.string() })),
@@ -211,7 +225,3 @@ export const TEST_RESULT: PredicateType<TestResult> = {
   uri: 'https://in-toto.io/attestation/test-result/v0.1',
   schema: TestResult,
 };
-
-/** Whether the fault was made to try such a check, of any definition. */
-export const wasMadeFor = (fault: Fault, { name, kind }: Pick<StoredCheck, 'name' | 'kind'>): boolean =>
-  kind === undefined ? fault.kind === undefined && fault.check === name : fault.kind === kind;

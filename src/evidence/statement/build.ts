@@ -9,13 +9,14 @@ import { describeProgram } from '../../support/version.ts';
 import { PLAN_TOKEN_FILE } from '../format/files.ts';
 import { canonicalJson } from '../format/json.ts';
 import { readPlan } from '../format/plan.ts';
-import { EvidencePredicate, wasMadeFor } from '../format/predicate.ts';
+import { EvidencePredicate } from '../format/predicate.ts';
 import { plansOf, type StoredRun } from '../format/run.ts';
 import { readHistory } from '../../history/history.ts';
 import { readLedgerText } from '../../history/ledger.ts';
 import { NO_OUTSIDE_TIME } from '../time-stamp.ts';
 import { findAborted, measureCadence } from './cadence.ts';
-import { readFaults } from './faults.ts';
+import { readFaults, wasMadeFor } from './faults.ts';
+import { SELF_TESTS } from './negative-tests.ts';
 import { buildResult, buildScope, CLOCK, listBackups, listFindings } from './results.ts';
 
 /** A run whose reports are written: nothing changes them from now on. */
@@ -84,6 +85,7 @@ export async function buildPredicate(request: SealRequest): Promise<EvidencePred
       clock: CLOCK,
       drills: run.drills.map((report) => buildResult(report, faults)),
       faults: faults.filter((fault) => checks.some((check) => wasMadeFor(fault, check))),
+      faultsSource: SELF_TESTS,
     },
     exceptions: listFindings(run),
     context: {

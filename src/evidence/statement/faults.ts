@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { CheckResult } from '../../model/check.ts';
-import { Fault, type FAULT_STATES, wasMadeFor } from '../format/predicate.ts';
+import { Fault, type FAULT_STATES } from '../format/predicate.ts';
 
 const FaultRecord = z.object({
   schema: z.literal('swarm-drill/faults@1'),
@@ -23,9 +23,20 @@ export async function readFaults(file = FAULTS_FILE): Promise<readonly Fault[]> 
   }
 }
 
+type Identity = Pick<CheckResult, 'name' | 'kind' | 'definition'>;
+
+/**
+ * Whether the fault tried this built-in check. It never tried what a user wrote: all expectations share one kind, whatever they ask, and
+ * a user's check may have the name of a built-in one.
+ */
+export const wasMadeFor = (fault: Fault, { name, kind, definition }: Identity): boolean =>
+  kind === undefined
+    ? fault.check === name && fault.definition === definition
+    : kind !== 'expectation' && fault.kind === kind;
+
 /** Returns which faults a check has found. Those of another definition do not count: it may have lost what found them. */
 export function findCaught(
-  check: Pick<CheckResult, 'name' | 'kind' | 'definition'>,
+  check: Identity,
   faults: readonly Fault[],
 ): { readonly caught: string[] | null; readonly faults: (typeof FAULT_STATES)[number] } {
   const { definition } = check;

@@ -6,6 +6,7 @@ import type { Fault, TestResult } from '../format/predicate.ts';
 import type { Subject } from '../format/statement.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { findCaught } from './faults.ts';
+import { listNegativeTests } from './negative-tests.ts';
 
 export const CLOCK =
   'durations: the monotonic clock of the process that ran the drill; dates: the clock of its machine, in UTC';
@@ -24,8 +25,10 @@ export const buildResult = (report: Report, faults: readonly Fault[]) => ({
   checks: report.checks.map((check) => ({
     ...check,
     definition: check.definition ?? null,
+    ...(check.notChecked && { reason: check.detail }),
     ...findCaught(check, faults),
   })),
+  negativeTests: listNegativeTests(report),
 });
 
 export const listBackups = ({ drills }: Run) =>

@@ -37,11 +37,21 @@ const fault = (more: Partial<Fault> = {}): Fault => ({
 test('counts only faults that the present definition of a check found', () => {
   const check = { name: 'rows match', definition: sha256('present') };
   expect(findCaught(check, [fault()])).toEqual({ caught: ['a row is changed'], faults: 'recorded' });
-  expect(findCaught({ ...check, definition: sha256('later') }, [fault()])).toEqual({
+  const kind = 'rows-match';
+  expect(findCaught({ ...check, kind, definition: sha256('later') }, [fault({ kind })])).toEqual({
     caught: null,
     faults: 'outdated',
   });
   expect(findCaught({ ...check, name: 'files match' }, [fault()])).toEqual({ caught: null, faults: 'none' });
+});
+
+test('credits no fault to an expectation, or to a user’s check with the name of a built-in one', () => {
+  const none = { caught: null, faults: 'none' };
+  const kind = 'expectation';
+  expect(findCaught({ name: ':8080/1.png', kind, definition: sha256('present') }, [fault({ kind })])).toEqual(
+    none,
+  );
+  expect(findCaught({ name: 'rows match', definition: sha256('own') }, [fault()])).toEqual(none);
 });
 
 test('repeats in the statement of a run what its checks found', async () => {
@@ -99,7 +109,7 @@ test('the record is of the present checks, except for some that were changed sin
   const known = faults.filter(({ check }) => definitions.has(check));
   const outdated = known.filter(({ check, definition }) => definitions.get(check) !== definition);
   expect(known.length).toBeGreaterThan(0);
-  // A run needs minutes and a lab, so one changed check does not demand it. Evidence names each check whose record is outdated.
+  // A run needs minutes and a lab, so one changed check does not demand it. Evidence credits it with no fault.
   expect(
     outdated.length,
     `run \`npm run controls\`: these checks were changed since: ${outdated.map(({ check }) => check).join(', ')}`,

@@ -155,10 +155,8 @@ function checkClaims(
 }
 
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
-const nameResult = ({ name, result }: { readonly name: string; readonly result: string }) => ({
-  name,
-  result,
-});
+type Claim = Pick<Report['checks'][number], 'name' | 'result' | 'notChecked'>;
+const nameResult = ({ name, result, notChecked }: Claim): Claim => ({ name, result, notChecked });
 
 /** The drills that ran are those of the plan, with the criteria that it fixed. */
 function checkPlan(run: StoredRun, drills: readonly RenderedDrill[], findings: Findings): void {

@@ -166,25 +166,14 @@ test('speaks of unproven checks only if there are some', async () => {
   expect(rationaleOf(withResult('unproven'))).toContain('; the others are unproven');
 });
 
-test('exports what the checks found when something was broken on purpose, and which were not tried', async () => {
+test('does not count the self-tests of swarm-drill as evidence that the checks of a run can fail', async () => {
   const evidence = await readSample(SAMPLES['with a check that was tried'] ?? {});
-  const { declarations } = JSON.parse(exportCycloneDx(evidence)) as {
-    declarations: { claims: object[]; evidence: { propertyName: string; description: string }[] };
-  };
+  const { declarations } = JSON.parse(exportCycloneDx(evidence)) as { declarations: { claims: object[] } };
   expect(declarations.claims.at(-1)).toMatchObject({
     predicate: 'the checks of the drills fail if something is broken',
-    evidence: ['evidence check 1 rows match'],
     counterEvidence: ['evidence checks without a fault'],
   });
-  expect(declarations.evidence.slice(-2)).toMatchObject([
-    { propertyName: 'rows match', description: 'found: one note of one receipt is changed' },
-    { description: expect.stringContaining('nothing recorded: managers reachable') as string },
-  ]);
-  const { 'assessment-results': results } = AssessmentResults.parse(JSON.parse(exportOscal(evidence)));
-  expect(results.results[0]?.observations.at(-1)).toMatchObject({
-    types: ['historic'],
-    props: [{ name: 'fault-found', value: 'rows match: one note of one receipt is changed' }],
-  });
+  expect(declarations.claims.at(-1)).not.toHaveProperty('evidence');
 });
 
 test('derives identifiers as RFC 9562 does', () => {

@@ -1,0 +1,106 @@
+// Evidence says what was tried and by whom, and what was not checked.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { mustDiffer } from '../../../../src/check/must-differ.ts';
+import type { JournalEvent } from '../../../../src/drill/events.ts';
+import { runCheck } from '../../../../src/drill/run-check.ts';
+import { exportCycloneDx } from '../../../../src/evidence/export/cyclonedx.ts';
+import { exportOscal } from '../../../../src/evidence/export/oscal.ts';
+import { renderRunPage } from '../../../../src/evidence/export/run-page.ts';
+import { readRunView, type RunView } from '../../../../src/evidence/export/view.ts';
+import { EMPTY_VOLUMES_STEP, SELF_TESTS } from '../../../../src/evidence/statement/negative-tests.ts';
+import type { Check } from '../../../../src/model/check.ts';
+import { AssessmentResults } from '../../../support/evidence/oscal-model.ts';
+import { SampleReports } from '../../../support/evidence/signed-run.ts';
+import { pin, problemsOf } from '../../../support/evidence/verified.ts';
+import { ROOT } from '../../../support/program.ts';
+import { openReleasedProject } from '../../../support/released.ts';
+import { NO_WEB_SERVER, storedSample, storedSampleWith } from '../../../support/report/stored.ts';
+
+async function viewOf(events: JournalEvent[]): Promise<RunView> {
+  await using reports = await SampleReports.create();
+  return await readRunView((await reports.addRun({ drills: [events] })).directory);
+}
+
+const exportsOf = (view: RunView): string[] => [
+  renderRunPage(view),
+  exportOscal(view),
+  exportCycloneDx(view),
+];
+
+test('does not repeat the faults that a released statement credits to its checks', async () => {
+  await using project = await openReleasedProject('ad511642');
+  const view = await readRunView(project.path('reports/2026-12-29T20-14-12Z'));
+  const { faults } = view.predicate.results;
+  expect(faults.map(({ kind }) => kind)).toContain('expectation');
+  for (const text of exportsOf(view)) {
+    expect(text.split(SELF_TESTS)).toHaveLength(2);
+    for (const { fault } of faults) expect(text).not.toContain(fault);
+  }
+});
+
+test.for([
+  [true, 'This run recorded 1 negative test'],
+  [false, 'an earlier run (from'],
+] as const)('says whether this run asked the empty volumes: %s', async ([inThisRun, expected]) => {
+  const view = await viewOf(
+    storedSample().map((event) =>
+      inThisRun && event.event === 'step' ? { ...event, name: EMPTY_VOLUMES_STEP } : event,
+    ),
+  );
+  expect(view.predicate.results.drills[0]?.negativeTests).toMatchObject([{ inThisRun, detected: true }]);
+  for (const text of exportsOf(view)) {
+    expect(text).toContain(expected);
+    expect(text).toContain('holds without any data');
+  }
+  AssessmentResults.parse(JSON.parse(exportOscal(view)));
+});
+
+test('looks for the step that the drill records', () => {
+  const source = readFileSync(join(ROOT, 'src/own-backup/checks/without-data.ts'), 'utf8');
+  expect(source).toContain(`step('${EMPTY_VOLUMES_STEP}'`);
+});
+
+test.for([
+  [{ compared: 1, differences: ['a file is missing'] }, [{ detected: true, inThisRun: true }]],
+  [{ compared: 1, differences: [] }, [{ detected: false }]],
+  [{ compared: 0, differences: [] }, []],
+] as const)('lists a check that must differ and observes %j', async ([observed, expected]) => {
+  const files: Check = {
+    name: 'files',
+    required: true,
+    covers: [],
+    doesNotProve: '',
+    observe: async () => observed,
+  };
+  const result = await runCheck(mustDiffer([files], ['files'])[0] as Check);
+  expect((await viewOf(storedSampleWith(result))).tried.tests.slice(1)).toMatchObject(expected);
+});
+
+test('names the snapshot and the measured numbers on the page', async () => {
+  const view = await viewOf(
+    storedSampleWith({ detail: '2 tables with 1034 rows' }).map((event) =>
+      event.event === 'artifact'
+        ? { ...event, artifact: { ...event.artifact, recoveryPoint: 'snapshot 1a2b3c4d' } }
+        : event,
+    ),
+  );
+  expect(renderRunPage(view)).toMatch(/2 tables with 1034 rows[^]*snapshot 1a2b3c4d/);
+});
+
+test('lists a check that no longer applies as not checked, without a finding', async () => {
+  await using reports = await SampleReports.create();
+  const { name, kind, detail } = NO_WEB_SERVER;
+  await reports.addRun({ drills: [storedSampleWith({ name, kind })], startedAt: '2026-11-23T02:15:07.120Z' });
+  const { directory } = await reports.addRun({
+    drills: [storedSampleWith(NO_WEB_SERVER)],
+    startedAt: '2026-11-24T02:15:07.120Z',
+  });
+  expect(await problemsOf(reports.path, await pin(reports))).toEqual([]);
+  const view = await readRunView(directory);
+  expect(view).toMatchObject({ isSatisfied: true, circumstances: [], predicate: { exceptions: [] } });
+  expect(view.predicate.results.drills[0]?.checks.at(-1)).toMatchObject({ notChecked: true, reason: detail });
+  for (const text of exportsOf(view)) expect(text).toContain(`${name}: ${detail}`);
+  expect(renderRunPage(view)).toContain('2 of 2, 1 not checked');
+});
