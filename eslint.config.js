@@ -132,7 +132,14 @@ const LAYERS = {
   vitest: { at: 'src/vitest', may: ['support', 'model', 'drill', 'report'] },
   realRestore: {
     at: 'src/real-restore',
-    may: [...BELOW_OWN_BACKUP, ...OWN_BACKUP_ROOMS, 'ownBackup', 'report', 'history'],
+    // Its planner reads the rooms up to `deploy`. It reaches the later ones only through `own-backup/shared-restore.ts`.
+    may: [
+      ...BELOW_OWN_BACKUP,
+      ...OWN_BACKUP_ROOMS.slice(0, OWN_BACKUP_ROOMS.indexOf('own-backup/deploy') + 1),
+      'ownBackup',
+      'report',
+      'history',
+    ],
   },
   terminal: { at: 'src/terminal', may: ROOMS },
   runner: { at: 'src/runner', may: [...ROOMS, 'terminal', 'loader', 'build', 'entry'] },

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
 import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
-import { composeImage, managerWith } from '../lab/image/recipes.ts';
+import { managerWith } from '../lab/image/recipes.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { BackupDrill, type BackupDrillInput } from './drill-file/definition.ts';
 import { askRestored } from './expect/ask-restored.ts';
@@ -20,7 +20,7 @@ import { scopeOf } from './scope.ts';
 import { coverageOfStack } from './checks/coverage.ts';
 import type { RestoredStacks } from './checks/restored.ts';
 import { selectChecks } from './checks/select.ts';
-import { areProjects } from './deploy/session.ts';
+import { orchestratorOf } from './deploy/orchestrator.ts';
 import { helpersOf, isInParts } from './drill-file/targets.ts';
 import { ownWordsOf } from './compose/own-words.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
@@ -145,7 +145,7 @@ const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDr
   failure: FAILURE,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
   ...(drill.formerly !== undefined && { formerly: drill.formerly }),
-  ...(areProjects({ stacks }) && { isProject: true as const }),
+  ...(orchestratorOf({ stacks }).unit === 'project' && { isProject: true as const }),
   ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
   inOwnWords: ownWordsOf(stacks),
@@ -153,7 +153,7 @@ const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDr
   objectives: objectivesOf(drill),
   ...(drill.tags && { tags: drill.tags }),
   images: [
-    ...(runbook ? [managerWith(runbook.fields.packages)] : areProjects({ stacks }) ? [composeImage] : []),
+    ...(runbook ? [managerWith(runbook.fields.packages)] : orchestratorOf({ stacks }).images),
     ...helpersOf(targets),
     ...images,
   ],

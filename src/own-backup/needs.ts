@@ -12,7 +12,8 @@ import { runProgram } from '../support/program/command.ts';
 import { openPackedDump } from '../databases/common/dump-in-tar.ts';
 import { openDecrypted } from '../store/archives/decrypt.ts';
 import type { StackFacts } from './compose/facts.ts';
-import { areProjects, type Session, type Stacks } from './deploy/session.ts';
+import { orchestratorOf } from './deploy/orchestrator.ts';
+import type { Session, Stacks } from './deploy/session.ts';
 import { type BackupDrill, namesStacks } from './drill-file/definition.ts';
 import { addedVolumes, isFromBackup, type Target } from './drill-file/targets.ts';
 import { requireHeaders } from './expect/header-values.ts';
@@ -92,9 +93,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
       subject: `variable ${name}`,
       state: 'missing' as const,
-      detail: areProjects(request)
-        ? 'has no value: docker compose would leave it empty'
-        : 'has no value: docker stack deploy would leave it empty and say nothing',
+      detail: `has no value: ${orchestratorOf(request).words.unsetVariable}`,
       fix: 'Add it to `env:` in the drill.',
     })),
     ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
@@ -233,7 +232,7 @@ export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
   const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
-    areProjects(request)
+    orchestratorOf(request).unit === 'project'
       ? 'Put the missing file there, or add the value to `.env` or to `env:` in the drill: docker compose up refuses it, too.'
       : `Correct the compose file, or put the missing file there: docker stack deploy refuses it, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );

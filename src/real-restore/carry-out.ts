@@ -1,7 +1,8 @@
 // Carries out the plan of a restore. The data is restored by `restoreData`, as in each drill.
 import { ignoreNotFound, unlessNotModified } from '../lab/engine/errors.ts';
 import type { ImageFact } from '../lab/lab.ts';
-import { areProjects, type Session } from '../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../own-backup/deploy/orchestrator.ts';
+import type { Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
 import { patientLimit, sessionOn, startAndCheck } from '../own-backup/shared-restore.ts';
 import { orAborted } from '../support/abort.ts';
@@ -26,6 +27,7 @@ import { newRecord } from './machine/record.ts';
 import { listLeftToDo } from './outcome/left-to-do.ts';
 import { isFinished, judgeChecks, type Outcome, stoppedBy } from './outcome/outcome.ts';
 import { judgePlaces, judgeUse } from './plan/obstacles.ts';
+import { providedNetworks } from './plan/networks.ts';
 import { homesOf } from './plan/placement.ts';
 import type { Plan } from './plan/plan.ts';
 import { requireNoStop } from './plan/row.ts';
@@ -33,6 +35,7 @@ import { narrow } from './plan/scope.ts';
 import { type SeenMachine, takeSurvey } from './plan/survey.ts';
 import { describeAside, writeRollback } from './rollback/rollback.ts';
 
+const DEPLOYMENTS = { project: realProjects, stack: realStacks };
 const CLEAN_UP_MS = 120_000;
 
 interface Options {
@@ -112,7 +115,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
   const { session, deployment } = openSession(whole, plan, swarm);
   const complete = await makeWay(whole, helpers, deployment);
   await putBackFiles(plan);
-  await createNetworks(plan);
+  await createNetworks(plan, providedNetworks(plan.job));
   begun.loading = deployment;
   const destinations = helpers.map((helper, index) => ({
     helper,
@@ -224,7 +227,7 @@ function openSession(
     leftOut: job.leftOut,
     nodes: { ...job.nodes, homes: homesOf(placement) },
   };
-  const deployment = (areProjects(job) ? realProjects : realStacks)(plan, asInDrill);
+  const deployment = DEPLOYMENTS[orchestratorOf(job).unit](plan, asInDrill);
   return { session: { ...asInDrill, deployment, composeUp: deployment.composeUp }, deployment };
 }
 

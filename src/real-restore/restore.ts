@@ -1,5 +1,5 @@
 // `swarm-drill restore`: what a drill rehearses in the lab, on real machines.
-import { areProjects } from '../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../own-backup/deploy/orchestrator.ts';
 import type { ReadDrill } from '../own-backup/read-drill.ts';
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { DrillError, hintOf, reasonOf, usage } from '../support/errors.ts';
@@ -59,7 +59,7 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
   const drills = inDependencyOrder(
     [...request.drills].map(([name, drill]) => ({ ...requireRestorable(name, drill), name })),
   );
-  if (request.nodes.length > 0 && drills.every(areProjects))
+  if (request.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
     throw usage('--node: a project runs on one machine', 'Name that with --engine.');
   // The projects count as unfinished until the end: after a kill, the same command can run again.
   await using opened = new AsyncDisposableStack();
@@ -132,7 +132,8 @@ async function restoreProject(request: RestoreRequest, agreed: Planned, opened: 
 
 /** A node that does not answer is left for a second run. */
 async function openMachines({ engine, nodes }: RestoreRequest, read: ReadDrill, opened: Opened) {
-  if (!areProjects(read)) await findDeployOptions();
+  const { hasNodes } = orchestratorOf(read);
+  if (hasNodes) await findDeployOptions();
   const subject = read.stacks
     .map(({ name }) => name)
     .sort()
@@ -144,7 +145,7 @@ async function openMachines({ engine, nodes }: RestoreRequest, read: ReadDrill, 
   };
   const machines: [Machine, ...Machine[]] = [await open(engine)];
   const silent: Row[] = [];
-  for (const address of areProjects(read) ? [] : nodes)
+  for (const address of hasNodes ? nodes : [])
     try {
       machines.push(await open(address));
     } catch (error) {

@@ -2,10 +2,12 @@
 import { adaptStacks, deployStacks, holdServices, releaseServices } from './deploy.ts';
 import { createExternals } from './externals.ts';
 import { projectDeployment } from './project/project-deployment.ts';
-import { areProjects, type Deployment, type Session } from './session.ts';
+import { orchestratorOf } from './orchestrator.ts';
+import type { Deployment, Session } from './session.ts';
 
 export const deploymentOf = (session: Session): Deployment =>
-  session.deployment ?? (areProjects(session) ? projectDeployment(session) : stackDeployment(session));
+  session.deployment ??
+  { project: projectDeployment, stack: stackDeployment }[orchestratorOf(session).unit](session);
 
 const stackDeployment = (session: Session): Deployment => ({
   async deploy(values, lacking = session.stacks) {

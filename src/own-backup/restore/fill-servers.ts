@@ -18,7 +18,7 @@ import { countWhenReady } from './load/count-service.ts';
 import { awaitSetUp, type LoadedByTool, loadWithTool, toolOf } from './load/load-with-tool.ts';
 import type { Artifacts, RestoredEntry } from './restored-data.ts';
 import { describeUnasked, isUnasked } from '../../support/own-question.ts';
-import { mountedBy, overlap } from './early-services.ts';
+import { mountedBy, overlap } from '../drill-file/early-services.ts';
 
 /** For the crashes of a database server: no other service runs that it could be waiting for. */
 const PATIENCE = minutes(1);

@@ -6,7 +6,8 @@ import { seconds, type Seconds } from '../../support/clock.ts';
 import { currentSignal, step, withSignal } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { type ReadValue } from '../deploy/externals.ts';
-import { homeOf, type Session, areProjects } from '../deploy/session.ts';
+import { orchestratorOf } from '../deploy/orchestrator.ts';
+import { homeOf, type Session } from '../deploy/session.ts';
 import type { LoadTarget } from '../drill-file/load-target.ts';
 import type { DumpTarget, FilesTarget } from '../drill-file/targets.ts';
 import type { MissingEntry } from '../origins/missing-entries.ts';
@@ -23,7 +24,7 @@ import { putFiles } from './bring-files.ts';
 import type { Artifacts, RestoredData, RestoredEntry } from './restored-data.ts';
 import { withoutKnown } from './swarm/swarm-contents.ts';
 import type { SwarmFile } from './swarm/file.ts';
-import { isNeededEarly } from './early-services.ts';
+import { isNeededEarly } from '../drill-file/early-services.ts';
 import { orAborted } from '../../support/abort.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
 import { inBackground } from '../../support/program/background.ts';
@@ -62,14 +63,15 @@ export const proveLost = (session: Session, stored: readonly StoredTarget[]): Pr
       const node = homeOf(session, target.services);
       const isThere =
         target.kind === 'files' ? await hasFiles(session, one, id) : await hasService(session, id);
-      const empty = areProjects(session) ? 'the new machine' : `${node.name}, a new node`;
+      const { hasNodes, words } = orchestratorOf(session);
+      const empty = hasNodes ? `${node.name}, a new node` : words.machines;
       const after = isThere ? 'in production' : `not on ${empty}`;
       return { what: target.name, id, before: 'in production', after };
     }),
   );
 
 const hasService = async (session: Session, name: string): Promise<boolean> =>
-  areProjects(session)
+  orchestratorOf(session).creates === 'containers'
     ? (await listOwn(homeOf(session, [name]).engine, name)).length > 0
     : (await listStarted(session.swarm)).has(name);
 
@@ -191,9 +193,7 @@ export async function restoreData(
   }
   const deployment = deploymentOf(session);
   const lacking = withoutKnown(session.stacks, swarm?.manifest.objects);
-  const deploying = step(areProjects(session) ? 'prepare the projects' : 'deploy the stacks', () =>
-    deployment.deploy(externals, lacking),
-  );
+  const deploying = step(orchestratorOf(session).words.deploy, () => deployment.deploy(externals, lacking));
   const unfilled = [...filling.keys()].filter(
     (source) => artifacts.servers.length === 0 && !isNeededEarly(source, session.stacks, targets),
   );

@@ -7,7 +7,7 @@ import type { Node } from '../../swarm/node/node.ts';
 import { isDataDirectory } from '../../databases/recognise.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { asWritten } from '../compose/names.ts';
-import { mountedBy } from '../restore/early-services.ts';
+import { mountedBy } from '../drill-file/early-services.ts';
 import { emptyMount } from '../deploy/empty-mount.ts';
 import { type Session, volumeOf } from '../deploy/session.ts';
 import type { FilesTarget } from '../drill-file/targets.ts';

@@ -3,7 +3,6 @@
 import { dirname } from 'node:path';
 import { callingFile } from '../../drill/drill.ts';
 import type { Volume } from '../../containers/volume.ts';
-import { composeImage } from '../../lab/image/recipes.ts';
 import type { ImageRecipe, NamedImage } from '../../lab/lab.ts';
 import { askedBackup } from '../../store/asked.ts';
 import { monotonic } from '../../support/clock.ts';
@@ -15,7 +14,8 @@ import type { Swarm } from '../../swarm/swarm.ts';
 import { type Filled, newRestored } from '../checks/restored.ts';
 import { emptyMount } from '../deploy/empty-mount.ts';
 import { readExternalValues, type ReadValue } from '../deploy/externals.ts';
-import { areProjects, imagesOf, readStacks, type Session, type Stacks } from '../deploy/session.ts';
+import { orchestratorOf } from '../deploy/orchestrator.ts';
+import { imagesOf, readStacks, type Session, type Stacks } from '../deploy/session.ts';
 import { type BackupDrillInput, parseRunbook } from '../drill-file/definition.ts';
 import type { OnArtifact, StoredTarget } from '../locate/find-stored.ts';
 import { findPath } from '../places/lookup.ts';
@@ -136,7 +136,7 @@ export class StackWorkload {
     this.topology = stacks.nodes.topology;
     this.images = [
       ...images.recipes,
-      ...(areProjects(stacks) ? [composeImage] : []),
+      ...orchestratorOf(stacks).images,
       ...imagesOf(stacks, options.images, this.#base, images.names),
     ];
   }

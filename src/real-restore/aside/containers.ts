@@ -5,7 +5,7 @@ import type { ContainerSummary } from '../../lab/engine/api.ts';
 import { ignoreNotFound, unlessNotModified } from '../../lab/engine/errors.ts';
 import { isAlive } from '../../own-backup/deploy/containers.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
-import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { earlyServices } from '../../own-backup/drill-file/early-services.ts';
 import { serviceOf } from '../../swarm/service/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Stopped } from '../machine/record.ts';

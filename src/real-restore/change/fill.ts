@@ -2,8 +2,7 @@
 import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
 import type { Session } from '../../own-backup/deploy/session.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
-import { restoreData } from '../../own-backup/restore/restore-stacks.ts';
-import type { RestoredData } from '../../own-backup/restore/restored-data.ts';
+import { restoreData, type RestoredData } from '../../own-backup/shared-restore.ts';
 import type { Seconds } from '../../support/clock.ts';
 import { step } from '../../support/trace.ts';
 import { addCommitted, claim } from '../aside/move-data.ts';

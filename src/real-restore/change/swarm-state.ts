@@ -2,7 +2,7 @@
 // task from its first moment on, until each service is held back.
 import type { Member, MemberSpec } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
-import type { SwarmFile } from '../../own-backup/restore/swarm/file.ts';
+import type { SwarmFile } from '../../own-backup/shared-restore.ts';
 import { minutes } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { DrillError, hintOf, labFailure, reasonOf } from '../../support/errors.ts';

@@ -1,24 +1,19 @@
 // Projects on a real engine: started in the order of a drill, by the user's Compose, so that `docker compose` in their folders knows them afterwards.
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
+import { externalNetworksOf } from '../../own-backup/deploy/externals.ts';
 import { projectDeployment } from '../../own-backup/deploy/project/project-deployment.ts';
 import type { ComposeUp, Session } from '../../own-backup/deploy/session.ts';
 import { DrillError } from '../../support/errors.ts';
 import { type Job, stackOf } from '../plan/job.ts';
 import type { Plan } from '../plan/plan.ts';
 import { startedServices } from '../plan/services.ts';
+import { createNetworks } from './networks.ts';
 import { notLoading, overlayOf, type RealDeployment } from './real-deployment.ts';
 import { compose } from './users-docker.ts';
 
-export function realProjects(
-  {
-    job,
-    survey,
-    placement: {
-      machines: [machine],
-    },
-  }: Plan,
-  session: Session,
-): RealDeployment {
+export function realProjects(plan: Plan, session: Session): RealDeployment {
+  const { job, survey } = plan;
+  const [machine] = plan.placement.machines;
   const { engine } = machine;
   const up = async (stack: StackFacts, words: readonly string[], without?: string): Promise<void> => {
     const there = (await engine.volumes.list()).map(({ Name }) => Name);
@@ -47,7 +42,13 @@ export function realProjects(
   return {
     ...asInDrill,
     composeUp,
-    deploy: async () => [],
+    async deploy() {
+      await createNetworks(
+        plan,
+        externalNetworksOf(job.stacks).map((Name) => ({ Name, Driver: 'bridge' })),
+      );
+      return [];
+    },
     describeChanges: async () => [],
     hold: () => projectDeployment({ ...session, leftOut: notLoading(job, survey) }).hold(),
     discard: async () => {},

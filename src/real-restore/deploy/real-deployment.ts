@@ -2,7 +2,7 @@
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import type { ComposeUp, Deployment } from '../../own-backup/deploy/session.ts';
 import type { AddedVolumes } from '../../own-backup/drill-file/targets.ts';
-import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { earlyServices } from '../../own-backup/drill-file/early-services.ts';
 import { allServices, type Job } from '../plan/job.ts';
 import type { Survey } from '../plan/survey.ts';
 

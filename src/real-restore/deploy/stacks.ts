@@ -6,7 +6,7 @@ import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
 import { constrainServices, holdServices, releaseOn } from '../../own-backup/deploy/deploy.ts';
 import { createExternals } from '../../own-backup/deploy/externals.ts';
 import { homeOf, servicesOf, type Session } from '../../own-backup/deploy/session.ts';
-import { withoutKnown } from '../../own-backup/restore/swarm/swarm-contents.ts';
+import { withoutKnown } from '../../own-backup/shared-restore.ts';
 import { minutes } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { listObjects } from '../../swarm-backup/engine/probe.ts';

@@ -1,6 +1,7 @@
 // What people still have to do after a restore, with the commands for it.
 import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
-import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
+import { servicesOf } from '../../own-backup/deploy/session.ts';
 import { addedVolumes } from '../../own-backup/drill-file/targets.ts';
 import { findService } from '../../own-backup/places/lookup.ts';
 import { commandLine } from '../../support/program/shell.ts';
@@ -47,7 +48,7 @@ export async function listLeftToDo(
     ),
     ...onNewMachine('Set up again what ran outside of the compose files, such as a backup job in cron.'),
     ...nameAddedVolumes(plan),
-    ...(areProjects(job) ? [] : await ofSwarm(plan)),
+    ...(orchestratorOf(job).hasNodes ? await ofSwarm(plan) : []),
   ];
 }
 
@@ -55,12 +56,12 @@ function adviseOnUse(job: Job, result: Outcome['result']): string {
   if (result === 'check-failed')
     return `Send no users here yet, and remove the cause of the failed check. ${adviseRetry(job)} For an older backup, add --at with an earlier day.`;
   if (job.only) return 'Look at the application: its other data may be newer than what was restored.';
-  return `Look at the application. Then point its names in DNS to ${areProjects(job) ? 'the new machine' : 'the new nodes'}.`;
+  return `Look at the application. Then point its names in DNS to ${orchestratorOf(job).words.machines}.`;
 }
 
 async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped[]): Promise<Task[]> {
   const waiting = waitingServices(job).filter(({ fullName }) =>
-    job.only && areProjects(job)
+    job.only && orchestratorOf(job).reusesContainers
       ? ran.some(({ service }) => service === fullName)
       : survey.scope.stopped.has(fullName),
   );

@@ -3,8 +3,8 @@ import type { Drill } from '../../drill/plan.ts';
 import type { ForecastRow, RestoreForecast } from '../../model/restore-forecast.ts';
 import { readOf } from '../../own-backup/backup-drill.ts';
 import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
-import { areProjects } from '../../own-backup/deploy/session.ts';
-import { namedIn } from '../../own-backup/restore/swarm/file.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
+import { namedIn } from '../../own-backup/shared-restore.ts';
 import type { FoundBackup } from '../../own-backup/restorer.ts';
 import { hintOf, reasonOf } from '../../support/errors.ts';
 import { findGaps } from './gaps.ts';
@@ -54,7 +54,7 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
 
 const requiredOfEngine = (job: Job, pulled: readonly string[]): ForecastRow[] =>
   [
-    ...(areProjects(job) || namedIn(job.drill) ? [] : ['must be a swarm manager']),
+    ...(!orchestratorOf(job).hasNodes || namedIn(job.drill) ? [] : ['must be a swarm manager']),
     ...(job.stacks.some(({ backedUp }) => backedUp)
       ? ['must be on the machine that runs the command, because the compose files come from the backup']
       : []),

@@ -5,7 +5,7 @@ import { namesStacks } from '../../own-backup/drill-file/definition.ts';
 import { isFromBackup, type Target } from '../../own-backup/drill-file/targets.ts';
 import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
 import { findPath } from '../../own-backup/places/lookup.ts';
-import type { Arrived } from '../../own-backup/restore/files.ts';
+import type { Arrived } from '../../own-backup/shared-restore.ts';
 import { ownWordsOf } from '../../own-backup/compose/own-words.ts';
 import { requireAccepted, requireNames } from '../../own-backup/needs.ts';
 import type { ReadDrill } from '../../own-backup/read-drill.ts';

@@ -3,7 +3,7 @@ import type { ContainerSummary } from '../../lab/engine/api.ts';
 import { PROJECT_LABEL } from '../../swarm/service/containers.ts';
 import type { FilesTarget } from '../../own-backup/drill-file/targets.ts';
 import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';
-import { earlyServices } from '../../own-backup/restore/early-services.ts';
+import { earlyServices } from '../../own-backup/drill-file/early-services.ts';
 import { sha256 } from '../../support/sha256.ts';
 import type { Contents } from '../machine/look.ts';
 import type { Machine } from '../machine/machine.ts';

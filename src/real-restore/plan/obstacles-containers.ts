@@ -3,7 +3,8 @@ import { containerName } from '../../containers/volume.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { isOfSwarm } from '../../own-backup/deploy/containers.ts';
-import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
+import { servicesOf } from '../../own-backup/deploy/session.ts';
 import { addedVolumes } from '../../own-backup/drill-file/targets.ts';
 import { anonymousVolume } from '../../own-backup/places/lookup.ts';
 import { serviceOf } from '../../swarm/service/containers.ts';
@@ -18,7 +19,7 @@ export const SET_ASIDE =
 
 export async function judgeUse(job: Job, survey: Survey, placement: Placement): Promise<Row[]> {
   const { inUse, machines, scope } = survey;
-  const subject = areProjects(job) ? 'containers' : 'services';
+  const { creates: subject, hasNodes } = orchestratorOf(job);
   if (inUse.length > 0 && !job.setsAside)
     return [stop(subject, `there already: ${inUse.join(', ')}`, SET_ASIDE)];
   const containers = machines.flatMap((seen) => seen.containers);
@@ -41,7 +42,7 @@ export async function judgeUse(job: Job, survey: Survey, placement: Placement): 
     ),
     ...replaced.flatMap((one) => judgeUnselected(job, one)),
     ...(await Promise.all(machines.map((seen) => judgeUnstoppable(job, seen)))).flat(),
-    ...(areProjects(job) ? [] : await judgeStacks(job, survey, placement)),
+    ...(hasNodes ? await judgeStacks(job, survey, placement) : []),
   ];
 }
 
@@ -140,7 +141,7 @@ export function judgeNameConflicts(job: Job, seen: SeenMachine): Row[] {
       .map((one) =>
         stop(
           `container ${containerName(one)}`,
-          `belongs to a ${areProjects(job) ? 'stack' : 'project'} with the same name`,
+          `belongs to a ${isOfSwarm(one) ? 'stack' : 'project'} with the same name`,
           'Remove that first, or restore on another machine.',
         ),
       ),

@@ -1,5 +1,5 @@
 // Makes the plan of a restore. It only reads.
-import { areProjects } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { requireAlone } from '../machine/helper.ts';
 import { type Disk, ENGINE_DISK, findDisks } from '../machine/look.ts';
@@ -59,7 +59,7 @@ export async function makePlan(
   const [first] = named;
   await requireAlone(first);
   const places = listPlaces(job);
-  const isSwarm = !areProjects(job) && !state;
+  const isSwarm = orchestratorOf(job).hasNodes && !state;
   const isManager = isSwarm && (await first.engine.info()).Swarm.ControlAvailable;
   const placement = isManager
     ? await placeInSwarm(named, { job, places, before: (await readRecords(first)).unfinished?.homes ?? {} })

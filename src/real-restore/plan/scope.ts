@@ -1,14 +1,14 @@
 // Which services a restore stops and starts. With `--only`, the others are left alone.
 import { isCountable } from '../../databases/recognise.ts';
 import type { ServiceFacts } from '../../own-backup/compose/facts.ts';
-import { areProjects } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
 import { addedVolumes, type Target } from '../../own-backup/drill-file/targets.ts';
 import {
   earlyServices,
   loadingServers,
   mountedBy,
   overlap,
-} from '../../own-backup/restore/early-services.ts';
+} from '../../own-backup/drill-file/early-services.ts';
 import { allServices, isSelected, type Job } from './job.ts';
 import type { Place } from './places.ts';
 
@@ -49,8 +49,11 @@ export function scopeOf(job: Job, places: readonly Place[]): Scope {
     !isCountable(service) &&
     !earlyServices({ targets }).has(service.fullName);
   const stopped = namesOf((one) => isUser(one) || isClient(one));
-  // Swarm can't start a task again.
-  return { stopped, replaced: areProjects(job) ? namesOf(isReplaced) : stopped, stopsOthers: hasServer };
+  return {
+    stopped,
+    replaced: orchestratorOf(job).reusesContainers ? namesOf(isReplaced) : stopped,
+    stopsOthers: hasServer,
+  };
 }
 
 /**

@@ -4,7 +4,8 @@ import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts
 import { nameOf } from '../../own-backup/compose/names.ts';
 import { fieldsOf, textOf } from '../../own-backup/compose/raw.ts';
 import { externalNetworksOf, listExternalValues } from '../../own-backup/deploy/externals.ts';
-import { areProjects, servicesOf } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
+import { servicesOf } from '../../own-backup/deploy/session.ts';
 import { copiesOf } from '../../own-backup/drill-file/targets.ts';
 import { isPerTask } from '../../own-backup/places/data.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
@@ -89,12 +90,13 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
           : [];
       }),
   );
-  const values = (areProjects(job) ? listExternalValues(job.stacks) : []).map(({ kind, name }) =>
-    stop(
-      `${kind} ${name}`,
-      'is external, which `docker compose` refuses',
-      `Give it a \`file:\` in the compose file, and remove it from \`${kind}s:\` in the drill file.`,
-    ),
+  const values = (orchestratorOf(job).storesSecrets ? [] : listExternalValues(job.stacks)).map(
+    ({ kind, name }) =>
+      stop(
+        `${kind} ${name}`,
+        'is external, which `docker compose` refuses',
+        `Give it a \`file:\` in the compose file, and remove it from \`${kind}s:\` in the drill file.`,
+      ),
   );
   return [...volumes, ...values];
 }

@@ -4,7 +4,7 @@ import { containerName } from '../../containers/volume.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
 import { startConstraint, startLabel } from '../../own-backup/deploy/adapt.ts';
 import { isAlive, isOfSwarm } from '../../own-backup/deploy/containers.ts';
-import { areProjects } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
 import { isOfHost } from '../../own-backup/places/data.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
 import { PROJECT_LABEL, serviceOf } from '../../swarm/service/containers.ts';
@@ -66,9 +66,10 @@ export async function takeSurvey(job: Job, places: readonly Place[], placement: 
   const scope = scopeOf(job, places);
   const machines = await Promise.all(placement.machines.map((one) => lookAt(one, job, placement, scope)));
   const [first] = machines as [SeenMachine];
-  const use = areProjects(job)
-    ? { inUse: containersInUse(first), foreign: [] }
-    : await servicesInUse(job, first, placement, scope);
+  const use =
+    orchestratorOf(job).creates === 'containers'
+      ? { inUse: containersInUse(first), foreign: [] }
+      : await servicesInUse(job, first, placement, scope);
   return { scope, machines, ...use };
 }
 
@@ -155,7 +156,7 @@ async function lookAtPlace(
 
 /** Whether the container is one of a service in the compose files. A stack and a project may have the same name. */
 export const isDefined = (container: ContainerSummary, job: Job): boolean =>
-  isOfSwarm(container) !== areProjects(job) && hasService(job, serviceOf(container));
+  isOfSwarm(container) === orchestratorOf(job).hasNodes && hasService(job, serviceOf(container));
 
 /** Also true for a service that the compose files no longer have, or only in an inactive profile. */
 const isOfProject = ({ Labels }: ContainerSummary, job: Job): boolean =>

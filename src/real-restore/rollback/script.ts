@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { startConstraint } from '../../own-backup/deploy/adapt.ts';
-import { areProjects } from '../../own-backup/deploy/session.ts';
+import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
 import { isOfHost } from '../../own-backup/places/data.ts';
 import { commandLine, quoteForShell } from '../../support/program/shell.ts';
 import { LAYERS, TRANSIENT } from '../aside/containers.ts';
@@ -56,7 +56,7 @@ const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${
 const call = (...argv: readonly string[]): string => commandLine(argv);
 
 async function stepsOf(plan: Plan, helpers: readonly Helper[], since: string): Promise<string[]> {
-  const isProject = areProjects(plan.job);
+  const isProject = orchestratorOf(plan.job).unit === 'project';
   const machines = helpers.map((helper) => {
     const attempts = helper.record.attempts.filter(({ id }) => id >= since);
     return { helper, attempts, state: stateBefore(attempts, { isProject }) };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { StackFacts } from '../../../../src/own-backup/compose/facts.ts';
 import type { Target } from '../../../../src/own-backup/drill-file/targets.ts';
-import { isNeededEarly } from '../../../../src/own-backup/restore/early-services.ts';
+import { isNeededEarly } from '../../../../src/own-backup/drill-file/early-services.ts';
 
 const service = (name: string, ...sources: string[]) => ({
   fullName: `shop_${name}`,

@@ -1,6 +1,6 @@
 // The services that start before all data is there, and which files they have to wait for.
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import type { Target } from '../drill-file/targets.ts';
+import type { Target } from './targets.ts';
 import { isWithin } from '../places/project.ts';
 
 /** Returns the servers that load a backup themselves. */
