@@ -8,9 +8,10 @@ import type { CheckResult } from '../../src/model/check.ts';
 import { exemptionOf, type Runner } from '../../src/own-backup/checks/row.ts';
 import { CHECKS } from '../../src/own-backup/checks/table.ts';
 import { POSTGRES_IMAGE } from '../applications/gitea/image.ts';
-import { type Files, postgres, PYTHON, web } from '../compose/support/projects.ts';
+import { type Files, postgres, PYTHON, web, writeFiles } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
+import { Shop } from '../own-backup/support/shop.ts';
 import { Hoster } from '../restore/support/machines.ts';
 import { needs } from '../support/needs.ts';
 
@@ -61,7 +62,7 @@ const VERDICTS: Readonly<Record<string, string>> = {
 const inTypeScript = (backup: string): string => `
 import { composeProject, disasters, drill, storedBackup, Swarm } from 'swarm-drill';
 
-const shop = await composeProject('../compose.yml', { images: '../../shop.tar' });
+const shop = await composeProject('../compose.yml');
 const night = storedBackup({ directory: '../../${backup}' });
 const data = { databases: { db: night.dump('/shop-*.sql') }, volumes: { uploads: night.files('/uploads') } };
 
@@ -80,27 +81,25 @@ export default drill('${backup}', {
   verify: () => [],
 });`;
 
-async function writeProject(hoster: Hoster): Promise<void> {
-  await hoster.addImages('shop.tar', [POSTGRES_IMAGE, { names: [PYTHON], base: toolsRecipe }]);
+async function writeProject(shop: Shop): Promise<void> {
   const services = {
     db: postgres,
     web: { ...web, user: '33:33', volumes: ['uploads:/media'], ports: ['8080:8080'] },
   };
-  await hoster.write({ 'shop/compose.yml': { services, volumes: { db: {}, uploads: {} } } });
+  await writeFiles(shop, 'srv', { 'shop/compose.yml': { services, volumes: { db: {}, uploads: {} } } });
   for (const [name, { files, then = '' }] of Object.entries(BACKUPS)) {
     const all = Object.entries({ 'shop-2.sql': dumpOfShop(), ...files });
-    await hoster.write({
+    await writeFiles(shop, 'srv', {
       ...Object.fromEntries(all.map(([path, content]) => [`${name}/${path}`, content])),
       [`shop/typescript/${name}-ts.drill.ts`]: inTypeScript(name),
       [`shop/drills/${name}.drill.yml`]: {
         compose: '../compose.yml',
-        images: '../../shop.tar',
         from: { directory: `../../${name}` },
         restore: { db: { postgres: '/shop-*.sql' }, uploads: { files: '/uploads' } },
         expect: [{ http: ':8080/', contains: 'scan-1' }],
       },
     });
-    await execa('sh', ['-ec', `chown -R 33:33 uploads\n${then}`], { cwd: join(hoster.shared, name) });
+    await execa('sh', ['-ec', `chown -R 33:33 uploads\n${then}`], { cwd: join(shop.data, name) });
   }
 }
 
@@ -110,14 +109,17 @@ interface Outcome {
   readonly checks: readonly CheckResult[];
 }
 
-async function restoreEach(hoster: Hoster): Promise<Record<string, Outcome>> {
+async function restoreEach(shop: Shop): Promise<Record<string, Outcome>> {
+  await using hoster = await Hoster.open();
+  await hoster.addImages('shop.tar', [POSTGRES_IMAGE, { names: [PYTHON], base: toolsRecipe }]);
+  await hoster.link(shop.data, 'srv');
   const { root } = await hoster.rent('new', 10);
-  await root.ok('docker load --input /mnt/tools.tar');
+  await root.ok('docker load --input /mnt/tools.tar; docker load --input /mnt/shop.tar');
   const outcomes: Record<string, Outcome> = {};
   for (const name of Object.keys(BACKUPS)) {
-    const { said } = await root.sh(`cd /mnt/shop; swarm-drill restore ${name} --yes`);
+    const { said } = await root.sh(`cd /mnt/srv/shop; swarm-drill restore ${name} --yes`);
     expect(said).toContain('Restored');
-    await root.ok(`cd /mnt/shop; cp reports/restores/*-${name}/report.json /mnt/
+    await root.ok(`cd /mnt/srv/shop; cp reports/restores/*-${name}/report.json /mnt/
 docker compose down --volumes --timeout 0; rm -r /var/lib/docker/swarm-drill`);
     const report = JSON.parse(await readFile(join(hoster.shared, 'report.json'), 'utf8')) as Outcome & {
       result: string;
@@ -128,22 +130,22 @@ docker compose down --volumes --timeout 0; rm -r /var/lib/docker/swarm-drill`);
 }
 
 describe('one table of checks', needs('root'), () => {
-  let hoster: Hoster;
+  let shop: Shop;
   let outcomeOf: (backup: string, runner: Runner) => Outcome;
 
   beforeAll(async () => {
-    hoster = await Hoster.open();
-    await writeProject(hoster);
+    shop = await Shop.open();
+    await writeProject(shop);
     const files = Object.keys(BACKUPS).flatMap((name): [string, string][] => [
-      [name, join(hoster.shared, `shop/drills/${name}.drill.yml`)],
-      [`${name}-ts`, join(hoster.shared, `shop/typescript/${name}-ts.drill.ts`)],
+      [name, join(shop.data, `shop/drills/${name}.drill.yml`)],
+      [`${name}-ts`, join(shop.data, `shop/typescript/${name}-ts.drill.ts`)],
     ]);
     const drills = await runDrills(Object.fromEntries(files));
-    const restores = await restoreEach(hoster);
+    const restores = await restoreEach(shop);
     outcomeOf = (name, runner) =>
       ({ yaml: drills[name], typescript: drills[`${name}-ts`], restore: restores[name] })[runner] as Outcome;
   });
-  afterAll(() => hoster[Symbol.asyncDispose]());
+  afterAll(() => shop[Symbol.asyncDispose]());
 
   const cases = Object.entries(BACKUPS).flatMap(([name, backup]) =>
     (['yaml', 'typescript', 'restore'] as const).map((runner) => ({ name, runner, ...backup })),
