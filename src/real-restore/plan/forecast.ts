@@ -41,7 +41,11 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
   });
   return {
     refusals: [...rows, ...images.rows].filter(({ state }) => state === 'stop').map(record),
-    requirements: [...listRequirements(job, services), ...requiredOfEngine(job, images.pulled)].map(record),
+    requirements: [
+      ...listRequirements(job, services),
+      ...requiredOfEngine(job, images.pulled),
+      ...requiredVariables(job),
+    ].map(record),
     gaps: gaps.map(({ name, reason, fix, isDeclared }) => ({
       subject: name,
       detail: reason,
@@ -50,6 +54,19 @@ async function forecastJob(job: Job): Promise<RestoreForecast> {
     })),
     warnings: rows.filter(({ subject }) => subject === DRILL_VARIABLES).map(record),
   };
+}
+
+/** A fresh clone lacks the tokens that the drill's job has in its environment. */
+function requiredVariables({ drill }: Job): ForecastRow[] {
+  const names = [
+    ...drill.expect.flatMap((one) => ('http' in one ? Object.values(one.headers ?? {}) : [])),
+    ...Object.values(drill.secrets ?? {}),
+    ...Object.values(drill.configs ?? {}),
+  ].flatMap((source) => (typeof source === 'object' && 'env' in source ? source.env : []));
+  return [...new Set(names)].map((name) => ({
+    subject: `variable ${name}`,
+    detail: 'must be set where the command runs',
+  }));
 }
 
 const requiredOfEngine = (job: Job, pulled: readonly string[]): ForecastRow[] =>
