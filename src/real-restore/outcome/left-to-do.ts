@@ -37,7 +37,7 @@ export async function listLeftToDo(
   );
   return [
     ...onNewMachine(
-      'Make sure that the old machine is off, and stays off: two of them would both send mail and make backups.',
+      'If this is a new machine, make sure that the old machine is off, and stays off: two of them would both send mail and make backups.',
     ),
     ...(await ofExpectations(plan)),
     say(adviseOnUse(job, result)),

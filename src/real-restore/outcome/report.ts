@@ -62,6 +62,7 @@ export async function writeReport(
     reason: capitalize(reason),
     machines: report.machines.join(', '),
     checks: buildChecks({ checks }),
+    hasDrill: steps.some(({ inDrill }) => inDrill !== null),
     steps: steps.map((step) => ({ ...step, wasDrilled: step.inDrill !== null })),
   });
   const folder = join(reports, 'restores', `${runNameAt(report.startedAt)}-${report.drill}`);

@@ -71,8 +71,15 @@ async function listAside(helper: Helper): Promise<string[]> {
   );
   const originOf = (name: string): string =>
     mounts.get(name) ?? (name.includes('/') ? name : describePlace({ source: name }));
+  // The owner has to tell the original data from the leftovers of an attempt.
+  const describeAttempt = (id: string): string => {
+    const number = record.attempts.findIndex((one) => one.id === id) + 1;
+    return number > 0 && record.attempts.length > 1 ? `, before attempt ${number}` : '';
+  };
   return [
-    ...moves.map(({ name, to }) => `${commandLine([to])}  # from ${originOf(name)}`),
+    ...moves.map(
+      ({ name, to, attempt }) => `${commandLine([to])}  # from ${originOf(name)}${describeAttempt(attempt)}`,
+    ),
     ...containers.flatMap(({ name, attempt }) => {
       const image = layerImageOf(name, attempt.id);
       return images.some(({ RepoTags }) => RepoTags?.includes(image))
