@@ -1,0 +1,75 @@
+// The real 0.2.0 begins a restore over the user's data and is killed. Today's program finishes it, and can roll back both.
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { withCommit } from '../../../bench/other-commit.ts';
+import type { CheckResult } from '../../../src/model/check.ts';
+import { needs } from '../../support/needs.ts';
+import { ROOT } from '../../support/program.ts';
+import { commandsAfter, Hoster } from '../support/machines.ts';
+import { sql } from '../support/shop.ts';
+import { DB, drillWith, DUMP, FILES, layOut, rentWithImages, webWith } from '../support/small-project.ts';
+
+const RELEASE = 'ad511642';
+const hasRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: ROOT }).status === 0;
+
+/** Builds it at /mnt/released. */
+const installRelease = (hoster: Hoster): Promise<void> =>
+  withCommit(RELEASE, async (tree) => {
+    await execa(process.execPath, ['src/cli/start.mjs', '--version'], {
+      cwd: tree,
+      env: { NODE_OPTIONS: '' },
+    });
+    for (const name of ['package.json', 'dist', 'node_modules'])
+      await hoster.link(join(tree, name), `released/${name}`);
+  });
+
+const KILL_DURING_LOAD = `sed -i '0,/^CREATE TABLE/s//SELECT pg_catalog.pg_sleep(600);\\n&/' /srv/backup/shop.sql
+/mnt/node /mnt/released/dist/cli/main.js restore shop --yes --set-aside &
+until docker exec shop-db-1 psql -U shop -Atc 'select wait_event from pg_stat_activity' 2>&1 | grep PgSleep; do kill -0 $!; sleep 1; done
+kill -KILL $!; cp /mnt/backup/shop.sql /srv/backup`;
+
+const USER_FILES = '/media/1.txt /bills/mine /sessions/mine';
+
+test(
+  'finishes a killed restore of 0.2.0, and rolls back to the data from before it',
+  needs('root', { [`commit ${RELEASE}`]: hasRelease }),
+  async () => {
+    await using hoster = await Hoster.open();
+    const [machine] = await Promise.all([rentWithImages(hoster), installRelease(hoster)]);
+    const { root } = machine;
+    const ok = (script: string): Promise<string> => root.ok(`cd /srv/shop; ${script}`);
+    await layOut(machine, {
+      'compose.yml': {
+        services: {
+          db: { ...DB, volumes: ['db:/var/lib/postgresql/data'] },
+          web: webWith('uploads:/media', './bills:/bills', '/sessions'),
+        },
+        volumes: { db: {}, uploads: {} },
+      },
+      'drills/shop.drill.yml': drillWith({
+        db: DUMP,
+        uploads: FILES,
+        './bills': FILES,
+        'web:/sessions': { empty: 'users sign in again' },
+      }),
+    });
+    await ok(`docker compose up --detach; docker exec shop-web-1 sh -c 'echo mine | tee ${USER_FILES}'`);
+    await sql(root, 'create table orders as select generate_series(1, 777) id');
+    await ok(KILL_DURING_LOAD);
+
+    const said = await ok('swarm-drill restore shop --yes --set-aside');
+    expect(await sql(root, 'select count(*) from orders')).toBe('500');
+    await ok('diff -r /srv/backup/files bills; docker exec shop-web-1 diff -r /bills /media');
+    const { checks } = JSON.parse(await ok('cat reports/restores/*/report.json')) as {
+      checks: CheckResult[];
+    };
+    expect(said).toContain(`and ${checks.filter(({ result }) => result === 'pass').length} checks passed`);
+
+    await ok(`docker volume prune --force; ${commandsAfter(said, 'old state back')}`);
+    expect(await sql(root, 'select count(*) from orders')).toBe('777');
+    expect(await ok(`docker exec shop-web-1 cat ${USER_FILES}`)).toBe('mine\nmine\nmine');
+    expect(await ok('docker exec shop-web-1 find /media /bills /sessions -type f | xargs')).toBe(USER_FILES);
+  },
+);
