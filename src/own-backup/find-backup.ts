@@ -17,9 +17,16 @@ import { listNeededFiles } from './copies/needed-files.ts';
 import { requireContainedLinks } from './locate/restored-links.ts';
 
 /** Returns how to look into the stores of the drill, which by default are opened anew. */
-export const findOptionsOf = ({ base, drill }: ReadDrill, open = storesOf(base)): FindOptions => ({
+export const findOptionsOf = (
+  { base, drill, targets, stacks }: ReadDrill,
+  open = storesOf(base),
+): FindOptions => ({
   base,
   rpo: drill.rpo,
+  restored: targets.filter((target) => target.kind === 'files'),
+  bindMounts: stacks
+    .flatMap(({ services }) => services.flatMap(({ mounts }) => mounts))
+    .flatMap(({ kind, source }) => (kind === 'bind' ? source : [])),
   open,
 });
 

@@ -282,11 +282,13 @@ export function requireNames({
 }
 
 /** @throws DrillError `too-old`, a finding */
-function describeItem({ path, bytes, changedAt, datedBy, doubts }: StoredItem, { rpo }: FindOptions): string {
+function describeItem(
+  { path, bytes, changedAt, datedBy, datedIn, doubts }: StoredItem,
+  { rpo }: FindOptions,
+): string {
   const age = (Date.now() - Number(changedAt)) / 1000;
-  const text = [`${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old by ${datedBy}`, ...doubts].join(
-    '; ',
-  );
+  const by = datedIn === undefined ? datedBy : `the newest file in ${datedIn}`;
+  const text = [`${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old by ${by}`, ...doubts].join('; ');
   if (rpo === undefined || age <= rpo) return text;
   throw finding(`${text}, ${formatAge(rpo)} allowed`, {
     code: 'too-old',

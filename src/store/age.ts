@@ -1,5 +1,4 @@
 // Decides how old a backup is, for every store, from the best evidence that there is. Reports say which one it was.
-import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { dateOfDump, type DumpHeader } from '../support/date-of-dump.ts';
 import { HOUR, type WrittenDate } from '../support/dates-in-names.ts';
@@ -12,6 +11,9 @@ export type Age = NonNullable<ReturnType<typeof decideAge>>;
 
 /** Of a folder without a date: nobody may have changed anything since, though it is copied each night. */
 export const NEWEST_FILE = 'its newest file';
+
+/** What jobs write beside a backup, about it. */
+export const ABOUT = /(?<=[^/])\.(?:counts|(?:md5|sha\d+)(?:sums?)?|sig|log)$/i;
 
 export const DAY = 24 * HOUR;
 /** How far in the future a date may seem to be: it may have the time of a zone far in the east. */
@@ -66,7 +68,7 @@ export async function readHeader(point: RecoveryPoint, file: StoredFile): Promis
   return headers.get(file);
 }
 
-/** Returns the evidence for one file or directory of a recovery point. @param name the date in its name */
+/** Returns the evidence for an export or a directory of a recovery point. @param name the date in its name */
 export async function evidenceOf(
   point: RecoveryPoint,
   file: StoredFile,
@@ -116,28 +118,4 @@ async function timeOfCopy(point: RecoveryPoint, { path }: StoredFile): Promise<E
   const [copy = ''] = /^.*?\/[a-z]+\.\d+(?=\/|$)/i.exec(path) ?? [];
   const self = copy && iterate(await point.list([copy])).find((one) => one.path === copy);
   return self ? says(`the time of ${copy}`, new Date(self.changedAt)) : [];
-}
-
-/** The file of a database, which a backup may have as its application had it open. */
-export interface LiveFile {
-  /** What the application calls it. */
-  readonly name: string;
-  /** Whether this path of the backup is in a copy of the application's volume. */
-  readonly isInVolume: (path: string) => boolean;
-}
-
-/**
- * Returns the evidence for the file of a running application, which stays as it is while nobody writes, or while its log takes the writes: it is
- * as old as the copy of its folder. Returns undefined for a file that a job has written.
- */
-export async function evidenceOfLive(
-  point: RecoveryPoint,
-  file: StoredFile,
-  { name, isInVolume }: { readonly name: WrittenDate | undefined; readonly isInVolume: boolean },
-  now: Date,
-): Promise<Evidence[] | undefined> {
-  const folder = posix.dirname(file.path);
-  const hasLog = iterate(await point.list([folder])).some(({ path }) => path === `${file.path}-wal`);
-  if (!hasLog && !isInVolume) return undefined;
-  return evidenceOf(point, { ...file, path: folder, type: 'directory' }, name, now);
 }

@@ -1,14 +1,14 @@
 // What a drill gets of a match: its files, its bytes, and the same of the backups before.
 import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
+import { NEWEST_FILE } from './age.ts';
 import { decrypt } from './archives/decrypt.ts';
 import { entriesOf, pathIn } from './entries.ts';
-import { findIn, lookNear, openPart } from './find.ts';
+import { findIn, lookNear } from './find.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import { partOf, select } from './part.ts';
 import type { RecoveryPoint, StoredItem } from './store.ts';
-import { type Age, decideAge, evidenceOfLive, type LiveFile } from './age.ts';
-import { readNames } from '../support/dates-in-names.ts';
+import type { LiveFile } from './copied-file.ts';
 
 /** As the drill names it, also inside of a tar. */
 export const pathOf = ({ file, tar }: Match): string => (tar ? pathOf(tar) : '') + file.path;
@@ -45,8 +45,7 @@ export async function itemOf(
   now: Date,
   live?: LiveFile,
 ): Promise<StoredItem> {
-  const { point, file, tar } = match;
-  const age = (await ageOfLive(match, pattern, now, live)) ?? match.age;
+  const { point, file, tar, age, isCopy } = match;
   const isDirectory = file.type === 'directory';
   const below = isDirectory ? await point.listAll(file.path) : [];
   const damaged = file.damage === undefined ? [] : [file];
@@ -70,6 +69,7 @@ export async function itemOf(
     kind: isDirectory ? 'directory' : 'file',
     changedAt: age.at,
     datedBy: age.by,
+    ...(isCopy && age.by === NEWEST_FILE && !point.isSlow && { datedIn: posix.dirname(file.path) }),
     doubts: age.doubts,
     bytes,
     entries: entriesOf(file, below),
@@ -108,34 +108,14 @@ export async function itemOf(
           return itemOf(top, own, `${pattern}/`, now);
         },
     async *earlier() {
-      // The file of an application may have the same time in many backups.
-      const older =
-        age === match.age ? own : own.filter(({ takenAt }) => !(Number(takenAt) >= Number(age.at)));
-      const before = await newestUntil(older, pattern, { now, until: Number(age.at) - 1 });
+      const older = isCopy ? own.filter(({ takenAt }) => !(Number(takenAt) >= Number(age.at))) : own;
+      const before = await newestUntil(older, pattern, { now, live, until: Number(age.at) - 1 });
       const earlier = before && (await itemOf(before, own, pattern, now, live));
-      if (!earlier || (age !== match.age && earlier.changedAt >= age.at)) return;
+      if (!earlier || (isCopy && earlier.changedAt >= age.at)) return;
       yield earlier;
       // Each further archive would be read from its beginning to its end.
       if (!before.point.isSlow) yield* earlier.earlier();
     },
   };
   return item;
-}
-
-async function ageOfLive(
-  match: Match,
-  pattern: string,
-  now: Date,
-  live: LiveFile | undefined,
-): Promise<Age | undefined> {
-  const { point, file, tar } = match;
-  if (file.type !== 'file' || posix.basename(file.path) !== live?.name) return undefined;
-  const [{ date } = {}] = tar ? [] : readNames([{ name: openPart(pattern, file.path) }]);
-  const evidence = await evidenceOfLive(
-    point,
-    file,
-    { name: date, isInVolume: live.isInVolume(pathOf(match)) },
-    now,
-  );
-  return evidence && (tar?.age ?? decideAge(evidence, now));
 }

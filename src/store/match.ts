@@ -2,8 +2,9 @@
 import { readNames } from '../support/dates-in-names.ts';
 import { finding } from '../support/errors.ts';
 import { groupBy } from '../support/backports/backports.ts';
-import { type Age, DAY, decideAge, evidenceOf, formatDate } from './age.ts';
+import { ABOUT, type Age, DAY, decideAge, evidenceOf, formatDate } from './age.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
+import { ageOfCopy, isNamedAs, type LiveFile } from './copied-file.ts';
 import { findIn, openPart } from './find.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
 import { tellApart } from './of-database.ts';
@@ -12,15 +13,19 @@ export interface Match {
   readonly point: RecoveryPoint;
   readonly file: StoredFile;
   readonly age: Age;
+  /** Whether it is a plain copy of `Limits.live`, and so as old as its backup. */
+  readonly isCopy?: boolean;
   /** The tar that has it, if it is inside of one: `point` is that tar then. */
   readonly tar?: Match | undefined;
 }
 
-/** Matches that were made later than `until` don't count. */
-export type Limits = Readonly<{ now: Date; until?: number | undefined }>;
-
-/** What jobs write beside a dump, about it. */
-const ABOUT = /(?<=[^/])\.(?:counts|(?:md5|sha\d+)(?:sums?)?|sig|log)$/i;
+export interface Limits {
+  readonly now: Date;
+  /** Matches that were made later don't count. */
+  readonly until?: number | undefined;
+  /** Default: every file is an export. */
+  readonly live?: LiveFile | undefined;
+}
 
 /**
  * A pattern may go on inside of a tar: then that of the newest tar counts.
@@ -40,18 +45,23 @@ export async function newestIn(
 }
 
 /** A folder in a tar is as old as the tar, whatever the files in it say. */
-export async function matchInside(tar: Match, inside: string, { now }: Limits): Promise<Match | undefined> {
+export async function matchInside(
+  tar: Match,
+  inside: string,
+  { now, live }: Limits,
+): Promise<Match | undefined> {
   const point = openInside(tar.point, tar.file);
   const [first] = await findIn(point, inside);
   if (first?.type === 'directory') return { point, file: first, age: tar.age, tar };
-  const found = first && (await newestListed(point, inside, { now }));
+  const found = first && (await newestListed(point, inside, { now, live }, tar));
   return found && { ...found, tar };
 }
 
 async function newestListed(
   point: RecoveryPoint,
   pattern: string,
-  { now, until = Infinity }: Limits,
+  { now, until = Infinity, live }: Limits,
+  tar?: Match,
 ): Promise<Match | undefined> {
   const found = await findIn(point, pattern);
   const paths = new Set(found.map(({ path }) => path));
@@ -65,8 +75,8 @@ async function newestListed(
   );
   const candidates = files.map((file, index) => {
     const date = names[index]?.date;
-    // No dump is newer than its file. The time of a directory says nothing.
-    const latest = file.type === 'directory' ? Infinity : file.changedAt;
+    // No dump is newer than its file. The time of a directory or a plain copy says nothing.
+    const latest = file.type === 'directory' || isNamedAs(live, file) ? Infinity : file.changedAt;
     return { file, date, latest: date?.at ?? latest };
   });
   const sorted = candidates
@@ -81,13 +91,14 @@ async function newestListed(
   for (const { file, date, latest: at } of sorted) {
     if (newest && at <= Number(newest.age.at)) break;
     if (!(await isOwn({ point, file }))) continue;
-    const age = decideAge(await evidenceOf(point, file, date, now), now);
+    const ofCopy = await ageOfCopy(point, file, { live, name: date, tar, now, until });
+    const age = ofCopy ?? decideAge(await evidenceOf(point, file, date, now), now);
     if (!age) ignored.push(fromFuture(file.path, file.changedAt));
     if (!age || Number(age.at) > until || (newest && newest.age.at >= age.at)) continue;
     // Only a name says that it is newer: an old dump was copied in place of the new one.
     if (newest && date)
       ignored.push(`${newest.file.path}: ignored, since ${newest.age.by} says ${formatDate(newest.age.at)}`);
-    newest = { point, file, age };
+    newest = { point, file, age, isCopy: ofCopy !== undefined };
   }
   if (!newest && ignored[0] !== undefined) throw missing(`${ignored[0]} (${point.name})`);
   return (

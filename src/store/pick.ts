@@ -13,7 +13,8 @@ import { noBackupIn } from './unreadable.ts';
 import { findUnchanged } from './renewed.ts';
 import type { RecoveryPoint, Sought, Store, StoredItem } from './store.ts';
 import { findLinkAbove, ONLY_A_LINK, remedyForLink } from './links.ts';
-import type { LiveFile } from './age.ts';
+import type { LiveFile } from './copied-file.ts';
+import { dateByStagingJob } from './staging-job.ts';
 
 export interface PickOptions {
   /** The machine whose backup it must be. */
@@ -38,7 +39,7 @@ export interface PickOptions {
  * @throws DrillError a finding if the newest backup has no match, which names what it has instead; `usage` if several machines have one
  */
 export async function pickItem(store: Store, pattern: string, options: PickOptions): Promise<StoredItem> {
-  const { host, rpo, now, at } = options;
+  const { host, rpo, now, at, live } = options;
   const { name } = store;
   const outer = splitAtTar(pattern)?.tar ?? pattern;
   const listed = await store.points(at === undefined ? soughtOf(outer, options) : undefined);
@@ -55,13 +56,13 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const until = at === undefined ? undefined : parseMoment(at);
   const isNamed = ({ id, name: own }: RecoveryPoint): boolean =>
     at === undefined || until !== undefined || own === at || (at.length >= 4 && id.startsWith(at));
-  const wanted = { pattern, now, rpo: (rpo ?? Infinity) * 1000 };
+  const wanted = { pattern, now, live, rpo: (rpo ?? Infinity) * 1000 };
   const search = async (own: readonly RecoveryPoint[]) => {
     if (at === undefined) {
       const last = await findOfLastNight(own, wanted);
       return last ? [{ ...last, own }] : [];
     }
-    const match = await newestUntil(own.filter(isNamed), pattern, { now, until });
+    const match = await newestUntil(own.filter(isNamed), pattern, { now, until, live });
     return match ? [{ match, own, missing: undefined }] : [];
   };
   const all = (await Promise.all(machinesOf(of).map(search))).flat();
@@ -100,7 +101,8 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const unchanged = written && (await findUnchanged(written, own, { ...wanted, pattern: outer }));
   if (unchanged?.isCertain)
     throw missing(`${unchanged.reason} (${name})`, 'Look at the log of the job that writes this file.');
-  const item = await itemOf(match, own, pattern, now, options.live);
+  const dated = match.isCopy && !live?.isInVolume ? await dateByStagingJob(match, own) : match;
+  const item = await itemOf(dated, own, pattern, now, live);
   const { type, bytes } = match.file;
   const path = pathOf(match);
   const place = match.point.takenAt ? `${describePoint(match.point)} (${name})` : name;
@@ -124,7 +126,7 @@ async function nearestIn(point: RecoveryPoint, pattern: string, now: Date): Prom
 }
 
 /** Returns the moment up to which a backup counts; undefined for the name of a snapshot. @param at a day or a moment */
-function parseMoment(at: string): number | undefined {
+export function parseMoment(at: string): number | undefined {
   if (!/^\d{4}-\d\d-\d\d/.test(at)) return undefined;
   const time = Date.parse(/^\d{4}-\d\d-\d\d$/.test(at) ? `${at}T23:59:59.999Z` : at);
   return Number.isNaN(time) ? undefined : time;

@@ -153,6 +153,8 @@ export interface StoredItem {
   readonly changedAt: Date;
   /** What says so: `the dump itself`, `its name`. */
   readonly datedBy: string;
+  /** The directory whose newest file dates the item, if that is not the item itself. */
+  readonly datedIn?: string;
   /** What speaks against it, and what was ignored, one sentence each. */
   readonly doubts: readonly string[];
   /** Of the file, or of all files below the directory. */

@@ -1,6 +1,6 @@
 // Whether a path in the backup is a single file that a service mounts, or a folder.
 import { opendir, stat } from 'node:fs/promises';
-import { extname } from 'node:path';
+import { extname, posix } from 'node:path';
 import { isTar } from '../../store/archives/archives.ts';
 import { openDump } from '../../databases/common/dump-format.ts';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
@@ -14,15 +14,16 @@ export async function findMountedFile(
   item: StoredItem,
   store: Store,
 ): Promise<StoredFile | undefined> {
-  const { kind, path, pointName, bytes, changedAt } = item;
+  const { kind, path, pointName } = item;
   if (kind !== 'file') return undefined;
   if (!target.forRunbook && (!target.source.startsWith('/') || (await isFolder(target, item))))
     return undefined;
   const point = (await store.points()).find(({ name }) => name === pointName);
   const listed = iterate((await point?.list([path], true)) ?? []).find((one) => one.path === path);
-  if (listed || !target.forRunbook) return listed;
+  if (listed) return listed;
   // The store does not list what is in a tar.
-  return { path, type: 'file', bytes, changedAt: Number(changedAt), uid: 0, gid: 0, mode: 0o644 };
+  const [inTar] = await item.lookNear([posix.basename(path)]);
+  return inTar && { ...inTar.file, path, ...(target.forRunbook && { uid: 0, gid: 0, mode: 0o644 }) };
 }
 
 async function isEmpty(path: string): Promise<boolean> {

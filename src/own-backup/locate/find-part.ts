@@ -44,7 +44,7 @@ export interface PartMemory {
 }
 
 /** What only the folder of a database server has. */
-const OF_SERVERS = /(?:^|\/)(?:PG_VERSION|ibdata1|WiredTiger\.wt|appendonly\.aof\.manifest)$/;
+export const OF_SERVERS = /(?:^|\/)(?:PG_VERSION|ibdata1|WiredTiger\.wt|appendonly\.aof\.manifest)$/;
 /** Databases that are files, with their logs. Windows calls its thumbnails so, too. */
 const DATABASE_FILE = /(?<!(?:^|\/)thumbs)\.(?:db|sqlite3?)(?:-wal|-shm|-journal)?$/i;
 

@@ -1,12 +1,13 @@
 // What the store has for each target: found before any node starts, and recorded for the report when it is read.
 import { createHash } from 'node:crypto';
 import { pipeline, type Readable, Transform } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
 import { DUMPS } from '../../databases/all.ts';
 import type { ArtifactFact } from '../../model/artifact.ts';
 import { requireKey } from '../../store/archives/decrypt.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
 import { openStore } from '../../store/open.ts';
-import { pickItem, type PickOptions } from '../../store/pick.ts';
+import { parseMoment, pickItem, type PickOptions } from '../../store/pick.ts';
 import type { StoreSource } from '../../store/kinds.ts';
 import type { Store, StoredFile, StoredItem } from '../../store/store.ts';
 import type { Seconds } from '../../support/clock.ts';
@@ -17,6 +18,7 @@ import { findMountedFile } from './find-mounted-file.ts';
 import { findPart, type FoundPart, type PartMemory } from './find-part.ts';
 import { requireWhole } from './split-dump.ts';
 import { liveFileOf } from './live-file.ts';
+import { dateByOtherDirectories } from './undated-copy.ts';
 import { isCalledZip } from '../../store/archives/zip.ts';
 import { ownDatabaseOf } from '../../databases/recognise.ts';
 import { COUNTS } from '../../contents/counts-file.ts';
@@ -42,6 +44,10 @@ export interface FindOptions {
   readonly at?: string | undefined;
   /** What drills have restored of entries with `part`. Default: no part is chosen. */
   readonly parts?: PartMemory | undefined;
+  /** All files and directories that the drill restores, even if only one is looked up now. They date a copy that has no date. */
+  readonly restored?: readonly Pick<FilesTarget, 'from' | 'path'>[];
+  /** The source paths of all bind mounts. They identify the application's own files among those that a runbook gets. */
+  readonly bindMounts?: readonly string[];
   readonly open: (source: StoreSource) => Promise<Store>;
 }
 
@@ -91,13 +97,14 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
       : target.kind === 'load' || target.file === undefined;
   const database =
     target.kind === 'dump' ? (target.databaseName ?? ownDatabaseOf(target.service)) : undefined;
-  const item = await findItem(from, path, {
+  const picked = await findItem(from, path, {
     ...options,
     database,
     isWrittenEachTime,
-    live: liveFileOf(target),
+    live: liveFileOf(target, options.bindMounts),
     withNear: database === undefined ? COUNTS : 'folder',
   });
+  const item = target.kind === 'files' ? await dateInCopy(target, picked, options) : picked;
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, and no dump`,
@@ -114,6 +121,19 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
   const part =
     target.kind === 'files' && options.parts ? await findPart(target, item, options.parts) : undefined;
   return { target, item, roles, mounted, store, part };
+}
+
+async function dateInCopy(
+  { from, path }: FilesTarget,
+  item: StoredItem,
+  { open, at, restored = [] }: FindOptions,
+): Promise<StoredItem> {
+  return dateByOtherDirectories(item, {
+    store: await open(from),
+    pattern: path,
+    restored: restored.filter((one) => isDeepStrictEqual(one.from, from)).map((one) => one.path),
+    until: parseMoment(at ?? '') ?? Infinity,
+  });
 }
 
 /** Whether a service or a runbook gets the zip as it is. */

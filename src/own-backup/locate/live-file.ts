@@ -1,25 +1,52 @@
-// Tells the file of a database as its application had it open from a copy that a job has written. Only the copy is as old as its file.
+// Tells a plain copy of the file that a target restores from an export that a job has written.
 import { posix } from 'node:path';
-import { isWithoutServer } from '../../databases/recognise.ts';
-import type { LiveFile } from '../../store/age.ts';
-import type { StoredKind } from '../drill-file/targets.ts';
+import { embeddedDatabaseAt, isWithoutServer } from '../../databases/recognise.ts';
+import type { LiveFile } from '../../store/copied-file.ts';
+import { iterate } from '../../support/backports/backports.ts';
+import type { DumpTarget, FilesTarget, StoredKind } from '../drill-file/targets.ts';
+import { isExport, isNamedAsConfiguration } from './exports.ts';
 import { OF_TOOLS } from './search/top-folder.ts';
 
-/** Returns undefined for a target whose backup is always a dump or a folder. */
-export function liveFileOf(target: StoredKind): LiveFile | undefined {
-  if (target.kind !== 'dump' || !target.file || !isWithoutServer(target.database)) return undefined;
-  const { volume, mountedAt, path: inVolume } = target.file;
-  const written = target.service.mounts.find((mount) => mount.target === mountedAt)?.source || volume;
-  const names = [
-    ...[volume, written, mountedAt].map((one) => posix.basename(one).toLowerCase()),
-    ...OF_TOOLS,
-  ];
+/** Returns undefined for a target whose backup is always an export or a directory. @param bindMounts their source paths */
+export function liveFileOf(target: StoredKind, bindMounts: readonly string[] = []): LiveFile | undefined {
+  if (target.kind === 'load') return undefined;
+  if (target.kind === 'dump') return ofDump(target);
+  if (target.forRunbook) return ofRunbook(target, bindMounts);
+  return target.source.startsWith('/') ? mountedFile(target.source) : undefined;
+}
+
+function ofDump({ file, database, service, isAmongFiles }: DumpTarget): LiveFile | undefined {
+  if (!file || !isWithoutServer(database)) return undefined;
+  const { volume, mountedAt, path } = file;
+  const written = service.mounts.find((mount) => mount.target === mountedAt)?.source || volume;
+  const live = databaseFile(path, [volume, written, mountedAt]);
+  return isAmongFiles ? { ...live, isCopy: async () => true } : live;
+}
+
+/** A runbook can load exports of any format, so only mounted files and configuration count as plain copies. */
+function ofRunbook({ path }: FilesTarget, bindMounts: readonly string[]): LiveFile | undefined {
+  const source = bindMounts.find((one) => posix.basename(one) === posix.basename(path));
+  return source !== undefined || isNamedAsConfiguration(path) ? mountedFile(source ?? path) : undefined;
+}
+
+function mountedFile(source: string): LiveFile {
+  const name = posix.basename(source);
+  return embeddedDatabaseAt(source)
+    ? { ...databaseFile(name, [posix.dirname(source)]), isInVolume: false }
+    : { name, isInVolume: false, isCopy: async (point, file) => !(await isExport(point, file)) };
+}
+
+/** An export has the same format, but no write-ahead log, and is not in a directory that is named after the volume. */
+function databaseFile(inVolume: string, volumes: readonly string[]): LiveFile {
+  const names = [...volumes.map((one) => posix.basename(one).toLowerCase()), ...OF_TOOLS];
   return {
     name: posix.basename(inVolume),
-    isInVolume(path) {
-      if (target.isAmongFiles) return true;
+    isInVolume: true,
+    async isCopy(point, file, path) {
       const folder = posix.basename(path.slice(0, -inVolume.length)).toLowerCase();
-      return path.endsWith(`/${inVolume}`) && names.some((name) => isCalled(folder, name));
+      if (path.endsWith(`/${inVolume}`) && names.some((name) => isCalled(folder, name))) return true;
+      const beside = await point.list([posix.dirname(file.path)]);
+      return iterate(beside).some((one) => one.path === `${file.path}-wal`);
     },
   };
 }
