@@ -8,7 +8,8 @@ import { imageReference } from '../../src/lab/image/images.ts';
 import { openLab } from '../../src/lab/open.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { DrillRun } from '../support/drill-run.ts';
-import { outcome, WEB, writeProject } from './support/projects.ts';
+import { outcome, writeProject } from './support/projects.ts';
+import { BUILT_IN_PRODUCTION } from './support/single-service.ts';
 import { needs } from '../support/needs.ts';
 
 test(
@@ -44,18 +45,7 @@ test(
     ];
     const before = await look();
 
-    const web = {
-      build: '.',
-      init: true,
-      command: ['python3', '-c', WEB],
-      ports: ['8080:8080'],
-      volumes: ['media:/media'],
-    };
-    const drill = await writeProject(shop, 'wiki', {
-      files: { 'compose.yml': { services: { web }, volumes: { media: null } } },
-      backup: { 'media/1.jpg': 'picture 1' },
-      drill: { restore: { media: { files: '/media' } }, expect: [{ http: ':8080/1.jpg' }] },
-    });
+    const drill = await writeProject(shop, 'wiki', BUILT_IN_PRODUCTION);
     await using run = await DrillRun.start(env, drill);
     const { exitCode, stderr } = await run.program;
     expect(exitCode, stderr).toBe(0);

@@ -5,7 +5,8 @@ import { dumpOfFullShop, ROLES } from '../own-backup/support/full-shop.ts';
 import { daysAgo, Shop } from '../own-backup/support/shop.ts';
 import { DrillRun } from '../support/drill-run.ts';
 import { VERDICT, watchDrill } from '../support/watched.ts';
-import { outcome, postgres, writeProject } from './support/projects.ts';
+import { outcome, writeProject } from './support/projects.ts';
+import { DATED_DUMPS } from './support/single-service.ts';
 
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
@@ -14,20 +15,7 @@ const dayOf = (days: number): string => daysAgo(days).toISOString().slice(0, 10)
 
 let drill: string;
 beforeAll(async () => {
-  drill = await writeProject(shop, 'shop', {
-    files: {
-      'compose.yml': {
-        services: { db: { ...postgres, container_name: 'shop-db', env_file: 'db.env' } },
-        volumes: { db: null },
-      },
-      'db.env': 'TZ=UTC\n',
-    },
-    backup: {},
-    drill: {
-      restore: { db: { postgres: '/shop-*.sql', roles: '/roles.sql' } },
-      expect: [{ sql: 'select count(*) from orders', 'at-least': 100 }],
-    },
-  });
+  drill = await writeProject(shop, 'shop', DATED_DUMPS);
   await shop.write('srv/shop/roles.sql', ROLES, daysAgo(3));
   for (const day of [3, 2, 1]) {
     const dump = dumpOfFullShop({ orders: 2000 - day, ...(day === 1 && { items: 0 }) });

@@ -1,14 +1,22 @@
 // Compares the forecast in the reports of green drills with `restore --dry-run` on a new machine.
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import type { Report } from '../../../src/report/schema.ts';
+import { project } from '../../compose/support/application.ts';
+import { KEPT, TOKENS } from '../../compose/support/keep.ts';
 import { PROJECTS } from '../../compose/support/like-stacks.ts';
 import { outcome, type Project, PYTHON, writeProject } from '../../compose/support/projects.ts';
 import { SHAPES } from '../../compose/support/shapes.ts';
+import {
+  BUILT_IN_PRODUCTION,
+  DATED_DUMPS,
+  withIncompleteBaseBackup,
+} from '../../compose/support/single-service.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
+import { dumpOfFullShop, ROLES } from '../../own-backup/support/full-shop.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
 import { needs } from '../../support/needs.ts';
@@ -22,7 +30,7 @@ import {
 } from '../support/forecast-projects.ts';
 import { type Ended, Hoster, INVENTORY, type Shell, TOOLS } from '../support/machines.ts';
 
-const PINNED = { names: ['registry.invalid/app:1'], base: toolsRecipe };
+const PINNED = { names: ['registry.invalid/app:1', 'wiki-web:latest'], base: toolsRecipe };
 
 const FIXTURES: Readonly<Record<string, Project>> = {
   ...SHAPES,
@@ -31,6 +39,17 @@ const FIXTURES: Readonly<Record<string, Project>> = {
       ([name, { drill }]) => !drill.stack && !drill.runbook && name !== 'failed-job',
     ),
   ),
+  application: project('works'),
+  token: KEPT.project,
+  dated: {
+    ...DATED_DUMPS,
+    backup: {
+      'roles.sql': ROLES,
+      [`shop-${new Date().toISOString().slice(0, 10)}.sql`]: dumpOfFullShop({ orders: 2000 }),
+    },
+  },
+  // Only the drill gets the archive, in place of production's engine.
+  wiki: { ...BUILT_IN_PRODUCTION, drill: { ...BUILT_IN_PRODUCTION.drill, images: '../pinned.tar' } },
   bound: MACHINE_BOUND,
   secret: EXTERNAL_SECRET,
   password: withPassword('PW=tulip-of-production\n'),
@@ -60,7 +79,8 @@ describe('the forecast of a restore', needs('root'), () => {
   let hoster: Hoster;
   let root: Shell;
   let reports: Readonly<Record<string, Report>>;
-  const restore = (words: string): Promise<Ended> => root.sh(`cd /srv; swarm-drill restore ${words}`);
+  const restore = (words: string): Promise<Ended> =>
+    root.sh(`cd /srv; RIGHT=${TOKENS.right} swarm-drill restore ${words}`);
   const stopsIn = (said: string): string[] => said.match(/(?<=^ +stop +)\S.*/gm) ?? [];
 
   beforeAll(async () => {
@@ -74,7 +94,11 @@ describe('the forecast of a restore', needs('root'), () => {
       drills[name] = await writeProject(shop, name, project);
     await writeProject(shop, 'fitting', FITTING);
     await writeProject(shop, 'gap', withRadio({ 'radio/keys': 'paired' }));
+    await writeProject(shop, 'by-hand', KEPT['by-hand']);
+    await writeProject(shop, 'cut', await withIncompleteBaseBackup(shop));
+    vi.stubEnv('RIGHT', TOKENS.right);
     reports = await runDrills(drills);
+    await writeProject(shop, 'wiki', BUILT_IN_PRODUCTION);
 
     hoster = await Hoster.open();
     await hoster.link(shop.path, 'projects');
@@ -105,6 +129,24 @@ docker network create --subnet 10.88.0.0/16 neighbour`);
     );
     expect(refusals).toHaveLength(['secret', 'password', 'pinned'].includes(name) ? 1 : 0);
     expect(said + JSON.stringify(report)).not.toContain('tulip-of-production');
+  });
+
+  test('names the variable without which the restore refuses', async () => {
+    expect(await root.sh('cd /srv; swarm-drill restore token --dry-run')).toMatchObject({
+      exitCode: 64,
+      said: expect.stringContaining('the variable RIGHT is not set'),
+    });
+    expect(reports['token']?.stored?.restoreForecast?.requirements).toContainEqual(
+      expect.objectContaining({ subject: 'variable RIGHT' }),
+    );
+  });
+
+  test('accepts a load into a stopped server, and refers to the runbook of a runbook drill', async () => {
+    expect(await restore('cut --dry-run')).toMatchObject({ exitCode: 0 });
+    expect(await restore('by-hand --dry-run')).toMatchObject({
+      exitCode: 64,
+      said: expect.stringMatching(/Follow .*restore.sh yourself/),
+    });
   });
 
   test('is made before the recovery time starts', () => {
