@@ -8,7 +8,7 @@ import type { CheckResult } from '../../src/model/check.ts';
 import { exemptionOf, type Runner } from '../../src/own-backup/checks/row.ts';
 import { CHECKS } from '../../src/own-backup/checks/table.ts';
 import { POSTGRES_IMAGE } from '../applications/gitea/image.ts';
-import { type Files, postgres, PYTHON, web, writeFiles } from '../compose/support/projects.ts';
+import { type Files, postgres, PYTHON, WEB, web, writeFiles } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { Shop } from '../own-backup/support/shop.ts';
@@ -84,7 +84,13 @@ export default drill('${backup}', {
 async function writeProject(shop: Shop): Promise<void> {
   const services = {
     db: postgres,
-    web: { ...web, user: '33:33', volumes: ['uploads:/media'], ports: ['8080:8080'] },
+    web: {
+      ...web,
+      command: ['python3', '-c', WEB],
+      user: '33:33',
+      volumes: ['uploads:/media'],
+      ports: ['8080:8080'],
+    },
   };
   await writeFiles(shop, 'srv', { 'shop/compose.yml': { services, volumes: { db: {}, uploads: {} } } });
   for (const [name, { files, then = '' }] of Object.entries(BACKUPS)) {

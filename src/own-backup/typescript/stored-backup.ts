@@ -52,23 +52,29 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   declareStore({ file, from });
   const base = dirname(file);
   const open = storesOf(base);
+  /** An undated copy is dated by all of its directories. */
+  const restored: { readonly from: StoreSource; readonly path: string }[] = [];
   const known = new Map<string, Promise<StoredTarget[]>>();
   const find = async <T extends StoredKind>(target: T): Promise<StoredTarget<T>> => {
     const key = JSON.stringify([target.kind, target.name, target.path, 'roles' in target && target.roles]);
-    const finding = known.get(key) ?? findStored([target], { base, rpo: undefined, at: askedBackup(), open });
+    const finding =
+      known.get(key) ?? findStored([target], { base, rpo: undefined, at: askedBackup(), open, restored });
     known.set(key, finding);
     const [one] = (await finding) as [StoredTarget];
     return { ...one, target };
   };
   return {
-    files: (path, options = {}) => ({
-      name: path,
-      restoreInto: () => Promise.reject(misplaced(`files('${path}')`, 'volume')),
-      async findFor(volume, stacks) {
-        if (typeof volume !== 'string') throw misplaced(`files('${path}')`, 'volume');
-        return find(filesTarget(volume, { ...options, path, from }, stacks));
-      },
-    }),
+    files(path, options = {}) {
+      restored.push({ from, path });
+      return {
+        name: path,
+        restoreInto: () => Promise.reject(misplaced(`files('${path}')`, 'volume')),
+        async findFor(volume, stacks) {
+          if (typeof volume !== 'string') throw misplaced(`files('${path}')`, 'volume');
+          return find(filesTarget(volume, { ...options, path, from }, stacks));
+        },
+      };
+    },
     dump: (path, options = {}) => ({
       name: path,
       restoreInto: () => Promise.reject(misplaced(`dump('${path}')`, 'database')),
