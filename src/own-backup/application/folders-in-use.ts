@@ -14,17 +14,25 @@ const QUIET_DAYS = 18;
 const NAMED = 8;
 
 export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past, 'settle'>): Judged {
-  const quiet = folders.map(findQuiet);
+  const busy = folders.map(findBusy);
+  const quiet = folders.map((folder, index) => findQuiet(folder, busy[index] ?? []));
+  // Only a folder that got files every day can be seen to have stopped.
+  const compared = busy.filter((periods) => periods.length > 0).length;
   const newest = Math.max(...folders.map((one) => one.newest ?? -Infinity));
   return {
     findings: [...quiet.flatMap((one) => (one ? past.settle(one) : [])), ...folders.flatMap(nameEmpty)],
     usual: {},
     sound: folders.flatMap((one, index) => (quiet[index] ? [] : thingOf(one))),
-    compared: folders.filter((one) => one.newest !== undefined).length,
-    detail: Number.isFinite(newest)
-      ? `the newest file is of ${formatDay(newest)}`
-      : 'no file has kept its time',
+    compared,
+    detail: folders.length === 0 ? 'no application files were restored' : describeNewest(newest, compared),
   };
+}
+
+function describeNewest(newest: number, compared: number): string {
+  if (!Number.isFinite(newest)) return 'no restored file has its original modification time';
+  return compared === 0
+    ? 'no folder received files almost daily, so an abandoned one would not stand out'
+    : `the newest file is of ${formatDay(newest)}`;
 }
 
 const thingOf = ({ name }: SurveyedFolder): string => `no new files in ${name}`;
@@ -33,8 +41,16 @@ export const formatDay = (time: number): string => new Date(time).toISOString().
 type Days = ReadonlyMap<number, number>;
 const filesOf = (days: Days): number => [...days.values()].reduce((sum, files) => sum + files, 0);
 
+/** A folder got files on `active` of the `of` days up to its `last` one. */
+interface BusyPeriod {
+  readonly name: string;
+  readonly last: number;
+  readonly active: number;
+  readonly of: number;
+}
+
 /** Looks at the whole, and at a folder that has most of its files: logs beside it may be new. One with a number in its name has had its time. */
-function findQuiet(folder: SurveyedFolder): Finding | undefined {
+function findBusy(folder: SurveyedFolder): BusyPeriod[] {
   const whole = new Map<number, number>();
   for (const days of folder.days.values())
     for (const [day, files] of days) whole.set(day, (whole.get(day) ?? 0) + files);
@@ -42,13 +58,19 @@ function findQuiet(folder: SurveyedFolder): Finding | undefined {
   const parts = [...folder.days]
     .filter(([top, days]) => !/^\.$|\d/.test(top) && filesOf(days) * 2 > files)
     .map(([top, days]) => [`${folder.name}/${top}`, days] as const);
-  for (const [name, days] of [[folder.name, whole] as const, ...parts]) {
+  return [[folder.name, whole] as const, ...parts].flatMap(([name, days]) => {
     const last = [...days.keys()].reduce((latest, day) => Math.max(latest, day), -Infinity);
     const daysIn = (period: number): number => [...days.keys()].filter((day) => last - day < period).length;
     const busy = BUSY.find(({ least, of }) => daysIn(of) >= least);
+    return busy ? { name, last, active: daysIn(busy.of), of: busy.of } : [];
+  });
+}
+
+function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Finding | undefined {
+  for (const { name, last, active, of } of periods) {
     const quiet = Math.floor(Number(folder.copiedAt) / DAY) - last;
-    if (!busy || quiet < QUIET_DAYS) continue;
-    const text = `${name} got files on ${daysIn(busy.of)} of ${busy.of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a folder that is no longer used`;
+    if (quiet < QUIET_DAYS) continue;
+    const text = `${name} got files on ${active} of ${of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a folder that is no longer used`;
     return { thing: thingOf(folder), text, is: 'doubt', number: 1 };
   }
   return undefined;

@@ -1,9 +1,17 @@
 // Decides whether broken files are a finding. Every real library has a few broken pictures; no application can spare a repository or a database.
+import { count } from '../../support/count.ts';
 import { noteInFull } from '../../support/redaction/in-full.ts';
 import { formatShare, formatSize } from '../../support/size.ts';
-import { asWallTime, type Folder, type RestoredApplication } from './application.ts';
+import { asWallTime, type RestoredApplication } from './application.ts';
 import type { Finding, Judged, Past } from './findings.ts';
 import { type FileKind, type FormatsRead, type KindRead, readFormats } from './formats/read-formats.ts';
+import {
+  findUnreadableKinds,
+  hasLostFormat,
+  judgeLostFormats,
+  readBaseline,
+  type SampledFolder,
+} from './lost-formats.ts';
 
 /** Of the restore's time. */
 const SHARE_OF_TIME = 0.1;
@@ -14,17 +22,20 @@ export async function checkFiles(application: RestoredApplication, past: Past): 
   const seconds = application.seconds * SHARE_OF_TIME;
   const writtenSince = asWallTime(application.startedAt);
   const all = await Promise.all(
-    folders.map(async ({ name, volume, except }): Promise<FolderRead> => {
+    folders.map(async ({ name, volume, except, listed }): Promise<FolderRead> => {
       const turn = Number(past.usual[turnOf(name)] ?? 0);
-      const read = await readFormats(volume, { seconds, turn, writtenSince, except });
+      const { tracked } = readBaseline(past.usual, name);
+      const read = await readFormats(volume, { seconds, turn, tracked, writtenSince, except });
       for (const { path, reason } of read.examples) noteInFull(`${name}/${path}: ${reason}`);
-      return { name, read };
+      for (const { path } of Object.values(read.tracked).filter(hasLostFormat))
+        noteInFull(`${name}/${path}: its format is no longer recognised`);
+      return { name, read, isPart: listed !== undefined };
     }),
   );
   return judgeFiles(all, past);
 }
 
-export interface FolderRead extends Pick<Folder, 'name'> {
+export interface FolderRead extends SampledFolder {
   readonly read: Omit<FormatsRead, 'examples'>;
 }
 
@@ -49,24 +60,49 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
   const bytes = (key: 'all' | 'read'): number =>
     folders.reduce((total, one) => total + one.read.bytes[key], 0);
   const share = `read ${read.toLocaleString('en')} of ${all.toLocaleString('en')} files, with ${formatShare(bytes('read') / bytes('all'))} of ${formatSize(bytes('all'))}`;
+  const unrecognised = folders.reduce((total, one) => total + one.read.unrecognised, 0);
+  const formats = folders.map((folder) => judgeLostFormats(folder, past));
+  const findings = [...kinds, ...formats].flatMap(({ finding }) => finding ?? []);
+  const hasFault = findings.some(({ is }) => is === 'fault');
+  const unreadable = hasFault ? [] : folders.flatMap(findUnreadableKinds);
+  // These were compared with an earlier drill.
+  const lost = formats.reduce(
+    (total, { finding }) => total + (finding?.is === 'fault' ? finding.number : 0),
+    0,
+  );
   return {
-    findings: kinds.flatMap(({ finding }) => finding ?? []).sort((a, b) => b.number - a.number),
+    findings: [...findings, ...unreadable].sort((a, b) => b.number - a.number),
     usual: Object.fromEntries([
       ...folders.map(({ name, read: { turn } }) => [turnOf(name), String(turn)] as const),
       ...kinds.flatMap(({ thing, usual }) => (usual === undefined ? [] : [[thing, usual] as const])),
+      ...formats.flatMap(({ usual }) => Object.entries(usual)),
     ]),
-    sound: kinds.flatMap(({ thing, counted }) =>
-      counted.broken === 0 && counted.read === counted.all ? thing : [],
-    ),
-    compared: read,
-    detail:
-      all === 0
-        ? 'no file with contents came back'
-        : read === all
-          ? `read all ${all.toLocaleString('en')} files`
-          : `${share}: the newest, and others in turn`,
-    excluded: [{ what: 'files that have their turn in other drills', count: all - read }],
+    sound: [
+      ...kinds.filter(({ counted }) => counted.broken === 0 && counted.read === counted.all),
+      ...formats.filter(({ finding }) => !finding),
+    ].map(({ thing }) => thing),
+    // A good stylesheet must not earn a pass for a volume of unreadable pictures.
+    compared: unreadable.length > 0 ? 0 : read - unrecognised + Math.min(lost, unrecognised),
+    detail: unreadable[0]?.text ?? describeRead({ all, read, unrecognised }, share),
+    excluded: [
+      { what: 'files that have their turn in other drills', count: all - read },
+      { what: 'files of unknown format', count: Math.max(0, unrecognised - lost) },
+    ],
   };
+}
+
+function describeRead(
+  { all, read, unrecognised }: Readonly<Record<'all' | 'read' | 'unrecognised', number>>,
+  share: string,
+): string {
+  if (all === 0) return 'no application files were restored';
+  if (read === 0) return 'no file could be read within the time budget';
+  if (read === unrecognised) return `no known format among the ${count(read, 'file')} read`;
+  const extent =
+    read === all ? `read all ${all.toLocaleString('en')} files` : `${share}: the newest, and others in turn`;
+  return unrecognised === 0
+    ? extent
+    : `${extent}; ${unrecognised.toLocaleString('en')} of unknown format could not be checked`;
 }
 
 /** @returns also what is usual from now on: `<broken> <read>` */

@@ -209,7 +209,9 @@ test('takes neither commits nor names that a few files have by chance for files'
     ...filesOf(rows(20), (id) => `a.git/objects/${commit(id).replace(/../, '$&/')}`),
     ...filesOf([1, 9, 18, 27, 36], (id) => `icons/${id}.png`),
   };
-  expect(await drill({ tables, files })).toBe('pass: none of 2 columns with text names the restored files');
+  expect(await drill({ tables, files })).toBe(
+    'open: no database column matches the names of the restored files (2 text columns searched)',
+  );
 });
 
 test('fails for a column in which only some rows have a file only if chance is no explanation', async () => {
@@ -247,6 +249,6 @@ describe('rows of which no file came back', () => {
     }));
     expect(
       await drill({ tables: { session, migration }, files: { ...others, 'sessions/': undefined } }),
-    ).toMatch(/^pass: none of 3 columns/);
+    ).toMatch(/^open: no database column matches/);
   });
 });

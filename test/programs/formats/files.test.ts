@@ -157,5 +157,13 @@ test('gives 200 examples, of each kind that is broken, whatever the names', asyn
 
 test('reads an empty volume', async (context) => {
   const { read } = await createFolder(context);
-  expect(await read({ turn: 7 })).toEqual({ kinds: {}, bytes: { all: 0, read: 0 }, turn: 7, examples: [] });
+  expect(await read({ turn: 7 })).toEqual({
+    kinds: {},
+    unrecognised: 0,
+    sample: { weight: 1, recognised: 0, random: 0, ids: [], named: {} },
+    tracked: {},
+    bytes: { all: 0, read: 0 },
+    turn: 7,
+    examples: [],
+  });
 });

@@ -4,10 +4,11 @@ import stat
 from importlib import import_module
 from typing import BinaryIO
 
+from appearance import is_named_text
 from listing import Listing
 from names import claimed_kind, is_piece
 from signatures import START, format_of
-from verdict import UNKNOWN, WAITING, WHOLE, Kind, Verdict
+from verdict import UNKNOWN, UNRECOGNISED, WAITING, WHOLE, Kind, Verdict
 from zeros import check_zeros
 
 
@@ -38,7 +39,7 @@ def read_file(file: BinaryIO, path: bytes) -> tuple[Kind, Verdict]:
         return (verdict.is_broken and claimed_kind(path)) or Kind.OTHER_FILES, verdict
     found = format_of(start, path)
     if found is None or is_piece(path):
-        return Kind.OTHER_FILES, WHOLE
+        return Kind.OTHER_FILES, WHOLE if is_named_text(start, path) else UNRECOGNISED
     if not found.check:
         return found.kind, WHOLE
     file.seek(0)

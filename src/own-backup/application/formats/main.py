@@ -9,6 +9,7 @@ from budget import Budget
 from checks import glance, read
 from listing import Listing
 from results import Results
+from sample import find_tracked, take_sample
 from summary import summarize
 from turns import Turns
 from verdict import State
@@ -45,12 +46,13 @@ def main() -> None:
     os.chdir(sys.argv[1])
     listing = Listing(options["except"], options["writtenSince"] / 1000)
     turns = Turns(listing, options["turn"])
+    sampled = {"sample": take_sample(listing), "tracked": find_tracked(listing, options.get("tracked", []))}
     # One folder for all workers: one that is killed can't remove its files.
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
         tempfile.tempdir = scratch
         results = Results(listing.kinds)
         read_in_order(listing, turns, results, end)
-        print(json.dumps({**summarize(listing, results), "turn": turns.next(results)}))
+        print(json.dumps({**summarize(listing, results), **sampled, "turn": turns.next(results)}))
 
 
 main()

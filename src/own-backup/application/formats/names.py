@@ -12,7 +12,9 @@ ENDINGS = {
     Kind.OTHER_FILES: b"mp4 m4v m4a mov mkv webm avi ogg opus flac wav",
 }
 KIND_OF_ENDING = {ending: kind for kind, endings in ENDINGS.items() for ending in endings.split()}
-# Text may: a program that writes on after its file was emptied leaves a hole. But no text is all zeros.
+# Every file with one of these extensions begins with a known signature. A `.db` or `.xls` may be anything.
+WITH_SIGNATURE = re.compile(rb"(?i)\.(jpe?g|png|gif|webp|tiff?|bmp|heic|avif|pdf|docx|xlsx|pptx|od[tsp]|epub|zip|t?gz|bz2|xz|7z|rar)$")
+# Text may begin with zeros: a program that writes on after its file was emptied leaves a hole. But no text is all zeros.
 TEXT = re.compile(rb"\.(txt|md|csv|json|xml|html?|css|js|php|ya?ml|toml|ini|sql|eml)$", re.IGNORECASE)
 
 # Programs make room in such files before they have anything to write.
@@ -32,6 +34,11 @@ def claimed_kind(path: bytes) -> Kind | None:
     """Returns the kind of the format that the ending claims, if it claims one."""
     _, dot, ending = path.rpartition(b".")
     return KIND_OF_ENDING.get(ending.lower()) if dot else None
+
+
+def promised_kind(path: bytes) -> Kind | None:
+    """As `claimed_kind`, but only if the first bytes can confirm the claim."""
+    return claimed_kind(path) if WITH_SIGNATURE.search(path) else None
 
 
 def is_text(path: bytes) -> bool:

@@ -20,8 +20,35 @@ export interface KindRead {
   readonly folders: Readonly<Record<string, number>>;
 }
 
+/** The first bytes of up to 1,000 files. They are chosen by the hashes of their paths, so each night has mostly the same ones. */
+export interface FormatSample {
+  /** How many files each sampled one stands for. */
+  readonly weight: number;
+  readonly recognised: number;
+  /** Unrecognised files that look encrypted. */
+  readonly random: number;
+  /** Ids of recognised files for `FormatsOptions.tracked`, databases first. */
+  readonly ids: readonly string[];
+  /** Files whose extension promises a format, by its kind. */
+  readonly named: Readonly<
+    Partial<Record<FileKind, { readonly all: number; readonly unrecognised: number }>>
+  >;
+}
+
+export interface TrackedFile {
+  /** `misnamed`: it lacks the format of its extension. `renamed`: it is gone, and random bytes have its name with another extension. */
+  readonly state: 'recognised' | 'random' | 'misnamed' | 'renamed' | 'unknown';
+  /** Not for reports. */
+  readonly path: string;
+}
+
 export interface FormatsRead {
   readonly kinds: Readonly<Partial<Record<FileKind, KindRead>>>;
+  /** How many of the files that were read have no known format. */
+  readonly unrecognised: number;
+  readonly sample: FormatSample;
+  /** By id. Deleted files are absent. */
+  readonly tracked: Readonly<Record<string, TrackedFile>>;
   /** The sizes of all files, and of those that were read. */
   readonly bytes: { readonly all: number; readonly read: number };
   /** Where the next drill goes on: a whole number below 2^52. */
@@ -35,6 +62,8 @@ export interface FormatsOptions {
   readonly seconds: number;
   /** What the drill before returned; 0 at first. */
   readonly turn: number;
+  /** Ids of files to look at again, from an earlier sample. Default none. */
+  readonly tracked?: readonly string[];
   /** Milliseconds since 1970. Plain files that changed later were written by the running application, and are left out. */
   readonly writtenSince: number;
   /** Folders to leave out, relative to the root of the volume. */

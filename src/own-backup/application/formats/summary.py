@@ -21,7 +21,7 @@ def summarize(listing: Listing, results: Results) -> dict[str, object]:
     kinds = {
         name_of(kind): {
             "all": count(kind, State.WAITING),
-            "read": count(kind, State.WHOLE),
+            "read": count(kind, State.UNRECOGNISED),
             "broken": count(kind, State.BROKEN),
             "zeros": count(kind, State.ZEROS),
             "folders": folders[kind],
@@ -29,8 +29,13 @@ def summarize(listing: Listing, results: Results) -> dict[str, object]:
         for kind in Kind
         if count(kind, State.WAITING)
     }
-    read = sum(size for size, state in zip(listing.sizes, results.states, strict=True) if state >= State.WHOLE)
-    return {"kinds": kinds, "bytes": {"all": sum(listing.sizes), "read": read}, "examples": examples(listing, results)}
+    read = sum(size for size, state in zip(listing.sizes, results.states, strict=True) if state >= State.UNRECOGNISED)
+    return {
+        "kinds": kinds,
+        "unrecognised": counts[Kind.OTHER_FILES, State.UNRECOGNISED],
+        "bytes": {"all": sum(listing.sizes), "read": read},
+        "examples": examples(listing, results),
+    }
 
 
 def examples(listing: Listing, results: Results) -> list[dict[str, str]]:

@@ -24,9 +24,11 @@ class State(IntEnum):
     SLOW = 1
     # The check could not tell: a tool had trouble, or the application changed the file.
     UNKNOWN = 2
-    WHOLE = 3
-    BROKEN = 4
-    ZEROS = 5
+    # It was read, but has no format to compare it with.
+    UNRECOGNISED = 3
+    WHOLE = 4
+    BROKEN = 5
+    ZEROS = 6
 
 
 class Verdict(NamedTuple):
@@ -40,6 +42,7 @@ class Verdict(NamedTuple):
 
 WAITING = Verdict(State.WAITING)
 UNKNOWN = Verdict(State.UNKNOWN)
+UNRECOGNISED = Verdict(State.UNRECOGNISED)
 WHOLE = Verdict(State.WHOLE)
 
 

@@ -4,7 +4,7 @@ import os
 from typing import BinaryIO
 
 from names import claimed_kind, is_piece, is_text, may_be_zeros
-from verdict import WHOLE, Verdict, zeros
+from verdict import UNRECOGNISED, Verdict, zeros
 
 # Smaller files of no known format are counters and flags, for which zero is a value. In bytes.
 SMALLEST = 64
@@ -18,9 +18,9 @@ def check_zeros(file: BinaryIO, path: bytes) -> Verdict:
     size = os.fstat(file.fileno()).st_size
     if claimed_kind(path) is not None:
         is_empty_tar = path.endswith(b".tar") and size in EMPTY_TARS and is_all_zeros(file)
-        return WHOLE if size < SMALLEST_OF_FORMAT or is_empty_tar else zeros("begins with zeros")
+        return UNRECOGNISED if size < SMALLEST_OF_FORMAT or is_empty_tar else zeros("begins with zeros")
     is_usual = size < SMALLEST_OF_FORMAT if is_text(path) else size < SMALLEST or may_be_zeros(path) or is_piece(path)
-    return zeros("has only zeros") if not is_usual and is_all_zeros(file) else WHOLE
+    return zeros("has only zeros") if not is_usual and is_all_zeros(file) else UNRECOGNISED
 
 
 def is_all_zeros(file: BinaryIO) -> bool:

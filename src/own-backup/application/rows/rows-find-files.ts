@@ -63,6 +63,12 @@ export async function compareRows(
   const judged = judgeRows(matched, times, past);
   const findings = [...judged.findings, ...findEmptyBesideRows(columns, folders).map(past.settle)];
   if (judged.compared > 0) return { ...judged, findings };
-  const detail = `none of ${count(columns.length, 'column')} with text names the restored files`;
-  return { ...judged, findings, compared: folders.length === 0 ? 0 : columns.length, detail };
+  const explain = (): string => {
+    if (sources.length === 0) return 'the application has no SQL database';
+    if (folders.length === 0) return 'no application files were restored';
+    if (columns.length === 0) return 'the database has no rows with text';
+    if (matched.length > 0) return 'no row names a file that this backup should contain';
+    return `no database column matches the names of the restored files (${count(columns.length, 'text column')} searched)`;
+  };
+  return { ...judged, findings, detail: explain() };
 }

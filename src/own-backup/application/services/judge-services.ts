@@ -59,7 +59,7 @@ export async function judgeServices(
     compared: open.length > 0 && !hasFault ? 0 : services.length,
     detail:
       services.length === 0
-        ? 'all are left out'
+        ? 'the drill starts no service'
         : open.join('; ') || `${count(services.length, 'service')}, none of which restarts`,
   };
 }
@@ -82,7 +82,10 @@ export async function judgeAnswers(
   );
   const failing = judged.findings.map(({ text }) => text);
   const findings = [...judged.findings, ...behind.flatMap(({ finding }) => finding ?? [])];
-  const pages = fronts.reduce((sum, front) => sum + Object.keys(front.pages).length, 0);
+  // A request that got no response can't fail.
+  const pages = fronts
+    .flatMap((front) => Object.values(front.pages))
+    .filter((status) => status !== null).length;
   const isOpen = failing.length > 0 && findings.every(({ is }) => is !== 'fault');
   const isAnswering = (key: string): boolean =>
     fronts.some((front) => !front.trouble && key.startsWith(`${front.key} `));

@@ -48,14 +48,17 @@ test('doubts a folder that was only two weeks old when its files stopped', async
 test.each([
   ['is in use', daily('media', 60, 1)],
   ['has had two weeks of holidays', daily('media', 60, 14)],
-  ['only ever got a file a week', daily('media', 400, 60, 7)],
   ['is that of last year', [...daily('2025', 400, 60), ...daily('2026', 59, 1)]],
 ])('passes a folder that %s', async (_, files) => {
   expect(await judge(files)).toMatch(/^pass: the newest file is of/);
 });
 
+test('does not check a folder that only ever got a file a week', async () => {
+  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: no folder received files almost daily/);
+});
+
 test('names each empty folder at the top, whatever it is called', async () => {
   expect(await judge([['region/r.0.mca', 1]], ['mods', 'mods/old', 'region', 'region/tmp'])).toBe(
-    'pass: data has 1 empty folder at its top: mods',
+    'open: data has 1 empty folder at its top: mods',
   );
 });

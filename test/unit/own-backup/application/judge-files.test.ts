@@ -4,13 +4,24 @@ import type { FileKind } from '../../../../src/own-backup/application/formats/re
 import { judgeFiles } from '../../../../src/own-backup/application/judge-files.ts';
 import { openNights } from '../../../support/past.ts';
 
+const UNSAMPLED = {
+  unrecognised: 0,
+  sample: { weight: 1, recognised: 0, random: 0, ids: [], named: {} },
+  tracked: {},
+};
+
 async function library(kind: FileKind = 'pictures') {
   const nights = await openNights();
   const night = (broken: number, read: number, { all = read, zeros = 0 } = {}) => {
     const kinds = { [kind]: { all, read, broken, zeros, folders: broken > 0 ? { 2026: broken } : {} } };
     return nights.night((past) =>
       judgeFiles(
-        [{ name: 'uploads', read: { kinds, bytes: { all: all * 1e6, read: read * 1e6 }, turn: 0 } }],
+        [
+          {
+            name: 'uploads',
+            read: { ...UNSAMPLED, kinds, bytes: { all: all * 1e6, read: read * 1e6 }, turn: 0 },
+          },
+        ],
         past,
       ),
     );

@@ -1,0 +1,103 @@
+// Files that lose their format between two drills, from the reader to the result of the check.
+import { createHash } from 'node:crypto';
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test, type TestContext } from 'vitest';
+import { judgeFiles } from '../../../src/own-backup/application/judge-files.ts';
+import { readBaseline } from '../../../src/own-backup/application/lost-formats.ts';
+import { openNights } from '../../support/past.ts';
+import { createFolder } from './folder.ts';
+
+const picture = (): Buffer =>
+  Buffer.from('R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7', 'base64');
+const random = (name: string): Buffer => createHash('shake256', { outputLength: 2000 }).update(name).digest();
+/** Replaces `#` with each number. */
+const named = (pattern: string, length = 40): string[] =>
+  Array.from({ length }, (_, n) => pattern.replace('#', `${n}`));
+
+async function openUploads(context: TestContext, { isPart = false } = {}) {
+  const [folder, nights] = [await createFolder(context), await openNights()];
+  return {
+    nights,
+    add: (names: string[], content: (name: string) => Buffer | string) =>
+      folder.write(Object.fromEntries(names.map((name) => [name, content(name)]))),
+    remove: (names: string[]) => Promise.all(names.map((name) => rm(join(folder.path, name)))),
+    night: (...except: string[]) =>
+      nights.night(async (past) => {
+        const { tracked } = readBaseline(past.usual, 'uploads');
+        return judgeFiles([{ name: 'uploads', isPart, read: await folder.read({ tracked, except }) }], past);
+      }),
+  };
+}
+
+test.for([
+  ['in place', 'photo#.gif', 1],
+  ['with a further extension', 'photo#.gif.id-7.locked', 10],
+  ['with another extension', 'photo#.locked', 10],
+  ['under new names', 'x#', 40],
+] as const)(
+  'fails for pictures that were encrypted %s, until that is accepted',
+  async ([, pattern, files], context) => {
+    const { add, remove, night, nights } = await openUploads(context);
+    await add(named('photo#.gif'), picture);
+    expect(await night()).toBe('pass: read all 40 files');
+    await remove(named('photo#.gif', files));
+    await add(named(pattern, files), random);
+    const finding = new RegExp(`^fail: (about )?${files} of 40 .*an earlier drill recognised`);
+    expect(await night()).toMatch(finding);
+    await add(named('new#.gif'), picture);
+    expect(await night()).toMatch(finding);
+    await nights.accept('on purpose');
+    expect(await night()).toMatch(/^pass: .*accepted: on purpose/);
+    expect(await night()).toMatch(`; ${files} of unknown format could not be checked`);
+    expect(await readFile(nights.file, 'utf8')).not.toContain('photo');
+  },
+);
+
+test('finds encrypted text among more files than the sample has, and passes after the repair', async (context) => {
+  const { add, night } = await openUploads(context);
+  await add(named('#.txt', 1500), String);
+  await night();
+  await add(named('#.txt', 100), random);
+  expect(await night()).toMatch(/^fail: \d+ of 250 sampled files/);
+  await add(named('#.txt', 100), String);
+  expect(await night()).toMatch(/^pass/);
+});
+
+test('passes if files are deleted or converted, or unknown ones are added', async (context) => {
+  const { add, remove, night } = await openUploads(context);
+  await add([...named('#.gif'), ...named('old#.gif')], picture);
+  await add(named('#.gif.xmp'), String);
+  await night();
+  await remove(named('#.gif'));
+  await add(named('#.webm', 10), (name) => Buffer.concat([Buffer.from('1a45dfa3', 'hex'), random(name)]));
+  await add(named('blob#', 100), random);
+  expect(await night()).toMatch(/^pass: read all/);
+  await add(['old0.gif'], () => '<h1>Not found</h1>');
+  expect(await night()).toMatch(/^pass: 1 of 40 sampled files/);
+});
+
+test('remembers files and findings across the parts of a backup', async (context) => {
+  const { add, night } = await openUploads(context, { isPart: true });
+  await add(named('a/#.gif'), picture);
+  await add(named('b/#'), random);
+  expect(await night('b')).toMatch(/^pass/);
+  expect(await night('a')).toBe('open: no known format among the 40 files read');
+  await add(named('a/#.gif'), random);
+  expect(await night('b')).toMatch(/^fail/);
+  expect(await night('a')).toMatch(/^fail/);
+});
+
+test.for(['#.gif', '#.gif.locked'])(
+  'neither passes nor fails if %s was never readable',
+  async (pattern, context) => {
+    const { add, night, nights } = await openUploads(context);
+    // As 0.2.0 has stored it.
+    const usual = { 'turn of uploads': '0', 'other files of uploads': '0 41' };
+    await nights.night(() => ({ findings: [], usual, compared: 41, detail: '' }));
+    await add(named(pattern), random);
+    await add(['README.txt'], String);
+    for (const said of [await night(), await night()])
+      expect(said).toMatch(/^open: the format of 40 of 40 pictures of uploads is not recognised/);
+  },
+);
