@@ -22,6 +22,7 @@ export function guarded(sql: SqlServer): SqlServer {
     ...sql,
     findAccount: own('find its account', sql.findAccount),
     count: own('count the rows', sql.count),
+    checkIntegrity: own('check the database files', sql.checkIntegrity),
     openRows: own('read the rows', sql.openRows),
     listAccounts: own('list the accounts', sql.listAccounts),
     ...(sql.makeRoom && { makeRoom: own('empty the new database', sql.makeRoom) }),

@@ -6,6 +6,7 @@ import type { Counted } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
 import type { Objects } from '../swarm/inventory.ts';
 import type { DatabaseContents } from './common/contents.ts';
+import type { Integrity } from './common/integrity.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Variables } from './described.ts';
 import type { Loaded } from './dumps.ts';
@@ -38,6 +39,8 @@ export interface SqlServer {
   /** Returns the values of the first rows of a user's statement, which may not write. @throws DrillError `query-failed`, `usage` */
   readonly query: (server: ServerRef, sql: string, limit: Seconds) => Promise<readonly (string | null)[]>;
   readonly count: (server: ServerRef) => Promise<Counted>;
+  /** Reads all tables with the server's own checker, which may write. @param deadline on the monotonic clock */
+  readonly checkIntegrity: (service: ServiceRef, deadline: number) => Promise<Integrity>;
   /** Returns all its databases. */
   readonly openRows: (service: ServiceRef) => Promise<RowSource[]>;
   /** Returns each account by its name, as an application in another container finds it. */

@@ -33,6 +33,9 @@ const NOT_RUNNING = /^(?:not-running|no-task|interrupted|service-crashes|wait-)/
 const says = (error: DrillError, words: RegExp): boolean =>
   words.test(`${wordsOf(error)}\n${error.output ?? ''}`);
 
+/** Whether a server's message says that its files are damaged. */
+export const reportsDamage = (message: string): boolean => DAMAGED.test(message);
+
 /** Whether the service has no container, or one without the process of a server. */
 export const hasNoServer = (error: DrillError): boolean =>
   NOT_RUNNING.test(error.code) || says(error, /server runs in its container/);

@@ -137,6 +137,27 @@ const failingTool = (): Promise<string> =>
     },
   );
 
+const WITH_DAMAGED_INDEX = `set -e
+initdb --auth=trust --username=shop --no-sync
+echo 'CREATE DATABASE shop' | postgres --single postgres
+index=$(postgres --single shop | grep -o 'base/[0-9/]*')
+dd if=/dev/zero of="$PGDATA/$index" bs=8192 seek=2 count=1 conv=notrunc`;
+
+/** The server starts and counts its rows, but a page of an index is zeros. */
+async function corrupt(): Promise<string> {
+  const statements = [
+    'CREATE TABLE orders AS SELECT generate_series(1, 2000) AS id',
+    'CREATE INDEX by_id ON orders (id)',
+    "SELECT pg_relation_filepath('by_id')",
+  ];
+  await shop.write('srv/corrupt/statements', `${statements.join('\n')}\n`);
+  return drillOf(
+    'corrupt',
+    { db: { ...db, user: 'postgres' } },
+    { restore: { db: { load: '/statements', with: WITH_DAMAGED_INDEX, stopped: true } }, expect: [ORDERS] },
+  );
+}
+
 /** The job of this backup has not ended: see `grow`. */
 async function growing(): Promise<string> {
   for (const name of ['a', 'b', 'c', 'log'])
@@ -339,6 +360,7 @@ const CONTROLS: readonly Control[] = [
     /line 2/,
   ],
   ['database-has-rows', 'runbook', 'the runbook loads nothing into the database', 'fail', /no row/],
+  ['database-intact', 'corrupt', 'a page of an index has only zeros', 'fail', /table orders is damaged/],
   ['whole-in-time', 'slow', 'the RTO is shorter than any restore', 'fail', /would take/],
   [
     'part-arrived',
@@ -375,6 +397,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
       typescript: await inTypeScript(),
       slow: await inParts(),
       failing: await failingTool(),
+      corrupt: await corrupt(),
       growing: await growing(),
       pruned: await pruned(),
     };

@@ -2,7 +2,7 @@
 // programs there, so that no lab is needed. Server and programs are Debian's.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chown, mkdtemp, rm } from 'node:fs/promises';
+import { chown, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
@@ -13,6 +13,7 @@ import { childrenOf } from './processes.ts';
 
 /** No server runs as root. */
 const NOBODY = '65534:65534';
+const AS_NOBODY = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', 'sh', '-c'];
 const DATABASE = 'shop';
 const PASSWORD = 'only-here';
 /** Where Debian and others have the programs of the servers. */
@@ -53,8 +54,8 @@ export type LocalKind = keyof typeof KINDS;
 export class LocalDatabase implements AsyncDisposable {
   readonly kind: LocalKind;
   readonly #directory: string;
-  readonly #server: ChildProcess;
-  readonly #pid: number;
+  #server: ChildProcess;
+  #pid: number;
 
   private constructor(kind: LocalKind, directory: string, server: ChildProcess, pid: number) {
     this.kind = kind;
@@ -65,21 +66,50 @@ export class LocalDatabase implements AsyncDisposable {
 
   /** Starts a new server with the empty database `shop`. */
   static async start(kind: LocalKind): Promise<LocalDatabase> {
-    const { setUp, start, isReady } = KINDS[kind];
+    const { setUp, isReady } = KINDS[kind];
     const directory = await mkdtemp(join(tmpdir(), `swarm-drill-${kind}-`));
     await chown(directory, 65_534, 65_534);
-    const asNobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', 'sh', '-c'];
     const options = { cwd: directory, env: { PATH, HOME: directory } };
-    const [first = '', ...rest] = asNobody;
+    const [first = '', ...rest] = AS_NOBODY;
     const made = spawnSync(first, [...rest, setUp, directory], { ...options, encoding: 'utf8' });
     if (made.status !== 0) throw new Error(`${setUp}: ${made.stdout}${made.stderr}`);
-    const apart = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc', ...asNobody, start, directory];
+    return LocalDatabase.#launch(kind, directory, isReady, {});
+  }
+
+  /** Shuts the server down, lets `change` edit its data directory, and starts it again. */
+  async restart(change: (data: string) => Promise<unknown>): Promise<void> {
+    const ended = once(this.#server, 'exit');
+    process.kill(this.#pid, 'SIGTERM');
+    await ended;
+    await change(join(this.#directory, 'data'));
+    const client = [KINDS[this.kind].isReady[0] ?? '', DATABASE];
+    const started = await LocalDatabase.#launch(this.kind, this.#directory, client, LOGIN);
+    [this.#server, this.#pid] = [started.#server, started.#pid];
+  }
+
+  static async #launch(
+    kind: LocalKind,
+    directory: string,
+    isReady: readonly string[],
+    login: Readonly<Record<string, string>>,
+  ): Promise<LocalDatabase> {
+    const options = { cwd: directory, env: { PATH, HOME: directory } };
+    const apart = [
+      '--net',
+      '--pid',
+      '--fork',
+      '--kill-child',
+      '--mount-proc',
+      ...AS_NOBODY,
+      `${KINDS[kind].start} 2>"$0/log"`,
+      directory,
+    ];
     const server = spawn('unshare', apart, { ...options, stdio: 'ignore' });
     const database = await waitUntil('the server', async () => {
       const [child] = await childrenOf(server.pid ?? 0);
       if (!child) return { notYet: 'it starts' };
       const started = new LocalDatabase(kind, directory, server, child.pid);
-      const { status, stderr } = started.byHand(isReady, '', {});
+      const { status, stderr } = started.byHand(isReady, '', login);
       return status === 0 ? { done: started } : { notYet: stderr };
     });
     return database;
@@ -117,6 +147,7 @@ export class LocalDatabase implements AsyncDisposable {
       containers: {
         startProcess: async (_id: string, argv: readonly string[], options?: ExecOptions) =>
           this.#startProcess(argv, options),
+        logs: () => readFile(join(this.#directory, 'log'), 'utf8'),
         inspect: async () => ({
           State: { Running: this.#server.exitCode === null },
           Config: { Env: Object.entries(KINDS[this.kind].env).map((one) => one.join('=')) },

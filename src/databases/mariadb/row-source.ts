@@ -1,7 +1,14 @@
 // A MariaDB or MySQL server as a source of rows: its databases are the schemas.
 import { quoteName, quoteText, SYSTEM_DATABASES } from './sql.ts';
 import { type Dialect, LONGEST_VALUE, type Read, rowSource, type RowSource } from '../common/row-source.ts';
-import { findServer, IF_IT_EXISTS, type MariadbService, runClient, SCRIPT_OPTIONS } from './server.ts';
+import {
+  findServer,
+  IF_IT_EXISTS,
+  type MariadbServer,
+  type MariadbService,
+  runClient,
+  SCRIPT_OPTIONS,
+} from './server.ts';
 
 const OF_USERS = `table_schema NOT IN (${SYSTEM_DATABASES.map(quoteText).join(', ')})`;
 const COLUMNS = `SELECT table_schema, table_name, column_name, data_type FROM information_schema.columns
@@ -31,7 +38,9 @@ export async function openMariadbRows(service: MariadbService): Promise<RowSourc
     const input = SESSION + selects.map((select) => `${select};\n`).join('');
     return runClient(server, [server.client, ...options], { input, read });
   };
-  return rowSource(DIALECT, run, (schema, table) =>
-    schema === server.database ? table : `${schema}.${table}`,
-  );
+  return rowSource(DIALECT, run, (schema, table) => labelOf(server, schema, table));
 }
+
+/** Returns a table's name for reports. */
+export const labelOf = (server: MariadbServer, database: string, table: string): string =>
+  database === server.database ? table : `${database}.${table}`;

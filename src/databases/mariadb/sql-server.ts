@@ -12,6 +12,7 @@ import type {
   SqlClient,
   SqlServer,
 } from '../sql-server.ts';
+import { checkMariadb } from './check-integrity.ts';
 import { countMariadb } from './counted.ts';
 import { loadMariadbDump } from './load-dump.ts';
 import { readMariadb, withoutPasswords } from './objects.ts';
@@ -62,6 +63,7 @@ export const MARIADB_SERVER: SqlServer = {
   findAccount,
   query: queryMariadb,
   count: countMariadb,
+  checkIntegrity: checkMariadb,
   openRows: async (service) => [await openMariadbRows(service)],
   listAccounts,
   load: ({ database, ...service }, dump) =>

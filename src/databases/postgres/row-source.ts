@@ -41,9 +41,16 @@ function sourceOf(server: PostgresServer, database: string): RowSource {
     const argv = [...psql(database), ...(mayFail ? ['-v', 'ON_ERROR_STOP=0'] : [])];
     await runClient(server, argv, { settings: SETTINGS, input, read });
   };
-  return rowSource(DIALECT, copy, (schema, table) =>
-    database === server.service.database
-      ? `${schema}.${table}`.replace(/^public\./, '')
-      : `${database}.${schema}.${table}`,
-  );
+  return rowSource(DIALECT, copy, (schema, table) => labelOf(server, database, schema, table));
 }
+
+/** Returns a table's name for reports. */
+export const labelOf = (
+  { service }: PostgresServer,
+  database: string,
+  schema: string,
+  table: string,
+): string =>
+  database === service.database
+    ? `${schema}.${table}`.replace(/^public\./, '')
+    : `${database}.${schema}.${table}`;

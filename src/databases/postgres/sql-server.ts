@@ -6,6 +6,7 @@ import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { readPostgres, withoutPasswords } from './compare/read-contents.ts';
 import { countPostgres } from './counted.ts';
+import { checkPostgres } from './integrity/check-integrity.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
 import { queryPostgres } from './query.ts';
@@ -56,6 +57,7 @@ export const POSTGRES_SERVER: SqlServer = {
   findAccount: ({ swarm, service }) => withImageAccount({ swarm, service }),
   query: async (server, sql, limit) => queryPostgres(await signIn(server), sql, limit),
   count: async (server) => countPostgres(await signIn(server)),
+  checkIntegrity: async (service, deadline) => checkPostgres(await withImageAccount(service), deadline),
   openRows: async (service) => openPostgresRows(await withImageAccount(service)),
   listAccounts: listRoles,
   makeRoom: clearDatabase,
