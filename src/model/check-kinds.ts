@@ -25,6 +25,7 @@ export type CheckKind =
   | 'part-arrived'
   | 'whole-in-time'
   | 'database-has-rows'
+  | 'database-intact'
   | 'store-has-data'
   | 'tar-in-place'
   | 'file-access'

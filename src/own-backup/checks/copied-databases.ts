@@ -49,7 +49,7 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
   });
 };
 
-const findCopied = ({ session, targets }: RestoredStacks): CountedService[] =>
+export const findCopied = ({ session, targets }: RestoredStacks): CountedService[] =>
   targets.flatMap((target) => {
     const { kind, name } = target;
     // A database may also mount the folder of an application, for instance for its backups.

@@ -5,6 +5,7 @@ import { hasAllOfBefore } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
 import { databasesHaveRows } from './copied-databases.ts';
 import { storesHaveData } from './counted-stores.ts';
+import { databasesAreIntact } from './database-integrity.ts';
 import { everyPlaceHasEntry } from './every-place.ts';
 import { filesCanBeUsed } from './file-access.ts';
 import { filesSurvive } from './files-survive.ts';
@@ -65,7 +66,12 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'files-whole',
     stage: 'data',
     make: dataCanBeUsed,
-    rule: ['application/findings.ts', 'application/judge-files.ts', 'application/formats/'],
+    rule: [
+      'application/findings.ts',
+      'application/judge-files.ts',
+      'application/lost-formats.ts',
+      'application/formats/',
+    ],
   },
   {
     kind: 'rows-find-files',
@@ -101,6 +107,19 @@ export const CHECKS: readonly CheckRow[] = [
   },
   { kind: 'part-arrived', stage: 'data', make: partsCameBack, rule: ['checks/parts.ts', 'restore/files.ts'] },
   { kind: 'whole-in-time', stage: 'data', make: partsCameBack, rule: ['checks/parts.ts'] },
+  // Before the rows are counted: a count that fails does not name the damaged table.
+  {
+    kind: 'database-intact',
+    stage: 'data',
+    make: databasesAreIntact,
+    rule: [
+      'checks/database-integrity.ts',
+      '../databases/common/integrity.ts',
+      '../databases/postgres/integrity/',
+      '../databases/mariadb/check-integrity.ts',
+    ],
+    writes: 'the checker installs an extension, or locks tables and marks them as corrupt',
+  },
   { kind: 'database-has-rows', stage: 'data', make: databasesHaveRows, rule: ['checks/copied-databases.ts'] },
   {
     kind: 'tar-in-place',
