@@ -1,5 +1,6 @@
 // Turns checks round, for drills that show what does not come back: they are green as long as it doesn't.
-import type { Check, CheckResult } from '../model/check.ts';
+import type { Check } from '../model/check.ts';
+import { MUST_DIFFER } from '../model/must-differ.ts';
 import { usage } from '../support/errors.ts';
 import { nearestName } from '../support/nearest-name.ts';
 
@@ -15,20 +16,13 @@ export function mustDiffer(checks: readonly Check[], names: readonly string[]): 
   return checks.map((check) => (names.includes(check.name) ? turnRound(check) : check));
 }
 
-// Stored results are recognised by these two texts, so they must not change.
-const SUFFIX = ' (must differ)';
-const DOES_NOT_PROVE = 'why it differs';
-
-export const isMustDiffer = ({ name, doesNotProve }: CheckResult): boolean =>
-  name.endsWith(SUFFIX) && doesNotProve === DOES_NOT_PROVE;
-
 const turnRound = (check: Check): Check => ({
   ...check,
-  name: check.name + SUFFIX,
+  name: check.name + MUST_DIFFER.suffix,
   kind: undefined,
   subject: undefined,
   required: true,
-  doesNotProve: DOES_NOT_PROVE,
+  doesNotProve: MUST_DIFFER.doesNotProve,
   mustDiffer: true,
 });
 

@@ -1,6 +1,6 @@
 // The negative tests of a drill: where it ran its own checks against missing or different data, to see whether they notice.
-import { isMustDiffer } from '../../check/must-differ.ts';
 import type { CheckResult } from '../../model/check.ts';
+import { isMustDiffer } from '../../model/must-differ.ts';
 import { isOfKind } from '../../model/released-words.ts';
 import type { Report } from '../../report/schema.ts';
 import type { NegativeTest } from '../format/predicate.ts';
