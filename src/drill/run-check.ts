@@ -26,7 +26,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   );
   currentSignal().throwIfAborted();
   const { name, kind, subject, doesNotProve } = check;
-  const required = check.required && !('isOpen' in observation && observation.isOpen);
+  const required = check.required && !('isOpen' in observation && observation.isOpen && !check.mustDiffer);
   const result = resultOf(observation);
   return {
     name,
