@@ -78,7 +78,14 @@ export interface InProject {
   /** Its `platform`, such as `linux/amd64`. */
   readonly platform?: string | undefined;
   /** Undefined without `build`. `from` is undefined if this machine has no Dockerfile for it. */
-  readonly built: { readonly mayBePulled: boolean; readonly from: BuildFacts | undefined } | undefined;
+  readonly built:
+    | {
+        readonly mayBePulled: boolean;
+        readonly from: BuildFacts | undefined;
+        /** Set if its context is a local directory without one, so that no build can succeed. */
+        readonly lacksDockerfile?: true;
+      }
+    | undefined;
 }
 
 export interface BuildFacts {

@@ -48,9 +48,11 @@ export async function forecastImages(
   const rows: Row[] = [];
   const pulled: string[] = [];
   for (const { name, service } of listImages(services)) {
-    if (service.inProject?.built) continue;
+    const { built } = service.inProject ?? {};
+    if (built && !built.lacksDockerfile) continue;
     const { archived } = await searchArchives(job, name, platformOf(process.arch));
-    if (!archived) pulled.push(name.local);
+    if (!archived && built?.mayBePulled === false) rows.push(refuseUnbuildable(name));
+    else if (!archived) pulled.push(name.local);
     else if (!canBeLoaded(name)) rows.push(refusePinned(name));
   }
   return { rows, pulled };
@@ -70,6 +72,13 @@ const refusePinned = ({ local }: ImageName): Row =>
     `image ${local}`,
     'is pinned by digest and comes from an archive, but Docker resolves a digest only through a registry',
     'Remove the digest from the compose file, or keep the image in its registry instead of the archive.',
+  );
+
+const refuseUnbuildable = ({ local }: ImageName): Row =>
+  stop(
+    `image ${local}`,
+    'has to be built, and its build context has no Dockerfile',
+    'Add the sources to the project, or keep the image in an archive that `images` in the drill file names.',
   );
 
 interface ArchiveSearch {
@@ -106,8 +115,9 @@ async function findWay(
   const answer =
     built?.mayBePulled === false ? undefined : await askFor(engine, info, reference, name.platform);
   if (answer?.state === 'in the registry') return { from: 'registry', row: ok(subject, 'will be pulled') };
-  if (built)
+  if (built && !built.lacksDockerfile)
     return { from: 'build', row: note(subject, 'will be built, and may differ from the one that ran') };
+  if (built?.mayBePulled === false) return { from: 'nowhere', row: refuseUnbuildable(name) };
   if (answer?.state !== 'unavailable')
     return {
       from: 'registry',

@@ -48,7 +48,6 @@ const FIXTURES: Readonly<Record<string, Project>> = {
       [`shop-${new Date().toISOString().slice(0, 10)}.sql`]: dumpOfFullShop({ orders: 2000 }),
     },
   },
-  // Only the drill gets the archive, in place of production's engine.
   wiki: { ...BUILT_IN_PRODUCTION, drill: { ...BUILT_IN_PRODUCTION.drill, images: '../pinned.tar' } },
   bound: MACHINE_BOUND,
   secret: EXTERNAL_SECRET,
@@ -98,7 +97,7 @@ describe('the forecast of a restore', needs('root'), () => {
     await writeProject(shop, 'cut', await withIncompleteBaseBackup(shop));
     vi.stubEnv('RIGHT', TOKENS.right);
     reports = await runDrills(drills);
-    await writeProject(shop, 'wiki', BUILT_IN_PRODUCTION);
+    await writeProject(shop, 'unbuildable', BUILT_IN_PRODUCTION);
 
     hoster = await Hoster.open();
     await hoster.link(shop.path, 'projects');
@@ -129,6 +128,15 @@ docker network create --subnet 10.88.0.0/16 neighbour`);
     );
     expect(refusals).toHaveLength(['secret', 'password', 'pinned'].includes(name) ? 1 : 0);
     expect(said + JSON.stringify(report)).not.toContain('tulip-of-production');
+  });
+
+  test('refuses an image that only production has, as `validate` says', async () => {
+    const reason = 'its build context has no Dockerfile';
+    expect(await restore('unbuildable --dry-run')).toMatchObject({
+      exitCode: 64,
+      said: expect.stringContaining(reason),
+    });
+    expect((await root.sh('cd /srv; swarm-drill validate unbuildable --offline')).said).toContain(reason);
   });
 
   test('names the variable without which the restore refuses', async () => {

@@ -192,11 +192,20 @@ async function describeInProject(
     startsAfter: [...before].map((other) => ({ name: other, fullName: `${project}_${other}` })),
     platform: textOf(fields.platform) || undefined,
     networkMode: textOf(fields.network_mode) || undefined,
-    built: isFields(fields.build)
-      ? {
-          mayBePulled: fields.image !== undefined && fields.pull_policy !== 'build',
-          from: readsBuilds ? await readBuild(fields.build) : undefined,
-        }
-      : undefined,
+    built: await describeBuild(fields, readsBuilds),
+  };
+}
+
+async function describeBuild(
+  { build, image, pull_policy: policy }: Fields,
+  readsBuilds: boolean,
+): Promise<NonNullable<ServiceFacts['inProject']>['built']> {
+  if (!isFields(build)) return undefined;
+  const from = readsBuilds ? await readBuild(build) : undefined;
+  const lacksDockerfile = readsBuilds && !from && textOf(build.context).startsWith('/');
+  return {
+    mayBePulled: image !== undefined && policy !== 'build',
+    from,
+    ...(lacksDockerfile && { lacksDockerfile }),
   };
 }
