@@ -30,6 +30,8 @@ export function coverageOf(
   inventory: Inventory,
 ): CoverageRow[] {
   const objects: Partial<Record<ObjectKind, Objects>> = inventory.objects;
+  // The exclusions of a check that covers several kinds are listed only in its first row.
+  const firstKinds = checks.map(({ covers }) => OBJECT_KINDS.find((kind) => covers.includes(kind)));
   return OBJECT_KINDS.map((kind) => {
     const covering = results.filter((_, index) => checks[index]?.covers.includes(kind));
     // An unproven check has compared nothing.
@@ -40,9 +42,9 @@ export function coverageOf(
       count: listed ? Object.keys(listed).length : null,
       checkedBy: compared.map(({ name }) => name),
       reason: compared.length > 0 ? '' : whyNot(kind, covering),
-      excluded: compared.flatMap(({ name, excluded }) =>
-        excluded.map(({ what, count }) => `${name}: ${what} (${count})`),
-      ),
+      excluded: results
+        .filter((_, index) => firstKinds[index] === kind)
+        .flatMap(({ name, excluded }) => excluded.map(({ what, count }) => `${name}: ${what} (${count})`)),
     };
   });
 }

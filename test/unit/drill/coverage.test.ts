@@ -50,3 +50,9 @@ test('does not count a check that compared nothing, and says why it did not', as
     reason: 'files match is unproven: the kernel has no IPVS',
   });
 });
+
+test('lists the exclusions of a check once, however many kinds it covers', async () => {
+  const one: Check = { ...check([{ what: 'ids', count: 1 }]), covers: ['networks', 'services', 'volumes'] };
+  const rows = coverageOf([one], [await runCheck(one)], inventory);
+  expect(rows.flatMap(({ excluded }) => excluded)).toEqual(['files match: ids (1)']);
+});
