@@ -13,7 +13,7 @@ import {
   requireSameKind,
   type VolumeDefinition,
 } from './volume-definition.ts';
-import { FIRST_ENTRY, inspectVolume, runAsRoot, runInVolume, type Volume } from './volume.ts';
+import { FIRST_ENTRY, inspectVolume, isBindMount, runAsRoot, runInVolume, type Volume } from './volume.ts';
 
 /** The definition that the volume had. What is not known is not compared. */
 export interface VolumeToRestore extends Partial<VolumeDefinition> {
@@ -26,6 +26,7 @@ export async function createVolume(
   volume: Volume,
   wanted: VolumeToRestore,
 ): Promise<VolumeInspection | undefined> {
+  if (isBindMount(volume)) await volume.node.exec(['mkdir', '-p', volume.name]);
   const existing = await inspectVolume(volume);
   if (existing) requireSameKind(volume, existing, wanted);
   else await createDefined(volume, wanted);

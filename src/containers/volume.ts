@@ -20,9 +20,20 @@ export interface Volume {
 /** A method that backs a whole volume up and restores it into an empty one. */
 export type VolumeMethod = Method<Volume, Volume, void>;
 
-/** Returns what the engine knows of the volume; undefined when there is none. */
-export const inspectVolume = ({ node, name }: Omit<Volume, 'swarm'>): Promise<VolumeInspection | undefined> =>
-  ignoreNotFound(node.engine.volumes.inspect(name));
+/** Whether the name is the host path of a bind mount. */
+export const isBindMount = ({ name }: Pick<Volume, 'name'>): boolean => name.startsWith('/');
+
+/** Returns what the engine knows of the volume; undefined when there is none. A directory is described as a plain local volume. */
+export async function inspectVolume({
+  node,
+  name,
+}: Omit<Volume, 'swarm'>): Promise<VolumeInspection | undefined> {
+  if (!isBindMount({ name })) return ignoreNotFound(node.engine.volumes.inspect(name));
+  const found = await node.exec(['sh', '-c', '[ ! -d "$0" ] || echo directory', name]);
+  return found === ''
+    ? undefined
+    : { Name: name, Driver: 'local', Mountpoint: name, Labels: null, Options: null };
+}
 
 /**
  * Inspects the volume to back up, before anything mounts it: a mount by name creates a missing volume, and the backup of an empty
@@ -35,7 +46,9 @@ export async function requireFilledVolume(volume: Volume): Promise<VolumeInspect
     throw finding(`volume ${volume.name}: does not exist on ${volume.node.name}`, {
       code: 'no-volume',
       node: volume.node.name,
-      hint: 'Pass the full name: stacks prefix the names of their volumes. `docker volume ls` on that node lists them.',
+      hint: isBindMount(volume)
+        ? 'Pass a directory. Volume methods cannot back up a single file.'
+        : 'Pass the full name: stacks prefix the names of their volumes. `docker volume ls` on that node lists them.',
     });
   requireRestorable(volume, inspection);
   if ((await runInVolume(volume, '/volume:ro', FIRST_ENTRY, 'volume-unreadable')) === '')
@@ -88,7 +101,7 @@ export interface ServiceVolume extends Volume {
 /** Has the engine fill an empty volume with the files, the owner and the mode that the image has, as for the first container of the service. */
 export async function prepareVolume({ node, name, image, mountedAt }: ServiceVolume): Promise<void> {
   // The engine copies nothing into a folder of the machine.
-  if (name.startsWith('/')) return;
+  if (isBindMount({ name })) return;
   const id = await createTool(node.engine, { image, argv: ['true'], volumes: { [name]: mountedAt } });
   await node.engine.containers.remove(id);
 }

@@ -285,6 +285,27 @@ describe('the check', () => {
     });
   });
 
+  test('compares a bind mount of a single file', async () => {
+    const file = { node: files.node, name: '/single.txt' };
+    const write = (text: string): Promise<string> =>
+      file.node.exec(['sh', '-c', 'echo "$0" >"$1"', text, file.name]);
+    await write('tulip');
+    const check = filesMatch(async () => file, await readManifest(file), { ignoresTimes: true });
+    await write('tulip');
+    expect(await check.observe()).toMatchObject({ compared: 2, mismatched: 0 });
+    await write('daisy');
+    expect(await check.observe()).toMatchObject({ mismatched: 1 });
+  });
+
+  test('compares nothing if all entries are excluded or declared as lost', async () => {
+    const volume = place.volume('only-fifo');
+    await inVolume(volume, ['sh', '-c', 'mkdir /data/db && mkfifo /data/db.fifo']);
+    const baseline = await readManifest(volume, ['/db']);
+    expect(baseline.entries).toBe(2);
+    const check = filesMatch(async () => volume, baseline, { excluded: ['/db'], loses: ['FIFOs'] });
+    expect(await check.observe()).toMatchObject({ compared: 0 });
+  });
+
   test('compares nothing in an empty volume', async () => {
     const empty = place.volume('empty');
     const baseline = await readManifest(empty);

@@ -10,7 +10,7 @@ import { countByFolder } from './without-names.ts';
 
 /** How two lists of entries differ. */
 export interface Comparison {
-  /** How many entries there were before. */
+  /** How many entries there were before, without those of a type that is declared as lost. */
   readonly compared: number;
   /** How many entries are missing, new or changed in an aspect that is not declared as lost. */
   readonly mismatched: number;
@@ -29,10 +29,13 @@ export interface Comparison {
 export async function compareFiles(
   before: AsyncIterable<Entry>,
   now: AsyncIterable<Entry>,
-  { loses = [] }: { readonly loses?: readonly Aspect[] } = {},
+  {
+    loses = [],
+    ignoresTimes = false,
+  }: { readonly loses?: readonly Aspect[]; readonly ignoresTimes?: boolean } = {},
 ): Promise<Comparison> {
   const areNamesHidden = [before, now].some((one) => (one as Partial<FileManifest>).areNamesHidden);
-  const tally = new Tally(loses, areNamesHidden);
+  const tally = new Tally(loses, { areNamesHidden, ignoresTimes });
   const [left, right] = [before[Symbol.asyncIterator](), now[Symbol.asyncIterator]()];
   const next = async (list: AsyncIterator<Entry>): Promise<Entry | undefined> => {
     const { done, value } = await list.next();
@@ -97,26 +100,31 @@ class Tally {
   readonly #aspects = new Map<Aspect, { compared: number; mismatched: number }>();
   readonly #loses: readonly Aspect[];
   readonly #areNamesHidden: boolean;
+  readonly #comparesTimes: boolean;
   /** From the root to the directory of the present entry. */
   readonly #open: OpenDirectory[] = [];
   /** The last directory that was missing or new. */
   #whole: (Difference & { readonly severity: Severity }) | undefined;
 
-  constructor(loses: readonly Aspect[], areNamesHidden: boolean) {
+  constructor(
+    loses: readonly Aspect[],
+    { areNamesHidden, ignoresTimes }: Readonly<Record<'areNamesHidden' | 'ignoresTimes', boolean>>,
+  ) {
+    this.#comparesTimes = !ignoresTimes;
     this.#loses = loses;
     this.#areNamesHidden = areNamesHidden;
   }
 
   both(was: Entry, is: Entry): void {
     this.#closeUpTo(was.path);
-    this.#compared++;
+    this.#countEntry(was);
     if (was.type === 'd' && is.type === 'd') this.#open.push({ was, is, hasOwnWrite: false });
-    else this.#judge(was.path, compareEntries(was, is));
+    else this.#judge(was.path, compareEntries(was, is, this.#comparesTimes));
   }
 
   missing(was: Entry): void {
     this.#closeUpTo(was.path);
-    this.#compared++;
+    this.#countEntry(was);
     this.#onOneSide(was, 'missing', ' is missing');
   }
 
@@ -152,7 +160,7 @@ class Tally {
     for (let last = this.#open.at(-1); last; last = this.#open.at(-1)) {
       if (path !== undefined && isIn(path, last.was.path)) return;
       this.#open.pop();
-      this.#judge(last.was.path, compareEntries(last.was, last.is, !last.hasOwnWrite));
+      this.#judge(last.was.path, compareEntries(last.was, last.is, this.#comparesTimes && !last.hasOwnWrite));
     }
   }
 
@@ -185,6 +193,10 @@ class Tally {
     this.#mismatched++;
     const kept = this.#differences[severity];
     if (kept.length < KEPT) kept.push(difference);
+  }
+
+  #countEntry(was: Entry): void {
+    if (!this.#loses.includes(presence(was))) this.#compared++;
   }
 
   #count(seen: readonly Seen[]): void {

@@ -9,6 +9,8 @@ interface FilesOptions {
   readonly excluded?: readonly string[];
   /** Aspects that the method declares as lost: shown, and never a failure. */
   readonly loses?: readonly Aspect[];
+  /** Skips modification times, for files that each deployment creates again. Default false. */
+  readonly ignoresTimes?: boolean;
 }
 
 /**
@@ -18,13 +20,14 @@ interface FilesOptions {
 export const filesMatch = (
   place: () => Promise<VolumeLocation>,
   baseline: FileManifest,
-  { excluded = [], loses = [] }: FilesOptions = {},
+  { excluded = [], loses = [], ignoresTimes = false }: FilesOptions = {},
 ): Check => ({
   name: 'files match',
   required: true,
   doesNotProve: [
     'access and change times, which no archive restores',
     'that written zeros are not a hole now',
+    ...(ignoresTimes ? ['modification times'] : []),
     ...FILE_ASPECTS.filter((aspect) => loses.includes(aspect)).map(
       (aspect) => `${aspect}: declared as lost by the method`,
     ),
@@ -34,6 +37,7 @@ export const filesMatch = (
     const now = await readManifest(await place(), excluded);
     const { compared, mismatched, differences, aspects, ownWrites } = await compareFiles(baseline, now, {
       loses,
+      ignoresTimes,
     });
     const lost = aspects
       .filter((seen) => loses.includes(seen.aspect) && seen.mismatched > 0)

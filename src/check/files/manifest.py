@@ -21,7 +21,10 @@ from json import dumps
 from json.encoder import encode_basestring_ascii as quoted
 from multiprocessing import get_context
 
-ROOT = b"/data"
+# A bind mount of a single file is mounted here instead.
+SINGLE = b"/single/file"
+IS_SINGLE = os.path.exists(SINGLE)
+ROOT = os.path.dirname(SINGLE) if IS_SINGLE else b"/data"
 EXCLUDED = tuple(map(os.fsencode, sys.argv[1:]))
 # So many files may be open at a time.
 CHUNK = 512
@@ -113,6 +116,12 @@ def unchanged(before, after):
 
 def walk():
     """Everything in order: a directory as its line, which is read together with its names; the rest as kind and path."""
+    if IS_SINGLE:
+        # Its directory belongs to this container. An empty file counts as an empty mount.
+        yield '{"path":".","type":"d","mode":"0755","owner":"0:0","mtime":"0.000000000"}\n'
+        if os.path.getsize(SINGLE) > 0:
+            yield b"f" + os.path.basename(SINGLE)
+        return
     waiting = [b"d"]
     while waiting:
         item = waiting.pop()
@@ -139,7 +148,7 @@ def directory(path):
     children = []
     for name, kind_of in names:
         child = start + name
-        prefix = next((prefix for prefix in EXCLUDED if child.startswith(prefix)), None)
+        prefix = next((prefix for prefix in EXCLUDED if child.startswith(prefix) or prefix == b"/" + child), None)
         if prefix is None:
             children.append(kind_of + child)
         else:

@@ -10,7 +10,7 @@ import { iterate } from '../../support/backports/backports.ts';
 import type { Entry } from './entry.ts';
 import { areNamesHidden } from './without-names.ts';
 
-/** A volume on the node that holds it. */
+/** A volume, or the source of a bind mount, on the node that holds it. */
 export interface VolumeLocation {
   readonly node: Node;
   readonly name: string;
@@ -19,19 +19,21 @@ export interface VolumeLocation {
 const PROGRAM = readFileSync(join(import.meta.dirname, 'manifest.py'), 'utf8');
 /** The exit code of manifest.py if files changed while it read them. */
 const CHANGED = 3;
+const IS_FILE = '[ ! -e "$0" ] || [ -d "$0" ] || echo file';
 
 /**
  * Reads every entry of a volume in its order, with content and all metadata.
- * @param excluded prefixes of paths that are not read
+ * @param excluded prefixes of paths that are not read; with a leading slash, exactly that path
  * @throws DrillError `files-changed` if they changed while they were read, `manifest` if they can't be read
  */
 export async function readManifest(
   { node, name }: VolumeLocation,
   excluded: readonly string[] = [],
 ): Promise<FileManifest> {
+  const isFile = name.startsWith('/') && (await node.exec(['sh', '-c', IS_FILE, name])).trim() === 'file';
   const running = await node.startTool({
     argv: ['python3', '-c', PROGRAM, ...excluded],
-    volumes: { [name]: '/data:ro' },
+    volumes: { [name]: isFile ? '/single/file:ro' : '/data:ro' },
   });
   const isHidden = areNamesHidden(name);
   const manifest = await keepManifest(running.io, async () => {

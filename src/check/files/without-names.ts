@@ -8,7 +8,9 @@ const ofProduction = new Set<string>();
 /** From now on, no check names the files of this volume. @param name its full name */
 export const hideNamesIn = (name: string): void => void ofProduction.add(name);
 
-export const areNamesHidden = (name: string): boolean => ofProduction.has(name);
+/** Bind mounts may contain each other. */
+export const areNamesHidden = (name: string): boolean =>
+  [...ofProduction].some((one) => `${one}/`.startsWith(`${name}/`) || name.startsWith(`${one}/`));
 
 /** The worst first. */
 const WORDS = {
