@@ -1,4 +1,5 @@
 // All that swarm-drill knows of one kind of database: what tells it, what its dumps are like, how to count its data.
+import type { ServiceRef } from '../containers/task.ts';
 import type { Volume } from '../containers/volume.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
@@ -35,9 +36,18 @@ export interface Database {
   readonly sql?: SqlServer;
   /** Has its own client count what came back. Those that answer SQL are counted by `countDatabase`. */
   readonly count?: Count;
+  /** Reads the keys of a key-value server that never expire. @param leaveOut prefixes of keys to skip */
+  readonly readKeys?: (
+    server: ServiceRef,
+    login: Variables,
+    leaveOut: readonly string[],
+  ) => Promise<KeyDigests>;
   /** Returns the variables with which its tools sign in. */
   login?(container: RunningContainer, service: Described): Promise<Variables>;
 }
+
+/** The digest of each value, by the digest of its key. */
+export type KeyDigests = ReadonlyMap<string, string>;
 
 /** A database without a server: its file is in a volume of an application, beside other files. */
 export interface EmbeddedDatabase {

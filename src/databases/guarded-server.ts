@@ -29,6 +29,7 @@ export function guarded(sql: SqlServer): SqlServer {
     query: signedIn(sql.query),
     load: signedIn(sql.load),
     readContents: signedIn(sql.readContents),
+    readPasswords: signedIn(sql.readPasswords),
     startClient: signedIn(sql.startClient),
   };
 }

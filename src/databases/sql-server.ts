@@ -57,8 +57,10 @@ export interface SqlServer {
   readonly readContents: (account: SqlAccount) => Promise<DatabaseContents>;
   /** What `readContents` leaves out of the schema. */
   readonly notCompared: string;
-  /** Each new server hashes the passwords of its image with a salt of its own. */
+  /** Removes the hashes, whose salts differ on each new server. Keeps whether an account has a password. */
   withoutPasswords(grants: Objects): Objects;
+  /** Returns the accounts that have a password, by name. */
+  readonly readPasswords: (account: SqlAccount) => Promise<ReadonlyMap<string, PasswordHash>>;
   /** For the records of a drill: its name, and the statements that create it unless it is there. */
   readonly ownTable: { readonly name: string; readonly create: string };
   /** Starts a client that reads statements from its input, and ends when one fails. */
@@ -82,6 +84,12 @@ export interface SqlAccount extends ServiceRef {
 
 /** `ready` does not say that an application has the right password. */
 export type AccountState = 'ready' | 'no password' | 'no login';
+
+export interface PasswordHash {
+  /** A keyed digest of the hash, which cannot be used to guess the password. */
+  readonly digest: string;
+  readonly matches: (password: string) => boolean;
+}
 
 export interface SqlClient {
   readonly running: ContainerProcess;

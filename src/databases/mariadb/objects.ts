@@ -10,6 +10,8 @@ import {
   type TableRows,
 } from '../common/contents.ts';
 import { unescapePrinted } from '../common/row-source.ts';
+import type { PasswordHash } from '../sql-server.ts';
+import { matchesMariadbHash } from './password-hash.ts';
 import { OWN_ACCOUNTS, quoteName, quoteText } from './sql.ts';
 import { secretDigest } from '../../support/sha256.ts';
 import type { Objects } from '../../swarm/inventory.ts';
@@ -68,6 +70,22 @@ export const withoutPasswords = (grants: Objects): Objects =>
     ]),
   );
 
+const ACCOUNTS = `SELECT concat(quote(user), '@', quote(host)) FROM mysql.user WHERE user NOT IN (${OWN_ACCOUNTS}, 'PUBLIC', '') AND host <> ''`;
+
+export async function readMariadbPasswords(query: MariadbQuery): Promise<ReadonlyMap<string, PasswordHash>> {
+  const statements = (await query(ACCOUNTS)).map(
+    (account) => [account, `SHOW CREATE USER ${unescapePrinted(account)}`] as const,
+  );
+  const passwords = new Map<string, PasswordHash>();
+  for (const [account, definition] of Object.entries(await readEach(query, statements))) {
+    const hashes = definition.match(PASSWORD);
+    if (!hashes) continue;
+    const matches = (password: string): boolean => hashes.some((hash) => matchesMariadbHash(hash, password));
+    passwords.set(account, { digest: secretDigest(hashes.join()), matches });
+  }
+  return passwords;
+}
+
 type Tables = Readonly<Record<string, Omit<TableRows, 'own'>>>;
 
 async function readObjects(
@@ -87,9 +105,7 @@ async function readObjects(
     ['DATABASE', `SHOW CREATE DATABASE ${quoteName(database)}`],
     ...objects.map(([kind, name]) => [`${kind} ${name}`, `SHOW CREATE ${kind} ${qualified(name)}`] as const),
   ]);
-  const accounts = await query(
-    `SELECT concat(quote(user), '@', quote(host)) FROM mysql.user WHERE user NOT IN (${OWN_ACCOUNTS}, 'PUBLIC', '') AND host <> ''`,
-  );
+  const accounts = await query(ACCOUNTS);
   const access = await readEach(
     query,
     accounts.flatMap((account) => [

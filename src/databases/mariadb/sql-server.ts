@@ -15,7 +15,7 @@ import type {
 import { checkMariadb } from './check-integrity.ts';
 import { countMariadb } from './counted.ts';
 import { loadMariadbDump } from './load-dump.ts';
-import { readMariadb, withoutPasswords } from './objects.ts';
+import { readMariadb, readMariadbPasswords, withoutPasswords } from './objects.ts';
 import { queryMariadb } from './query-value.ts';
 import { openMariadbRows } from './row-source.ts';
 import { clientCommand, findServer, mariadbQuery, query, SCRIPT_OPTIONS } from './server.ts';
@@ -72,6 +72,7 @@ export const MARIADB_SERVER: SqlServer = {
   readContents: async (account) => readMariadb(await mariadbQuery(account), account.database),
   notCompared: CATALOG_LIMITS,
   withoutPasswords,
+  readPasswords: async (account) => readMariadbPasswords(await mariadbQuery(account)),
   ownTable: {
     name: `${OWN_SCHEMA}_writes`,
     create: `CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}_writes (id varchar(100) PRIMARY KEY) ENGINE = InnoDB;`,

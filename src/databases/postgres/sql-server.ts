@@ -9,6 +9,7 @@ import { countPostgres } from './counted.ts';
 import { checkPostgres } from './integrity/check-integrity.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
+import { readPostgresPasswords } from './passwords.ts';
 import { queryPostgres } from './query.ts';
 import { listRoles } from './roles.ts';
 import { openPostgresRows } from './row-source.ts';
@@ -66,6 +67,7 @@ export const POSTGRES_SERVER: SqlServer = {
   readContents: async (account) => withSnapshot(await findServer(account), readPostgres),
   notCompared: CATALOG_LIMITS,
   withoutPasswords,
+  readPasswords: readPostgresPasswords,
   ownTable: {
     name: `${OWN_SCHEMA}.writes`,
     create: `CREATE SCHEMA IF NOT EXISTS ${OWN_SCHEMA}; CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}.writes (id text PRIMARY KEY);`,

@@ -5,6 +5,7 @@ import { type DumpFromStore, type Dumps, type Loaded, textField } from '../dumps
 import { called, type FindBackups, foldersWith } from '../find-backups.ts';
 import { fileNamesIn, loadAof, loadRdb, modulesIn } from './load-rdb.ts';
 import type { Count, Database } from '../database.ts';
+import { readKeys } from './read-keys.ts';
 import { signInToRedis } from './sign-in.ts';
 import { appendOnlyIn } from './server.ts';
 
@@ -68,6 +69,7 @@ const OF_BOTH = {
   data: /^\/data\/?$|^\/bitnami\//,
   login: signInToRedis,
   count: COUNT_KEYS,
+  readKeys,
 } satisfies Partial<Database>;
 
 const patternField = textField.describe('pattern of the RDB file, or of the AOF');

@@ -26,6 +26,8 @@ export const withoutPasswords = (grants: Objects): Objects =>
   Object.fromEntries(
     Object.entries(grants).map(([name, found]) => [
       name,
-      name.startsWith('pg_authid ') ? { ...(found as object), rolpassword: null } : found,
+      name.startsWith('pg_authid ')
+        ? { ...(found as object), rolpassword: Boolean((found as Objects)['rolpassword']) }
+        : found,
     ]),
   );
