@@ -3,10 +3,10 @@ import type { Aspect } from '../model/aspect.ts';
 import { differencesBetween } from '../swarm/differences.ts';
 import { type Inventory, INVENTORY_KINDS, type InventoryKind, type Objects } from '../swarm/inventory.ts';
 import type { Swarm } from '../swarm/swarm.ts';
-import type { AspectSeen, Check } from '../model/check.ts';
+import type { AspectSeen, Check, Observation } from '../model/check.ts';
 
 /** Kinds whose objects must be equal after a restore. Tasks have a separate check, and images are not data. */
-const COMPARED_KINDS = INVENTORY_KINDS.filter((kind) => kind !== 'tasks' && kind !== 'images');
+export const COMPARED_KINDS = INVENTORY_KINDS.filter((kind) => kind !== 'tasks' && kind !== 'images');
 
 /** Kinds that are an aspect of a method, or a part of one. */
 const ASPECT_OF: Partial<Record<InventoryKind, Aspect>> = {
@@ -36,30 +36,40 @@ export const inventoryMatches = (
   name: 'inventory matches',
   required: true,
   doesNotProve: 'the bytes in volumes, the values of secrets, or that tasks run',
-  covers: kinds.filter((kind) => !loses.includes(ASPECT_OF[kind] as Aspect)),
-  async observe() {
-    const now = await swarm.inventory();
-    let compared = 0;
-    const differences: string[] = [];
-    const aspects: AspectSeen[] = [replicaCounts(baseline, now)];
-    for (const kind of kinds) {
-      const before = baseline.objects[kind] ?? {};
-      const after = now.objects[kind] ?? {};
-      const names = new Set([...Object.keys(before), ...Object.keys(after)]).size;
-      const found = differencesBetween(kind, before, after);
-      const aspect = ASPECT_OF[kind];
-      if (aspect) aspects.push({ aspect, compared: names, mismatched: found.length });
-      if (aspect && loses.includes(aspect)) continue;
-      compared += names;
-      differences.push(...found);
-    }
-    return { compared, differences, aspects };
-  },
+  covers: withoutLost(kinds, loses),
+  observe: async () => compareInventories(baseline, await swarm.inventory(), { kinds, loses }),
 });
 
+export const withoutLost = (kinds: readonly InventoryKind[], loses: readonly Aspect[]): InventoryKind[] =>
+  kinds.filter((kind) => !loses.includes(ASPECT_OF[kind] as Aspect));
+
+type Listed = Pick<Inventory, 'objects'>;
+
+export function compareInventories(
+  baseline: Listed,
+  now: Listed,
+  { kinds, loses }: Required<InventoryOptions>,
+): Extract<Observation, { readonly compared: number }> {
+  let compared = 0;
+  const differences: string[] = [];
+  const aspects: AspectSeen[] = [replicaCounts(baseline, now)];
+  for (const kind of kinds) {
+    const before = baseline.objects[kind] ?? {};
+    const after = now.objects[kind] ?? {};
+    const names = new Set([...Object.keys(before), ...Object.keys(after)]).size;
+    const found = differencesBetween(kind, before, after);
+    const aspect = ASPECT_OF[kind];
+    if (aspect) aspects.push({ aspect, compared: names, mismatched: found.length });
+    if (aspect && loses.includes(aspect)) continue;
+    compared += names;
+    differences.push(...found);
+  }
+  return { compared, differences, aspects };
+}
+
 /** Compared apart from the rest of a service: no replicas, no number of replicas and a task on every node are three things. */
-function replicaCounts(before: Inventory, after: Inventory): AspectSeen {
-  const modes = ({ objects }: Inventory): Objects =>
+function replicaCounts(before: Listed, after: Listed): AspectSeen {
+  const modes = ({ objects }: Listed): Objects =>
     Object.fromEntries(
       Object.entries(objects.services ?? {}).map(([name, spec]) => [name, (spec as { Mode?: unknown }).Mode]),
     );

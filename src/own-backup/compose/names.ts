@@ -38,7 +38,7 @@ export const inWordsOf = (stacks: readonly StackFacts[], check: Check): Check =>
   async observe(): Promise<Observation> {
     const write = (text: string): string => asWritten(text, stacks);
     const seen = await check.observe();
-    if ('unproven' in seen) return { unproven: write(seen.unproven) };
+    if ('unproven' in seen) return { ...seen, unproven: write(seen.unproven) };
     const { differences, detail } = seen;
     return {
       ...seen,

@@ -34,7 +34,12 @@ export async function findMounted(
   const needed = withoutEntry.filter(
     (one) => isSettings(one) && !cloned.some(({ path }) => path === one.name),
   );
-  if (needed.length === 0) return [...ofProject, ...cloned];
+  const declared = targets.filter(({ kind }) => kind === 'project').map(({ name }) => name);
+  if (needed.length === 0)
+    return [
+      ...ofProject.map((one) => (declared.includes(one.path) ? { ...one, isDeclared: true } : one)),
+      ...cloned,
+    ];
   const names = needed.map((one) => nameInDrill(one, stacks));
   const entries = Object.fromEntries(names.map((name) => [name, { project: 'settings' }]));
   throw usage(
@@ -42,6 +47,9 @@ export async function findMounted(
     `Commit it, or say that it comes along: \`mounts: ${JSON.stringify(entries)}\` in the options of \`stack\`. For what is not needed, write { empty: <why> }.`,
   );
 }
+
+/** Whether `mounts` says that this result of `findMounted` comes with the project, and so needs no backup. */
+export const isDeclaredProject = (path: ProjectPath): boolean => 'isDeclared' in path;
 
 const isSettings = ({ place, mounted, isNeeded, mend }: PlaceWithoutEntry): boolean =>
   isNeeded &&

@@ -5,9 +5,9 @@ import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import { usage } from '../../support/errors.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
-import { findData } from '../places/data.ts';
 import { findService } from '../places/lookup.ts';
 import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
+import { listDataMounts } from './data-mounts.ts';
 import { type OwnStorage, ownRecords } from './own-records.ts';
 
 interface ServiceCommand {
@@ -44,9 +44,9 @@ export type RecordStorage = OwnStorage | { readonly kind: 'commands'; readonly c
 /** @throws DrillError `usage` if the stacks have nothing that records can be in, or no service that a command names */
 export function findRecordStorage(
   session: Pick<Session, 'stacks' | 'leftOut'>,
-  commands: Partial<RecordCommands>,
+  options: Partial<RecordCommands> & { readonly mounts?: object | undefined },
 ): RecordStorage {
-  const { write, read } = commands;
+  const { write, read, mounts = {} } = options;
   if (write && read) {
     for (const [name, command] of Object.entries({ write, read }))
       findService(command.in, session.stacks, name);
@@ -60,14 +60,16 @@ export function findRecordStorage(
     );
   const server = services.find(runsSql);
   if (server) return { kind: 'rows', service: server };
-  for (const stack of session.stacks) {
-    const own = { services: stack.services.filter((service) => services.includes(service)) };
+  // The only entry that a volume can have in `mounts` is `empty`.
+  const disposable = new Map(Object.keys(mounts).map((name) => [name, '']));
+  for (const { place, source, ...mount } of listDataMounts({ ...session, disposable })) {
+    const { kind, role, service, path } = place;
     // Not in that of a key-value server: a backup with the server's own tools has no other files.
-    const place = findData(own).find(
-      ({ kind, role, service }) => kind === 'volume' && role === 'data' && service.database === undefined,
-    );
-    const volume = stack.volumes.find(({ name }) => name === place?.name);
-    if (place && volume) return { kind: 'files', volume, service: place.service, path: place.path };
+    if (kind !== 'volume' || role !== 'data' || service.database !== undefined) continue;
+    const volume = session.stacks
+      .flatMap(({ volumes }) => volumes)
+      .find(({ fullName }) => fullName === source);
+    if (volume && mount.disposable === undefined) return { kind: 'files', volume, service, path };
   }
   throw usage(
     `no service of ${session.stacks.map(({ name }) => name).join(', ')} has a place for the drill's own records: a Postgres, MariaDB or MySQL server, or a volume with a name`,

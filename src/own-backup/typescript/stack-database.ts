@@ -14,6 +14,8 @@ import { usage } from '../../support/errors.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { runsSql, sqlServerOf } from '../../databases/recognise.ts';
+import type { Session } from '../deploy/session.ts';
+import { comparePasswords, type Passwords, testPasswords } from './passwords.ts';
 
 /** A service with the user and the database that its image created, as `methods.postgresDump()` and `methods.mariadbDump()` take it. */
 export type DatabaseTarget = SqlAccount;
@@ -35,11 +37,17 @@ export const noSqlServer = ({ name, database }: Pick<ServiceFacts, 'name' | 'dat
     'Name the service of the database itself. Other data comes back with the files of its volume, in `volumes`.',
   );
 
-export async function readDatabase(swarm: Swarm, service: ServiceFacts): Promise<DatabaseContents> {
-  return sqlOf(service).readContents(await databaseTarget(swarm, service));
+export interface StackDatabase extends DatabaseContents {
+  readonly passwords?: Passwords;
 }
 
-const PASSWORDS: Exclusion = { what: 'passwords of accounts: the backup has none of them', count: 1 };
+export async function readDatabase(session: Session, service: ServiceFacts): Promise<StackDatabase> {
+  const server = sqlOf(service);
+  const account = await databaseTarget(session.swarm, service);
+  const contents = await server.readContents(account);
+  if (!contents.objects) return contents;
+  return { ...contents, passwords: await testPasswords(session, await server.readPasswords(account)) };
+}
 
 const ofUser = <T>(objects: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
   Object.fromEntries(Object.entries(objects).filter(([name]) => !name.includes(OWN_SCHEMA)));
@@ -49,39 +57,61 @@ const withoutOwn = ({ rows, objects }: DatabaseContents): DatabaseContents => ({
   objects: objects && { schema: ofUser(objects.schema), grants: ofUser(objects.grants) },
 });
 
+/** With either option, the same password may have another hash. */
+interface AccountOptions {
+  /** Whether the image created the accounts, because the backup has no passwords. */
+  readonly hasNewAccounts?: boolean | undefined;
+  readonly isRebuilt?: boolean | undefined;
+}
+
 /**
  * @param name of the service
  * @param read returns the restored database
- * @param options.hasNewAccounts whether its image has created its accounts, and no backup
  */
 export function databaseChecks(
   name: string,
   server: Pick<SqlServer, 'notCompared' | 'withoutPasswords'>,
-  baseline: DatabaseContents,
-  read: () => Promise<DatabaseContents>,
-  { hasNewAccounts = false }: { readonly hasNewAccounts?: boolean | undefined } = {},
+  baseline: StackDatabase,
+  read: () => Promise<StackDatabase>,
+  { hasNewAccounts = false, isRebuilt = false }: AccountOptions = {},
 ): Check[] {
   const before = withoutOwn(baseline);
   const observe =
-    (compare: (now: DatabaseContents, all: DatabaseContents) => Observation) =>
+    (compare: (now: DatabaseContents, all: StackDatabase) => Observation) =>
     async (): Promise<Observation> => {
       const all = await read();
       return compare(withoutOwn(all), all);
     };
+  const hasNewSalts = hasNewAccounts || isRebuilt;
   const comparable = ({ schema, grants }: DatabaseObjects): DatabaseObjects => ({
     schema,
-    grants: hasNewAccounts ? server.withoutPasswords(grants) : grants,
+    grants: hasNewSalts ? server.withoutPasswords(grants) : grants,
   });
   const ofObjects = (part: 'schema' | 'grants') =>
-    observe((now) =>
-      before.objects && now.objects
-        ? {
-            compared: Object.keys(before.objects[part]).length,
-            differences: compareDatabases(comparable(before.objects), comparable(now.objects))[part],
-            ...(hasNewAccounts && part === 'grants' && { excluded: [PASSWORDS] }),
-          }
-        : { unproven: 'only Postgres 14 and later can be compared' },
-    );
+    observe(({ objects }, { passwords = {} }) => {
+      if (!before.objects || !objects) return { unproven: 'only Postgres 14 and later can be compared' };
+      const { schema } = before.objects;
+      // The privileges of a missing object are not compared.
+      const isCompared = (one: string): boolean =>
+        part === 'schema' || one in schema === one in objects.schema;
+      const compared = Object.keys(before.objects[part]).filter(isCompared).length;
+      const differences = compareDatabases(comparable(before.objects), comparable(objects))[part];
+      if (part === 'schema' || !hasNewSalts) return { compared, differences };
+      const { untested, ...tested } = comparePasswords(baseline.passwords ?? {}, passwords);
+      const all = [...tested.differences, ...differences];
+      if (all.length === 0 && untested.length > 0 && !hasNewAccounts)
+        return {
+          unproven: `the password hash of ${untested.join(', ')} has changed, and no variable or secret of a service has the password to test it: restore the accounts with their hashes`,
+        };
+      return {
+        compared: compared + tested.compared,
+        differences: all,
+        excluded: [
+          { what: 'salts of password hashes', count: tested.compared },
+          { what: `passwords that no service has: ${untested.join(', ')}`, count: untested.length },
+        ],
+      };
+    });
   const required = before.objects !== undefined;
   return [
     {

@@ -70,7 +70,7 @@ const DECLARES = /^(?:export|local|declare|readonly|typeset|env)$/;
 const SHELLS = /^(?:ba|da|a)?sh$|^su$/;
 
 const VARIABLE = /^\$(?:\{[#!]?\w+(?:\[[@*\d]\])?(?:[%#/,^]{1,2}[\w*./-]*)?\}|\w+|[?#@*!$-])$/;
-const SECRET_NAME = /PASS|SECRET|TOKEN|KEY|CREDENTIAL|PWD|AUTH/i;
+export const SECRET_NAME = /PASS|SECRET|TOKEN|KEY|CREDENTIAL|PWD|AUTH/i;
 /** What follows is a password, or an account that may have one behind a colon. */
 const SECRET_OPTION = /^-(?:[pPkK]|-?[\w-]*(?:pass|secret|token|key|credential|auth)[\w-]*)$/i;
 /** Their `-p` and `-k` are about folders and modes. */

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { sortData } from '../../../../src/own-backup/typescript/stack-contents.ts';
 import { findRecordStorage, idsIn } from '../../../../src/own-backup/typescript/records.ts';
 import { readFiles } from '../compose/files.ts';
 
@@ -46,20 +45,11 @@ test('finds an id among other text, and not in a longer one', () => {
   ]);
 });
 
-test('compares databases by rows and volumes by files, and names what it does not read', async () => {
+test('a disposable volume gets no records', async () => {
   const session = await read(
-    {
-      db,
-      web: {
-        ...web,
-        volumes: ['uploads:/srv/uploads', '/srv/invoices:/invoices', '/etc/localtime:/etc/localtime'],
-      },
-      cache: { image: 'redis', volumes: ['keys:/data'] },
-    },
-    { data: {}, uploads: {}, keys: {} },
+    { web: { ...web, volumes: ['cache:/cache', 'uploads:/uploads'] } },
+    { cache: {}, uploads: {} },
   );
-  const { databases, volumes, others } = sortData(session);
-  expect(databases.map(([name]) => name)).toEqual(['db']);
-  expect(volumes).toEqual(['uploads']);
-  expect(others).toEqual(['/srv/invoices: a directory of the node', 'keys: data of a redis server']);
+  const storage = findRecordStorage(session, { mounts: { cache: { empty: 'rebuilt at start' } } });
+  expect(storage).toMatchObject({ volume: { name: 'uploads' } });
 });

@@ -2,11 +2,14 @@ import { expect, test } from 'vitest';
 import type { DatabaseContents } from '../../../../src/databases/common/contents.ts';
 import { MARIADB_SERVER } from '../../../../src/databases/mariadb/sql-server.ts';
 import { POSTGRES_SERVER } from '../../../../src/databases/postgres/sql-server.ts';
+import { runCheck } from '../../../../src/drill/run-check.ts';
+import type { Check } from '../../../../src/model/check.ts';
 import type { ServiceFacts } from '../../../../src/own-backup/compose/facts.ts';
 import {
   databaseChecks,
   databaseTarget,
   rowsObservation,
+  type StackDatabase,
 } from '../../../../src/own-backup/typescript/stack-database.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
 import { readFiles } from '../compose/files.ts';
@@ -59,5 +62,29 @@ test.for([
     expect(await differences(withRole(after))).toHaveLength(1);
     expect(await differences(withRole(after), true)).toEqual([]);
     expect(await differences(withRole(after, 'none'), true)).toEqual([expect.stringContaining(name)]);
+  },
+);
+
+const withPassword = (digest: string | null, isAccepted = false): StackDatabase => ({
+  rows: { tables: {}, sequences: {} },
+  objects: { schema: {}, grants: { 'pg_authid shop': { rolpassword: digest } } },
+  passwords: digest === null ? {} : { shop: { digest, accepts: { 'DB_PASSWORD of web': isAccepted } } },
+});
+
+test.for([
+  ['has a new salt', withPassword('a', true), withPassword('b', true), ['pass', 'pass']],
+  ['no longer works', withPassword('a', true), withPassword('b'), ['fail', 'fail']],
+  ['was changed only in the service', withPassword('a', true), withPassword('a'), ['fail', 'fail']],
+  ['is gone', withPassword('a'), withPassword(null), ['fail', 'fail']],
+  ['is unknown, with the same hash', withPassword('a'), withPassword('a'), ['pass', 'pass']],
+  ['is unknown, with another hash', withPassword('a'), withPassword('b'), ['pass', 'unproven']],
+] as const)(
+  'judges a password that %s, with new accounts and after a rebuild',
+  async ([, before, now, expected]) => {
+    const results = [{ hasNewAccounts: true }, { isRebuilt: true }].map(async (options) => {
+      const checks = databaseChecks('db', POSTGRES_SERVER, before, async () => now, options);
+      return (await runCheck(checks.find(({ kind }) => kind === 'grants-match') as Check)).result;
+    });
+    expect(await Promise.all(results)).toEqual(expected);
   },
 );
