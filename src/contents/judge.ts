@@ -58,7 +58,9 @@ function countComparable({ now, before, production }: Compared, changes: readonl
       ...earlier.findLast((one) => one[kind])?.[kind],
       ...(production && byKind(production)[kind]),
     };
-    if (counted) for (const name of Object.keys(had)) keys.add(`${kind} ${name}`);
+    // An amount of 0 cannot shrink, but flaws can appear.
+    const names = Object.entries(had).flatMap(([name, was]) => (was === 0 && kind !== 'flaws' ? [] : name));
+    if (counted) for (const name of names) keys.add(`${kind} ${name}`);
   }
   return keys.size;
 }

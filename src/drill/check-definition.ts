@@ -22,7 +22,7 @@ const RULES = new Map<unknown, readonly string[]>(Object.entries(CHECK_RULES));
 
 /** Returns undefined for a drill's own check, which may have any `kind`. */
 export const ruleOf = ({ kind, ruleFiles }: Check): readonly string[] | undefined =>
-  ruleFiles ?? RULES.get(kind);
+  typeof kind === 'string' ? (ruleFiles ?? RULES.get(kind)) : undefined;
 
 const COMPILED = join(import.meta.dirname, '..');
 const hashes = new Map<string, string>();

@@ -52,4 +52,9 @@ export function coverageOf(
 const whyNot = (kind: ObjectKind, unproven: readonly CheckResult[]): string =>
   unproven.length === 0
     ? (REASONS[kind] ?? 'no check of this drill compares it')
-    : unproven.map(({ name, detail }) => `${name} is unproven: ${detail}`).join('; ');
+    : unproven
+        .map(
+          ({ name, notChecked, detail }) =>
+            `${name} is ${notChecked ? 'not checked' : 'unproven'}: ${detail}`,
+        )
+        .join('; ');

@@ -210,7 +210,8 @@ export async function runRestore(run: RunContext<Plan>, context: Parameters<Plan
   const { journal, drill } = run;
   enterPhase(run, 'restore');
   const before = journal.storedBackupsRead;
-  const restored = await drill.plan.restore(context);
+  run.storedChecks = {};
+  const restored = await storedChecks.run(run.storedChecks, () => drill.plan.restore(context));
   run.restoresStored = journal.storedBackupsRead > before;
   return restored;
 }
@@ -293,7 +294,7 @@ export async function verifyRestore(
     rto: plan.objectives.rto,
     mayDestroy,
   };
-  if (run.restoresStored) await runChecks(run, (await storedChecks.get(swarm)?.(stored)) ?? []);
+  await runChecks(run, (await run.storedChecks?.make?.(stored)) ?? []);
   // A swarm that is kept has to be whole.
   results.push(...(await runChecks(run, last, { areLast: !run.options.keep })));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });

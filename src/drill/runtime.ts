@@ -13,6 +13,7 @@ import type { Environment, Phase, ShardFact } from './events.ts';
 import type { Journal } from './journal.ts';
 import type { Conditions, Drill, Objectives, Plan, Size } from './plan.ts';
 import type { WritingTimes } from './writes/continuous-writes.ts';
+import type { StoredChecks } from './stored-checks.ts';
 
 export interface Runtime {
   environment(): Promise<Environment>;
@@ -110,6 +111,7 @@ export interface RunContext<P extends Conditions = Conditions> {
   site: Site | undefined;
   /** Set if the restore has read a backup that the drill did not make. */
   restoresStored?: boolean;
+  storedChecks?: StoredChecks;
   /** Names of the nodes whose logs are in the journal already. */
   readonly logged: Set<string>;
   /** Known causes that are in the journal already. */

@@ -1,7 +1,7 @@
 // Lets the code that restores a stored backup add its checks to a TypeScript drill, whichever `app` that drill returns.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Check } from '../model/check.ts';
 import type { Seconds } from '../support/clock.ts';
-import type { Swarm } from '../swarm/swarm.ts';
 
 export interface StoredContext {
   readonly drillFile: string;
@@ -13,5 +13,10 @@ export interface StoredContext {
   readonly mayDestroy: boolean;
 }
 
-/** For each swarm, the checks of the stored backup that was last restored into it. */
-export const storedChecks = new WeakMap<Swarm, (context: StoredContext) => Promise<readonly Check[]>>();
+export interface StoredChecks {
+  /** Set by the code that restores a stored backup. */
+  make?: (context: StoredContext) => Promise<readonly Check[]>;
+}
+
+/** Has a value while the `restore` function of a drill runs. */
+export const storedChecks = new AsyncLocalStorage<StoredChecks>();

@@ -5,9 +5,13 @@
  * to them, `npm run controls` has to test it again. Checks of a stored backup are in `own-backup/checks/table.ts`.
  */
 export const CHECK_RULES = {
-  'rows-match': ['own-backup/typescript/stack-database.ts', 'databases/common/contents.ts'],
-  'schema-matches': ['own-backup/typescript/stack-database.ts', 'databases/common/contents.ts'],
-  'grants-match': ['own-backup/typescript/stack-database.ts', 'databases/common/contents.ts'],
+  'rows-match': ['own-backup/typescript/compare/stack-database.ts', 'databases/common/contents.ts'],
+  'schema-matches': ['own-backup/typescript/compare/stack-database.ts', 'databases/common/contents.ts'],
+  'grants-match': [
+    'own-backup/typescript/compare/passwords.ts',
+    'own-backup/typescript/compare/stack-database.ts',
+    'databases/common/contents.ts',
+  ],
   'files-match': ['check/files/'],
   'vault-isolated': ['check/vault/isolation.ts'],
 } as const;

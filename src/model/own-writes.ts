@@ -15,3 +15,6 @@ export const DRILL_WRITE =
 
 /** The schema of the drill's own table in Postgres, and the beginning of its name in MariaDB and MySQL. */
 export const OWN_SCHEMA = 'swarm_drill';
+
+/** The directory of the drill's own records in a volume. */
+export const RECORDS_DIRECTORY = '.swarm-drill';

@@ -5,6 +5,7 @@ import { orchestratorOf } from '../own-backup/deploy/orchestrator.ts';
 import type { Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
 import { patientLimit, sessionOn, startAndCheck } from '../own-backup/shared-restore.ts';
+import { NOTHING_IN_BACKUP } from '../model/released-words.ts';
 import { orAborted } from '../support/abort.ts';
 import { monotonic, utcNow } from '../support/clock.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
@@ -141,7 +142,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     session,
     // With `--only`, a volume that the drill leaves empty has kept its data.
     targets: plan.job.targets.filter(
-      ({ kind, services }) => !job.only || kind !== 'empty' || services.length === 0,
+      (one) => !(job.only && one.kind === 'empty' && one.reason === NOTHING_IN_BACKUP),
     ),
     drill: job.drill,
     found: job.found,

@@ -51,6 +51,7 @@ async function check(fields: object = {}): Promise<string> {
   const seen = await filesSurvive(findCopies).observe();
   expect(JSON.stringify(seen)).not.toContain('tulip');
   const remarks = (seen.findings ?? []).map(({ text }) => `\nseen: ${text}`).join('');
+  if ('unproven' in seen && seen.isOpen) return `not checked: ${seen.unproven}${remarks}`;
   return 'unproven' in seen ? `unproven: ${seen.unproven}` : `pass: ${seen.detail}${remarks}`;
 }
 
@@ -63,7 +64,7 @@ test('a file with secrets and no copy leaves the drill unproven, and the printed
   );
   await expect(check({ copies: { '../.env': '<where a copy is>' } })).rejects.toThrow(/the place of a copy/);
   expect(await check({ copies: { '../.env': 'in the safe' } })).toMatch(
-    /^pass: .*\.env is where `copies` says \(not compared\)/,
+    /^not checked: .*\.env is where `copies` says \(not compared\)/,
   );
 });
 
@@ -71,8 +72,11 @@ test.for([
   ['DATABASE_URL=postgres://app:tulip@db/app', 'unproven'],
   ['HASH_SALT=tulip', 'unproven'],
   ['MASTER=8f14e45fceea167a5a36dedd4bea2543', 'unproven'],
-  ['TZ=UTC\nDB_PASSWORD_FILE=/run/secrets/db\nUSE_TOKEN=true\nSMTP_PASSWORD=\n# OLD_KEY=tulip', 'pass'],
-  ['RESTIC_PASSWORD=tulip', 'pass'],
+  [
+    'TZ=UTC\nDB_PASSWORD_FILE=/run/secrets/db\nUSE_TOKEN=true\nSMTP_PASSWORD=\n# OLD_KEY=tulip',
+    'not checked',
+  ],
+  ['RESTIC_PASSWORD=tulip', 'not checked'],
 ] as const)('without a copy, %j is named, and the result is: %s', async ([text, result]) => {
   await write('notes/.env', text);
   expect(await check()).toMatch(new RegExp(`^${result}: .*\\.env .*would be lost`));

@@ -1,17 +1,18 @@
 // What the main process of a container may do with a volume that it mounts: a check as root would see a restore with the wrong owner
 // as readable and writable.
 import { completedOutput } from '../../lab/engine/process.ts';
+import { RECORDS_DIRECTORY } from '../../model/own-writes.ts';
 import type { ServiceContainer } from './service-containers.ts';
 
 /**
  * Run by root, with a command as arguments that runs another one as the user: root may do anything. Links are left out, since their own
  * permissions mean nothing. Paths are absolute, because the user may have no access to the volume itself, and in no arguments, where
- * each user of the machine could read them. `.swarm-drill` has the drill's own records.
+ * each user of the machine could read them.
  */
 const LOOK = `
 stat --format='%u:%g %04a' /volume
 "$@" sh -c 'if [ -w /volume ] && [ -x /volume ]; then echo writable; fi'
-find /volume -mindepth 1 -path /volume/.swarm-drill -prune -o ! -type l -print0 | "$@" python3 -I -S -c 'import os, sys
+find /volume -mindepth 1 -path /volume/${RECORDS_DIRECTORY} -prune -o ! -type l -print0 | "$@" python3 -I -S -c 'import os, sys
 entries = unreadable = unwritable = 0
 rest = b""
 while chunk := sys.stdin.buffer.read(1 << 16):

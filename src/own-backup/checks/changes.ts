@@ -40,7 +40,7 @@ export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext):
 
 async function compareAll(
   restored: RestoredStacks,
-  { drillFile, reports, spare, mayDestroy }: CheckContext,
+  { drillFile, reports, spare, mayDestroy, hidesFileNames }: CheckContext,
 ): Promise<ReadonlyMap<string, Observation>> {
   const { name: drill } = toDrillFile(drillFile);
   const file = reports && contentsFile(reports, drill);
@@ -61,9 +61,12 @@ async function compareAll(
     const isUnknown = unknown !== undefined && !isCompared && !changes.some(({ isLoss }) => isLoss);
     const problem = production.problems.get(name);
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
-    const notes = [problem ?? [], isCut ? `smaller than before (${name}): ${smaller.join(', ')}` : []].flat();
+    const notes = [
+      problem ?? [],
+      isCut && !hidesFileNames ? `smaller than before (${name}): ${smaller.join(', ')}` : [],
+    ].flat();
     const isBySize =
-      restored.data.entries.get(name)?.kind === 'load' &&
+      (restored.data.entries.get(name)?.kind ?? 'files') !== 'files' &&
       before.length > 0 &&
       compared.production === undefined &&
       !before.some((one) => isCountedAlike(one, now)) &&

@@ -15,13 +15,16 @@ import type { Arrived } from '../restore/files.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
 import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
 import { mayExplain } from './may-explain.ts';
-import type { RestoredStacks } from './restored.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
 
-export function checksOfRestore({ drill, found, data }: RestoredStacks): Check[] {
+export function checksOfRestore(
+  { drill, found, data }: RestoredStacks,
+  { hidesFileNames }: Naming = {},
+): Check[] {
   const entries = [...data.entries];
   return [
     ...(drill.rpo === undefined || found.at !== undefined ? [] : [isRecent(found, drill.rpo)]),
-    ...entries.flatMap(allHasArrived),
+    ...entries.flatMap((entry) => allHasArrived(entry, { hidesFileNames })),
     ...entries.flatMap(dumpIsLoaded),
     ...entries.flatMap(dumpLoadsWithoutWarning),
     ...entries.flatMap(toolHasRestored),
@@ -33,26 +36,38 @@ export const checksOfAnswers = (restored: RestoredStacks): Check[] =>
     ? [nothingExpected(restored)]
     : restored.answers.map((one) => answersAsExpected(one, restored));
 
+type Naming = Pick<CheckContext, 'hidesFileNames'>;
 type Named = readonly [name: string, entry: RestoredEntry];
 
-function allHasArrived([name, entry]: Named): Check[] {
+function allHasArrived([name, entry]: Named, naming: Naming): Check[] {
   if (entry.kind !== 'files' || 'partSeconds' in entry) return [];
   const check = recorded({
     kind: 'files-arrived',
     subject: name,
-    name: `${name}: all that the backup lists has arrived`,
+    name: `${name}: ${entry.isUnlisted ? 'the archive is unpacked' : 'all that the backup lists has arrived'}`,
     doesNotProve: 'that production had nothing else: the backup is not compared with it',
     covers: ['volume contents'],
-    observation: observeArrival(name, entry),
+    observation: observeArrival(name, entry, naming),
   });
   return [check];
 }
 
-function observeArrival(name: string, { compared, differences, isUnlisted }: Arrived): Observation {
+function observeArrival(
+  name: string,
+  { compared, differences, isUnlisted }: Arrived,
+  { hidesFileNames }: Naming,
+): Observation {
   if (compared === 0) return { compared: 1, differences: [`${name}: the backup is empty`] };
+  const { length: mismatched } = differences;
+  if (hidesFileNames && mismatched > 0)
+    return {
+      compared,
+      mismatched,
+      differences: [`${name}: ${mismatched} of ${compared} files are not as the backup lists them`],
+    };
   if (!isUnlisted)
     return { compared, differences: differences.map((difference) => `${name}: ${difference}`) };
-  const detail = `the archive was unpacked without an error, and has ${count(compared, 'entry', 'entries')}`;
+  const detail = `${count(compared, 'entry', 'entries')}, without an error`;
   return { compared: 1, differences: [], detail };
 }
 

@@ -33,11 +33,15 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
           rto: restored.drill.rto,
         };
         const counted = await whenServerIsUp(starting, service, () => countDatabase(ref));
-        servers.set(name, counted);
-        const tables = Object.entries(counted.amounts.tables ?? {}).flatMap(([table, rows]) =>
-          // A TypeScript drill has written to its own table by now.
-          table.includes(OWN_SCHEMA) ? [] : rows,
+        // A TypeScript drill has written to its own table by now.
+        const ofUser = Object.entries(counted.amounts.tables ?? {}).filter(
+          ([table]) => !table.includes(OWN_SCHEMA),
         );
+        servers.set(name, {
+          ...counted,
+          amounts: { ...counted.amounts, tables: Object.fromEntries(ofUser) },
+        });
+        const tables = ofUser.map(([, number]) => number);
         const rows = tables.reduce((sum, one) => sum + one, 0);
         return {
           compared: tables.length,

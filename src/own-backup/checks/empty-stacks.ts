@@ -18,12 +18,13 @@ const START_LIMIT = minutes(3);
 
 /** Starts the stacks again on empty volumes, in the order of a restore, unless they run there already. */
 export async function startEmpty(restored: RestoredStacks): Promise<Started> {
-  const { session, targets, runbook, state } = restored;
+  const { session, targets, runbook, state, replaced } = restored;
   if (state.emptySince !== undefined) return { session, startedAt: state.emptySince };
   if (runbook) await startWithoutData(session, runbook.broughtAlong);
   else {
     await emptyStacks(restored);
-    const servers = targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
+    const servers =
+      replaced?.servers ?? targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
     await startServers(session, servers, DEFAULT_LIMIT, { withDumps: servers });
     await deploymentOf(session).release(START_LIMIT);
   }
@@ -32,10 +33,20 @@ export async function startEmpty(restored: RestoredStacks): Promise<Started> {
 }
 
 /** Kills every task, lets none start, and empties all volumes and directories. */
-export async function emptyStacks({ session, targets, found, state }: RestoredStacks): Promise<void> {
+export async function emptyStacks({
+  session,
+  targets,
+  found,
+  state,
+  replaced,
+}: RestoredStacks): Promise<void> {
   state.emptySince = undefined;
   const { swarm, stacks, addedVolumes } = session;
   await deploymentOf(session).hold();
+  if (replaced) {
+    for (const mount of replaced.mounts) await emptyMount(mount);
+    return;
+  }
   if (found.swarm) await replaceValues(session, found.swarm.manifest.objects);
   const volumes = [
     ...stacks.flatMap((stack) => stack.volumes.map(({ fullName }) => fullName)),

@@ -53,7 +53,9 @@ export function filesCanBeUsed(restored: RestoredStacks): Check[] {
         const places = [...groupBy(uses, ({ source }) => source)].filter(([, own]) => canBeDenied(own));
         if (places.length === 0) return notChecked('their services start as root, who can use any file');
         const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
-        return summarise(seen.flat(), places.length);
+        const judged = seen.filter((one) => one !== undefined);
+        if (judged.length === 0) return notChecked('their volumes are empty, or only read by root');
+        return summarise(judged.flat(), judged.length);
       },
     },
   ];
@@ -95,12 +97,12 @@ interface Objection {
   readonly is: 'fault' | 'doubt' | 'remark';
 }
 
-/** Where one service writes and another one reads, it is enough that one can. */
+/** Where one service writes and another one reads, it is enough that one can. @returns undefined if nothing could have been denied */
 async function judgePlace(
   { session, targets }: RestoredStacks,
   source: string,
   uses: readonly Use[],
-): Promise<Objection[]> {
+): Promise<Objection[] | undefined> {
   const seen = await Promise.all(
     uses.map(async (use) => ({
       ...use,
@@ -112,13 +114,15 @@ async function judgePlace(
     `${service.name} runs as ${user.slice(0, 2).join(':')}, and can ${what} of ${name}, which came back with the owner ${owner}`;
   const all = (facts: VolumeFacts): string =>
     `none of the ${count(facts.entries, 'file or folder', 'files and folders')}`;
+  if (!seen.some(({ facts }) => facts?.entries)) return undefined;
   const [first] = seen;
   if (
     first?.facts &&
     seen.every(({ facts }) => facts && facts.entries > 0 && facts.unreadable === facts.entries)
   )
     return [{ text: say(first, `read ${all(first.facts)}`, first.facts), is: 'fault' }];
-  if (targets.some((one) => one.kind === 'files' && one.source === source && one.isReadOnly)) return [];
+  if (targets.some((one) => one.kind === 'files' && one.source === source && one.isReadOnly))
+    return seen.every(({ facts }) => facts) ? [] : undefined;
   const writers = seen.filter(({ mayWrite }) => mayWrite);
   const [writer] = writers;
   if (!writer?.facts || writers.some(({ facts }) => !facts || facts.unwritable === 0)) return [];

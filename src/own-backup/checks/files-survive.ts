@@ -17,9 +17,9 @@ export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>)
     const findings = files
       .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
       .map((file) => ({ is: 'remark' as const, text: describeCopy(file) }));
-    const compared = files.filter(({ hasSecrets }) => hasSecrets).length;
+    const compared = files.filter(({ hasSecrets, copy }) => hasSecrets && copy.is !== 'stated').length;
     return compared === 0
-      ? { ...notChecked(`no file has secrets; ${detail}`), findings }
+      ? { ...notChecked(`no file with secrets to compare: ${detail}`), findings }
       : { compared, differences: [], detail, findings };
   },
 });

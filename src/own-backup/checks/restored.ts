@@ -1,6 +1,8 @@
 // What every check of a restored stack gets.
+import type { Volume } from '../../containers/volume.ts';
 import type { Counted } from '../../model/contents.ts';
 import { monotonic } from '../../support/clock.ts';
+import type { ServiceFacts } from '../compose/facts.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import type { Target } from '../drill-file/targets.ts';
@@ -21,6 +23,8 @@ export interface Filled {
   readonly runbook?: FollowedRunbook | undefined;
   /** How long it took to restore them. */
   readonly seconds: number;
+  /** Set by a TypeScript drill, which may have restored only these. Checks must leave its other data in place. */
+  readonly replaced?: { readonly mounts: readonly Volume[]; readonly servers: readonly ServiceFacts[] };
   /** Data that the plan of a real restore has found, and does not restore. */
   readonly gaps?: readonly { readonly name: string; readonly reason: string; readonly isDeclared: boolean }[];
 }
@@ -48,6 +52,8 @@ export interface CheckContext {
   readonly reports: string | undefined;
   /** Whether checks may empty the volumes. Default true. */
   readonly mayDestroy?: boolean | undefined;
+  /** Whether results must name no file of the backup. Default false. */
+  readonly hidesFileNames?: boolean | undefined;
   /** Returns other stacks to empty instead. */
   readonly spare?: (() => Promise<RestoredStacks>) | undefined;
 }

@@ -36,6 +36,7 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: ({ runbook }) => (runbook ? [runbookWorks(runbook)] : []),
     rule: ['runbook/check.ts', 'runbook/judge.ts'],
+    writes: 'after a failure, the check runs the runbook again',
   },
   {
     kind: 'backup-recent',
@@ -105,7 +106,13 @@ export const CHECKS: readonly CheckRow[] = [
     rule: ['checks/checks.ts'],
     except: { typescript: HAS_VERIFY, restore: 'the check judges the drill file, not the data' },
   },
-  { kind: 'part-arrived', stage: 'data', make: partsCameBack, rule: ['checks/parts.ts', 'restore/files.ts'] },
+  {
+    kind: 'part-arrived',
+    stage: 'data',
+    make: partsCameBack,
+    rule: ['checks/parts.ts', 'restore/files.ts'],
+    writes: 'the check records which part was drilled, and `restore` restores all parts',
+  },
   { kind: 'whole-in-time', stage: 'data', make: partsCameBack, rule: ['checks/parts.ts'] },
   // Before the rows are counted: a count that fails does not name the damaged table.
   {
@@ -134,7 +141,7 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: filesCanBeUsed,
     rule: ['checks/file-access.ts'],
-    inTypeScript: 'that is `files(path, { readOnly: true })`',
+    inTypeScript: '`restoreInto` takes that as `files(path, { readOnly: true })`',
   },
   {
     kind: 'places-have-data',

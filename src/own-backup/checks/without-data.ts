@@ -71,7 +71,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     const asked = proofs().flatMap(({ question }) => question.services.map(({ fullName }) => fullName));
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
-    if (others.length === 0) return notChecked('no service other than a database has restored data');
+    if (others.length === 0) return notChecked('only databases and data stores were restored');
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };

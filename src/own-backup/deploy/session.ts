@@ -138,10 +138,6 @@ function projectsOf(
     : Object.entries(compose);
 }
 
-/** A drill has either projects of `docker compose` or stacks. */
-export const areProjects = ({ stacks }: Pick<Stacks, 'stacks'>): boolean =>
-  stacks.some(({ project }) => project);
-
 /** Reads no `.env`: `docker stack deploy` doesn't, and Compose does it by itself. Later files win. */
 async function readVariables(env: BackupDrillInput['env'], backup: Backup): Promise<Stacks['env']> {
   if (typeof env === 'object' && !Array.isArray(env))

@@ -18,8 +18,8 @@ import {
   readStackContents,
   stackChecks,
   type StackContents,
-} from './stack-contents.ts';
-import { databaseTarget, type DatabaseTarget } from './stack-database.ts';
+} from './compare/stack-contents.ts';
+import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
 
 /** How long the services may take to start. */
 export const START_LIMIT = seconds(300);

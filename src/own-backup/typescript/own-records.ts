@@ -2,12 +2,13 @@
 // open in the service's container.
 import type { Application } from '../../drill/plan.ts';
 import { outputOf } from '../../lab/engine/process.ts';
+import { RECORDS_DIRECTORY } from '../../model/own-writes.ts';
 import { quoteLiteral } from '../../support/sql.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ObjectFacts, ServiceFacts } from '../compose/facts.ts';
 import { type Session, volumesInUse } from '../deploy/session.ts';
 import { type Client, Connection } from './connection.ts';
-import { databaseTarget, sqlOf } from './stack-database.ts';
+import { databaseTarget, sqlOf } from './compare/stack-database.ts';
 
 export type OwnStorage =
   | { readonly kind: 'rows'; readonly service: ServiceFacts }
@@ -55,9 +56,6 @@ function inTable(swarm: Swarm, service: ServiceFacts): Requests {
     }),
   };
 }
-
-/** In the volume. */
-export const RECORDS_DIRECTORY = '.swarm-drill';
 
 /** Each file is on the disk when its write returns. */
 const inFiles = (

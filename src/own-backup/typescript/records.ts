@@ -7,7 +7,7 @@ import { runsSql } from '../../databases/recognise.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
 import { findService } from '../places/lookup.ts';
 import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
-import { listDataMounts } from './data-mounts.ts';
+import { listDataMounts } from './compare/data-mounts.ts';
 import { type OwnStorage, ownRecords } from './own-records.ts';
 
 interface ServiceCommand {

@@ -5,6 +5,7 @@ import type { Volume } from '../../containers/volume.ts';
 import { step } from '../../support/trace.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { isDataDirectory } from '../../databases/recognise.ts';
+import type { Filled } from '../checks/restored.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { asWritten } from '../compose/names.ts';
 import { mountedBy } from '../drill-file/early-services.ts';
@@ -14,7 +15,7 @@ import type { FilesTarget } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { findService } from '../places/lookup.ts';
 import type { Artifacts } from '../restore/restored-data.ts';
-import { databaseTarget, type DatabaseTarget } from './stack-database.ts';
+import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
 import { isStoredPart, type StoredPart } from './stored-part.ts';
 
 export interface RestoresInto<Target> {
@@ -32,8 +33,8 @@ export interface StackData {
 interface Resolved {
   readonly stored: readonly StoredTarget[];
   readonly artifacts: Artifacts;
-  /** Volumes and bind mounts that have to be empty first. */
-  readonly replaced: readonly Volume[];
+  /** Its mounts have to be emptied first. */
+  readonly replaced: NonNullable<Filled['replaced']>;
 }
 
 /** @throws DrillError `usage` for an unknown name; a finding for a part that the backup lacks */
@@ -61,7 +62,10 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
   ];
   return {
     stored: withDistinctNames(stored),
-    replaced: [...new Map(replaced.map((volume) => [volume.name, volume])).values()],
+    replaced: {
+      mounts: [...new Map(replaced.map((volume) => [volume.name, volume])).values()],
+      servers: servers.map(({ service }) => service),
+    },
     artifacts: {
       volumes: volumes
         .filter(({ from }) => !isStoredPart(from))

@@ -9,7 +9,7 @@ import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
 import { dumpTarget, filesTarget, type StoredPart } from './stored-part.ts';
-import type { DatabaseTarget } from './stack-database.ts';
+import type { DatabaseTarget } from './compare/stack-database.ts';
 import { askedBackup } from '../../store/asked.ts';
 
 /** The fields of `from` in a drill file: `{ restic: 's3:https://s3.example/backup', env: '../ops/backup.env' }`. */

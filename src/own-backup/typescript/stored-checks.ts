@@ -1,5 +1,5 @@
 // Runs the table of checks for a TypeScript drill that has restored a stored backup.
-import { storedChecks, type StoredContext } from '../../drill/stored-checks.ts';
+import { storedChecks, type StoredChecks, type StoredContext } from '../../drill/stored-checks.ts';
 import { withAdvice } from '../../drill/run-check.ts';
 import type { Check } from '../../model/check.ts';
 import { finding, labFailure } from '../../support/errors.ts';
@@ -7,11 +7,37 @@ import type { RestoredStacks } from '../checks/restored.ts';
 import { selectChecks } from '../checks/select.ts';
 import { findUnused } from '../locate/unused.ts';
 
+const IN_TYPESCRIPT = { runner: 'typescript', hidesFileNames: true } as const;
+
+const restoredFor = new WeakMap<StoredChecks, RestoredStacks>();
+
 /** Adds none if the drill has made its backups itself: it compares with its baseline. @throws as `requireArrived` */
 export async function addStoredChecks(restored: RestoredStacks, drillFile: string): Promise<void> {
   if (restored.found.stored.length === 0) return;
   await requireArrived(restored, drillFile);
-  storedChecks.set(restored.session.swarm, (context) => checksOfStored(restored, context));
+  const checks = storedChecks.getStore();
+  if (!checks) return;
+  const all = merge(restoredFor.get(checks), restored);
+  restoredFor.set(checks, all);
+  checks.make = (context) => checksOfStored(all, context);
+}
+
+/** A drill may restore the same stacks in several calls. */
+function merge(first: RestoredStacks | undefined, last: RestoredStacks): RestoredStacks {
+  const isSame = first?.session.stacks === last.session.stacks && first.session.swarm === last.session.swarm;
+  if (!isSame || !first.replaced || !last.replaced) return last;
+  const kept = first.found.stored.filter(({ target }) => !last.data.entries.has(target.name));
+  return {
+    ...last,
+    seconds: first.seconds + last.seconds,
+    targets: [...kept.map(({ target }) => target), ...last.targets],
+    found: { ...last.found, stored: [...kept, ...last.found.stored] },
+    data: { ...last.data, entries: new Map([...first.data.entries, ...last.data.entries]) },
+    replaced: {
+      mounts: [...first.replaced.mounts, ...last.replaced.mounts],
+      servers: [...first.replaced.servers, ...last.replaced.servers],
+    },
+  };
 }
 
 async function checksOfStored(
@@ -22,7 +48,7 @@ async function checksOfStored(
   const unused = runbook ? [] : await findUnused(found.stored, { drill, targets, stacks: session.stacks });
   return selectChecks(
     { ...restored, drill: { ...drill, rpo, rto }, found: { ...found, unused } },
-    { ...context, runner: 'typescript' },
+    { ...context, ...IN_TYPESCRIPT },
   );
 }
 
@@ -32,7 +58,7 @@ async function checksOfStored(
  */
 async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {
   const context = { drillFile, reports: undefined };
-  for (const check of selectChecks(restored, { ...context, runner: 'typescript', stages: ['arrival'] })) {
+  for (const check of selectChecks(restored, { ...context, ...IN_TYPESCRIPT, stages: ['arrival'] })) {
     const seen = withAdvice(check, await check.observe());
     if (!('unproven' in seen)) {
       if (seen.differences[0] !== undefined) throw finding(seen.differences[0], { code: 'not-arrived' });

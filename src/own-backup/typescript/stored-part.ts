@@ -10,7 +10,7 @@ import type { DumpTarget, FilesTarget } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { usersOf } from '../places/lookup.ts';
 import { openStoredDump } from '../restore/load-dumps.ts';
-import { noSqlServer } from './stack-database.ts';
+import { noSqlServer } from './compare/stack-database.ts';
 
 /** The full name of a volume, the path of a bind mount, or a database service. */
 export type Destination = string | ServiceFacts;

@@ -160,11 +160,11 @@ export class StackWorkload {
     const { stored, artifacts, replaced } = await resolveData(this.#sessionOn(swarm), what);
     const plain = { ...this.#sessionOn(swarm, stored), newAccounts: await findNewAccounts(stored) };
     const isDeployed = await holdExisting(plain);
-    await Promise.all(replaced.map(emptyMount));
+    await Promise.all(replaced.mounts.map(emptyMount));
     const session = { ...plain, deployment: scenarioDeployment(plain, { isDeployed }) };
     const found = { stored, externals: isDeployed ? [] : await this.#readExternals(), swarm: undefined };
     const data = await restoreData(session, found, { onArtifact, artifacts, limit: START_LIMIT });
-    await this.#addChecks(stored, { session, data, seconds: monotonic() - began });
+    await this.#addChecks(stored, { session, data, replaced, seconds: monotonic() - began });
     await startOthers(session, START_LIMIT);
     await settle(session, START_LIMIT);
     return awaitAnswer(new DeployedStacks(session, this.#records));
@@ -239,7 +239,7 @@ export class StackWorkload {
   /** Describes the restore as the table of checks needs it. @throws as `addStoredChecks` */
   async #addChecks(
     stored: readonly StoredTarget[],
-    filled: Pick<Filled, 'session' | 'data' | 'seconds' | 'runbook'>,
+    filled: Pick<Filled, 'session' | 'data' | 'seconds' | 'runbook' | 'replaced'>,
   ): Promise<void> {
     const { disposable = [], stacks } = filled.session;
     const empty = [...disposable].map(([name, reason]) => ({

@@ -22,6 +22,10 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
     'has-all',
     'Keep the older backups: `swarm-drill run --last-good` finds the newest one with everything. If production still has the data, repair the backup job. If it has lost them, restore them. If they were deleted on purpose, the report has the command to accept that.',
   ],
+  [
+    'database-intact',
+    'Keep the older backups, and run the database checker in production. If production is intact, the job probably copies the files of a running server: stop the server first, or use a dump or its backup tool.',
+  ],
   ['backup-recent', BACKUP_JOB],
   ['runbook-works', 'Correct this line of the runbook, and run the drill again.'],
   ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],

@@ -17,7 +17,9 @@ const loseWorker = (dumps: string, uploads: string): string => `
   disaster: ({ swarm }) => disasters.destroyNodes(swarm, 'worker-1'),
   async restore({ survivors }) {
     await recoveries.replaceLostNodes(survivors);
-    return shop.restoreInto(survivors, stored('DATA/${dumps}/shop-*.sql', 'DATA/${uploads}'));
+    const { volumes, databases } = stored('DATA/${dumps}/shop-*.sql', 'DATA/${uploads}');
+    await shop.restoreInto(survivors, { volumes });
+    return shop.restoreInto(survivors, { databases });
   },`;
 
 const LOSE_VOLUME = `
@@ -97,7 +99,12 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     expect(verdict, reason).toBe('recovered');
     expect(actual.rpaSeconds).toBeGreaterThan(3600);
     expect(checks.map(({ name }) => name)).toEqual(
-      expect.arrayContaining(['db: rows match', 'uploads: files match']),
+      expect.arrayContaining([
+        'db: rows match',
+        'uploads: files match',
+        'db: the dump is loaded',
+        'uploads: all that the backup lists has arrived',
+      ]),
     );
   });
 

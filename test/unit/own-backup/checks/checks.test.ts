@@ -114,3 +114,15 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
 ])('finds %s', async ([, restored, fault]) => {
   expect(await findFaults(restored)).toEqual([fault]);
 });
+
+test('names no missing file where names are hidden', async () => {
+  const entry = { kind: 'files', compared: 2, differences: ['anna.pdf: is missing'] };
+  const restored = {
+    drill: {},
+    data: { entries: new Map([['uploads', entry]]) },
+  } as unknown as RestoredStacks;
+  const [check] = checksOfRestore(restored, { hidesFileNames: true });
+  expect(await check?.observe()).toMatchObject({
+    differences: ['uploads: 1 of 2 files are not as the backup lists them'],
+  });
+});

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
-import type { DatabaseContents } from '../../../../src/databases/common/contents.ts';
-import { MARIADB_SERVER } from '../../../../src/databases/mariadb/sql-server.ts';
-import { POSTGRES_SERVER } from '../../../../src/databases/postgres/sql-server.ts';
-import { runCheck } from '../../../../src/drill/run-check.ts';
-import type { Check } from '../../../../src/model/check.ts';
-import type { ServiceFacts } from '../../../../src/own-backup/compose/facts.ts';
+import type { DatabaseContents } from '../../../../../src/databases/common/contents.ts';
+import { MARIADB_SERVER } from '../../../../../src/databases/mariadb/sql-server.ts';
+import { POSTGRES_SERVER } from '../../../../../src/databases/postgres/sql-server.ts';
+import { runCheck } from '../../../../../src/drill/run-check.ts';
+import type { Check } from '../../../../../src/model/check.ts';
+import type { ServiceFacts } from '../../../../../src/own-backup/compose/facts.ts';
 import {
   databaseChecks,
   databaseTarget,
   rowsObservation,
   type StackDatabase,
-} from '../../../../src/own-backup/typescript/stack-database.ts';
-import type { Swarm } from '../../../../src/swarm/swarm.ts';
-import { readFiles } from '../compose/files.ts';
+} from '../../../../../src/own-backup/typescript/compare/stack-database.ts';
+import type { Swarm } from '../../../../../src/swarm/swarm.ts';
+import { readFiles } from '../../compose/files.ts';
 
 test.for(['nginx', 'redis'])('a service of the image %s has no database to dump', async (image) => {
   const { services } = await readFiles({ 'shop.yml': JSON.stringify({ services: { web: { image } } }) });

@@ -1,12 +1,12 @@
 // Accounts for every volume and bind mount: it gets a check, is disposable, or makes the drill inconclusive.
-import type { FileManifest } from '../../check/files/manifest.ts';
-import { runsSql } from '../../databases/recognise.ts';
-import type { Aspect } from '../../model/aspect.ts';
-import type { Check } from '../../model/check.ts';
-import { unasked } from '../../support/own-question.ts';
-import { nameOf } from '../compose/names.ts';
-import type { Session } from '../deploy/session.ts';
-import { findPath, sourceOf } from '../places/lookup.ts';
+import type { FileManifest } from '../../../check/files/manifest.ts';
+import { runsSql } from '../../../databases/recognise.ts';
+import type { Aspect } from '../../../model/aspect.ts';
+import type { Check } from '../../../model/check.ts';
+import { unasked } from '../../../support/own-question.ts';
+import { nameOf } from '../../compose/names.ts';
+import type { Session } from '../../deploy/session.ts';
+import { findPath, sourceOf } from '../../places/lookup.ts';
 import { type DataMount, listDataMounts } from './data-mounts.ts';
 import { explainEmpty, mountFileChecks, readMountFiles, type Replicas } from './mount-files.ts';
 import { otherData, type Uncompared, withDisposableHint } from './other-data.ts';

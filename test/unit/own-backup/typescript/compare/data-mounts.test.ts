@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
-import { runCheck } from '../../../../src/drill/run-check.ts';
-import { type DataMount, listDataMounts } from '../../../../src/own-backup/typescript/data-mounts.ts';
-import { otherData } from '../../../../src/own-backup/typescript/other-data.ts';
-import { compareServerData } from '../../../../src/own-backup/typescript/server-data.ts';
-import { readFiles } from '../compose/files.ts';
+import { runCheck } from '../../../../../src/drill/run-check.ts';
+import {
+  type DataMount,
+  listDataMounts,
+} from '../../../../../src/own-backup/typescript/compare/data-mounts.ts';
+import { otherData } from '../../../../../src/own-backup/typescript/compare/other-data.ts';
+import { compareServerData } from '../../../../../src/own-backup/typescript/compare/server-data.ts';
+import { readFiles } from '../../compose/files.ts';
 
 const services = {
   db: { image: 'postgres', volumes: ['/srv/shop/db:/var/lib/postgresql/data', 'exports:/exports'] },

@@ -1,13 +1,13 @@
 // Describes services, networks and volumes without the properties that change when they are deployed again.
-import type { ServiceSpec } from '../../lab/engine/api.ts';
-import { groupBy } from '../../support/backports/backports.ts';
-import type { Inventory, Objects } from '../../swarm/inventory.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
-import { fieldsOf } from '../compose/raw.ts';
-import { startConstraint } from '../deploy/adapt.ts';
-import { externalNetworksOf } from '../deploy/externals.ts';
-import { servicesOf, type Stacks } from '../deploy/session.ts';
-import { isOfHost } from '../places/data.ts';
+import type { ServiceSpec } from '../../../lab/engine/api.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
+import type { Inventory, Objects } from '../../../swarm/inventory.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import { fieldsOf } from '../../compose/raw.ts';
+import { startConstraint } from '../../deploy/adapt.ts';
+import { externalNetworksOf } from '../../deploy/externals.ts';
+import { servicesOf, type Stacks } from '../../deploy/session.ts';
+import { isOfHost } from '../../places/data.ts';
 import type { StackContainer } from './service-containers.ts';
 
 export type ObjectsByKind = Inventory['objects'];

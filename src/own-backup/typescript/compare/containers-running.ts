@@ -1,8 +1,8 @@
 // The check of `tasksRunning` for a project, whose containers no swarm knows.
-import type { Check } from '../../model/check.ts';
-import { seconds } from '../../support/clock.ts';
-import { awaitContainers, explainMissing, isNotRunning } from '../deploy/running.ts';
-import { servicesToStart, type Session } from '../deploy/session.ts';
+import type { Check } from '../../../model/check.ts';
+import { seconds } from '../../../support/clock.ts';
+import { awaitContainers, explainMissing, isNotRunning } from '../../deploy/running.ts';
+import { servicesToStart, type Session } from '../../deploy/session.ts';
 
 /** A container may be starting again when the check begins. */
 const LIMIT = seconds(30);

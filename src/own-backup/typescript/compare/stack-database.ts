@@ -5,16 +5,16 @@ import {
   type DatabaseContents,
   type DatabaseObjects,
   type DatabaseRows,
-} from '../../databases/common/contents.ts';
-import type { SqlAccount, SqlServer } from '../../databases/sql-server.ts';
-import type { Check, Exclusion, Observation } from '../../model/check.ts';
-import { OWN_SCHEMA } from '../../model/own-writes.ts';
-import { count } from '../../support/count.ts';
-import { usage } from '../../support/errors.ts';
-import type { Swarm } from '../../swarm/swarm.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
-import { runsSql, sqlServerOf } from '../../databases/recognise.ts';
-import type { Session } from '../deploy/session.ts';
+} from '../../../databases/common/contents.ts';
+import type { SqlAccount, SqlServer } from '../../../databases/sql-server.ts';
+import type { Check, Exclusion, Observation } from '../../../model/check.ts';
+import { OWN_SCHEMA } from '../../../model/own-writes.ts';
+import { count } from '../../../support/count.ts';
+import { usage } from '../../../support/errors.ts';
+import type { Swarm } from '../../../swarm/swarm.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import { runsSql, sqlServerOf } from '../../../databases/recognise.ts';
+import type { Session } from '../../deploy/session.ts';
 import { comparePasswords, type Passwords, testPasswords } from './passwords.ts';
 
 /** A service with the user and the database that its image created, as `methods.postgresDump()` and `methods.mariadbDump()` take it. */

@@ -1,17 +1,17 @@
 // Decides how a TypeScript drill compares each volume and bind mount of its stacks.
 import { posix } from 'node:path';
-import { runsSql } from '../../databases/recognise.ts';
-import { groupBy } from '../../support/backports/backports.ts';
-import { oneNamed } from '../compose/by-name.ts';
-import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { nameOf } from '../compose/names.ts';
-import { servicesOf, type Session } from '../deploy/session.ts';
-import { isAbout, isFilledByTool } from '../drill-file/is-about.ts';
-import { nameInDrill } from '../origins/missing-entries.ts';
-import { findKept, type KeptPlace } from '../places/kept.ts';
-import { anonymousVolume, findPath } from '../places/lookup.ts';
-import { hasContent, isWithin } from '../places/project.ts';
-import { isDeclaredProject } from './mounted.ts';
+import { runsSql } from '../../../databases/recognise.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
+import { oneNamed } from '../../compose/by-name.ts';
+import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
+import { nameOf } from '../../compose/names.ts';
+import { servicesOf, type Session } from '../../deploy/session.ts';
+import { isAbout, isFilledByTool } from '../../drill-file/is-about.ts';
+import { nameInDrill } from '../../origins/missing-entries.ts';
+import { findKept, type KeptPlace } from '../../places/kept.ts';
+import { anonymousVolume, findPath } from '../../places/lookup.ts';
+import { hasContent, isWithin } from '../../places/project.ts';
+import { isDeclaredProject } from '../mounted.ts';
 
 export interface DataMount {
   /** Its name in reports, and its key in the `mounts` option: `uploads`, `./uploads`, `web:/uploads`. */

@@ -1,13 +1,13 @@
 // Reads the secrets and configs of Compose projects, which are plain files in containers.
 import { posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import { eachEntry } from '../../support/program/tar-entries.ts';
-import { secretDigest } from '../../support/sha256.ts';
-import type { Objects } from '../../swarm/inventory.ts';
-import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
-import { fieldsOf, listOf, textOf } from '../compose/raw.ts';
-import { servicesToStart, type Session } from '../deploy/session.ts';
+import { ignoreNotFound } from '../../../lab/engine/errors.ts';
+import { eachEntry } from '../../../support/program/tar-entries.ts';
+import { secretDigest } from '../../../support/sha256.ts';
+import type { Objects } from '../../../swarm/inventory.ts';
+import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
+import { fieldsOf, listOf, textOf } from '../../compose/raw.ts';
+import { servicesToStart, type Session } from '../../deploy/session.ts';
 import { inspectContainers, type StackContainer } from './service-containers.ts';
 
 /** Returns keyed digests by path and service, as `readMountedFiles` does for a swarm. */

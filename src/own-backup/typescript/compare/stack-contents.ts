@@ -1,16 +1,17 @@
 // What the stacks contain, in a form that outlives their swarm, and the checks that compare it with a restored one.
-import { inventoryMatches } from '../../check/inventory.ts';
-import { compareMounted, mountedFilesMatch, readMountedFiles } from '../../check/mounted.ts';
-import { tasksRunning } from '../../check/tasks.ts';
-import { runsSql } from '../../databases/recognise.ts';
-import type { Aspect } from '../../model/aspect.ts';
-import type { Check } from '../../model/check.ts';
-import { once } from '../../support/once.ts';
-import type { Inventory, Objects } from '../../swarm/inventory.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
-import { inWordsOf, nameOf } from '../compose/names.ts';
-import { deploymentOf } from '../deploy/deployment.ts';
-import { areProjects, servicesOf, type Session } from '../deploy/session.ts';
+import { inventoryMatches } from '../../../check/inventory.ts';
+import { compareMounted, mountedFilesMatch, readMountedFiles } from '../../../check/mounted.ts';
+import { tasksRunning } from '../../../check/tasks.ts';
+import { runsSql } from '../../../databases/recognise.ts';
+import type { Aspect } from '../../../model/aspect.ts';
+import type { Check } from '../../../model/check.ts';
+import { once } from '../../../support/once.ts';
+import type { Inventory, Objects } from '../../../swarm/inventory.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import { inWordsOf, nameOf } from '../../compose/names.ts';
+import { deploymentOf } from '../../deploy/deployment.ts';
+import { orchestratorOf } from '../../deploy/orchestrator.ts';
+import { servicesOf, type Session } from '../../deploy/session.ts';
 import { containersRunning } from './containers-running.ts';
 import { type LeaveOut, mountChecks, type MountContents, readMountContents } from './mount-contents.ts';
 import { readProjectSecrets } from './project-secrets.ts';
@@ -48,7 +49,7 @@ const sqlServersOf = (session: Session): (readonly [name: string, service: Servi
     .map((service) => [nameOf(service, session.stacks), service]);
 
 const readSecrets = (session: Session): Promise<Objects> =>
-  areProjects(session) ? readProjectSecrets(session) : readMountedFiles(session.swarm);
+  orchestratorOf(session).storesSecrets ? readMountedFiles(session.swarm) : readProjectSecrets(session);
 
 export async function readStackContents(session: Session, leaveOut: LeaveOut): Promise<StackContents> {
   const [mounts, databases, mounted, containers] = await Promise.all([
@@ -59,7 +60,7 @@ export async function readStackContents(session: Session, leaveOut: LeaveOut): P
       ),
     ),
     readSecrets(session),
-    areProjects(session) ? inspectContainers(session) : undefined,
+    orchestratorOf(session).creates === 'containers' ? inspectContainers(session) : undefined,
   ]);
   // A runbook need not keep the container of a finished job.
   const projects = containers && describeProjects(containers.filter(isRunning));
@@ -69,11 +70,13 @@ export async function readStackContents(session: Session, leaveOut: LeaveOut): P
 export function stackChecks(
   session: Session,
   baseline: Baseline,
-  { loses = [], isRebuilt = areProjects(session) }: ChecksOptions,
+  { loses = [], isRebuilt = !orchestratorOf(session).hasNodes }: ChecksOptions,
 ): Check[] {
   const { databases, mounted } = baseline;
   const checks: Check[] = [
-    areProjects(session) ? containersRunning(session) : tasksRunning(session.swarm),
+    orchestratorOf(session).creates === 'containers'
+      ? containersRunning(session)
+      : tasksRunning(session.swarm),
     withAdaptations(session, inventoryCheck(session, baseline, { loses, isRebuilt })),
     ...(Object.keys(mounted).length > 0 ? [secretsMatch(session, mounted)] : []),
     ...sqlServersOf(session).flatMap(([name, service]) => {

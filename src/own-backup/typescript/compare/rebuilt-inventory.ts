@@ -1,8 +1,8 @@
 // The inventory check for stacks and Compose projects that were deployed again instead of restored from swarm state.
-import { COMPARED_KINDS, compareInventories, withoutLost } from '../../check/inventory.ts';
-import type { Aspect } from '../../model/aspect.ts';
-import type { Check } from '../../model/check.ts';
-import type { InventoryKind } from '../../swarm/inventory.ts';
+import { COMPARED_KINDS, compareInventories, withoutLost } from '../../../check/inventory.ts';
+import type { Aspect } from '../../../model/aspect.ts';
+import type { Check } from '../../../model/check.ts';
+import type { InventoryKind } from '../../../swarm/inventory.ts';
 import { type ObjectsByKind, OMITTED_PROPERTIES } from './rebuilt-objects.ts';
 
 /** Requires every object of the baseline to exist with the same definition. Additional objects, such as a runbook's helpers, are only listed. */

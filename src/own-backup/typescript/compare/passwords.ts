@@ -1,8 +1,8 @@
 // Compares the passwords of database accounts whose hashes may have a new salt, by testing the passwords that the services are configured with.
-import { readLine } from '../../containers/server-process.ts';
-import type { PasswordHash } from '../../databases/sql-server.ts';
-import { SECRET_NAME } from '../../support/redaction/shell.ts';
-import type { Session } from '../deploy/session.ts';
+import { readLine } from '../../../containers/server-process.ts';
+import type { PasswordHash } from '../../../databases/sql-server.ts';
+import { SECRET_NAME } from '../../../support/redaction/shell.ts';
+import type { Session } from '../../deploy/session.ts';
 import { inspectContainers, isRunning, type StackContainer } from './service-containers.ts';
 
 /** By account name. Accounts without a password are absent. */

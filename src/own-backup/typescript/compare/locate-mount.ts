@@ -1,8 +1,8 @@
 // Finds where a mount's files are now. Replicas on several nodes have a copy each.
 import { posix } from 'node:path';
-import type { VolumeLocation } from '../../check/files/manifest.ts';
-import { finding } from '../../support/errors.ts';
-import { homeOf, type Session, volumeOf, volumesInUse } from '../deploy/session.ts';
+import type { VolumeLocation } from '../../../check/files/manifest.ts';
+import { finding } from '../../../support/errors.ts';
+import { homeOf, type Session, volumeOf, volumesInUse } from '../../deploy/session.ts';
 import type { DataMount } from './data-mounts.ts';
 import { inspectContainers, isRunning } from './service-containers.ts';
 

@@ -1,11 +1,11 @@
 // Finds the containers of the stacks' services, whether Swarm, Compose or a runbook started them.
-import type { ContainerInspection } from '../../lab/engine/api.ts';
-import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import type { Node } from '../../swarm/node/node.ts';
-import { listOfService, serviceOf } from '../../swarm/service/containers.ts';
-import { TASK_ANSWER_LIMIT } from '../../swarm/swarm.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
-import { servicesOf, type Session } from '../deploy/session.ts';
+import type { ContainerInspection } from '../../../lab/engine/api.ts';
+import { ignoreNotFound } from '../../../lab/engine/errors.ts';
+import type { Node } from '../../../swarm/node/node.ts';
+import { listOfService, serviceOf } from '../../../swarm/service/containers.ts';
+import { TASK_ANSWER_LIMIT } from '../../../swarm/swarm.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import { servicesOf, type Session } from '../../deploy/session.ts';
 
 export interface StackContainer {
   readonly node: Node;

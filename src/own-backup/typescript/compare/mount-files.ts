@@ -1,13 +1,13 @@
 // Records the files of a volume or bind mount, and compares them after the restore.
-import { filesMatch } from '../../check/files/files.ts';
-import { type FileManifest, readManifest, type VolumeLocation } from '../../check/files/manifest.ts';
-import type { Aspect } from '../../model/aspect.ts';
-import type { Check } from '../../model/check.ts';
-import { DrillError, finding } from '../../support/errors.ts';
-import type { Session } from '../deploy/session.ts';
+import { filesMatch } from '../../../check/files/files.ts';
+import { type FileManifest, readManifest, type VolumeLocation } from '../../../check/files/manifest.ts';
+import type { Aspect } from '../../../model/aspect.ts';
+import type { Check } from '../../../model/check.ts';
+import { DrillError, finding } from '../../../support/errors.ts';
+import type { Session } from '../../deploy/session.ts';
 import { asKey, type DataMount } from './data-mounts.ts';
 import { locateMount, successorOf } from './locate-mount.ts';
-import { RECORDS_DIRECTORY } from './own-records.ts';
+import { RECORDS_DIRECTORY } from '../../../model/own-writes.ts';
 import { type Uncompared, withDisposableHint } from './other-data.ts';
 
 /** The files of one mount, by the name of each node that has some. */

@@ -1,14 +1,14 @@
 // Compares the data of servers without SQL through their own clients: their files differ after every restore.
-import type { KeyDigests } from '../../databases/database.ts';
-import { databaseOf } from '../../databases/recognise.ts';
-import type { Check, Observation } from '../../model/check.ts';
-import type { Numbers } from '../../model/contents.ts';
-import { count } from '../../support/count.ts';
-import { askOwn } from '../../support/own-question.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
-import type { Session } from '../deploy/session.ts';
-import { countWhenReady } from '../restore/load/count-service.ts';
-import { readLogin } from '../restore/load/server-state.ts';
+import type { KeyDigests } from '../../../databases/database.ts';
+import { databaseOf } from '../../../databases/recognise.ts';
+import type { Check, Observation } from '../../../model/check.ts';
+import type { Numbers } from '../../../model/contents.ts';
+import { count } from '../../../support/count.ts';
+import { askOwn } from '../../../support/own-question.ts';
+import type { ServiceFacts } from '../../compose/facts.ts';
+import type { Session } from '../../deploy/session.ts';
+import { countWhenReady } from '../../restore/load/count-service.ts';
+import { readLogin } from '../../restore/load/server-state.ts';
 
 /** A server has either `keys` or `counts`. */
 export interface ServerData {

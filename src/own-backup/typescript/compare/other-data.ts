@@ -1,5 +1,5 @@
 // Reports the volumes and bind mounts that no check compares. Unless they are disposable, the drill is inconclusive.
-import { type Check, notChecked } from '../../model/check.ts';
+import { type Check, notChecked } from '../../../model/check.ts';
 import { type DataMount, disposableLine } from './data-mounts.ts';
 
 export interface Uncompared {
