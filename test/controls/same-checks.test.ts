@@ -13,6 +13,7 @@ import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { Hoster } from '../restore/support/machines.ts';
+import { writeImageArchive } from '../support/image-archive.ts';
 import { needs } from '../support/needs.ts';
 
 const uploads = (extension: string, content: string | Buffer, number = 20): Files =>
@@ -22,6 +23,9 @@ const uploads = (extension: string, content: string | Buffer, number = 20): File
 const withSql = (sql: string): string => dumpOfShop().replace(dumpEnd, `${sql}\n${dumpEnd}`);
 const SCANS = `CREATE TABLE public.scans AS
 SELECT 'scan-' || n || '.jpg' AS path, now() - (60 - n) * interval '1 day' AS created_at FROM generate_series(0, 58) n;`;
+
+/** All three get the same images: a drill warns if the lab substitutes one. */
+const IMAGES = [POSTGRES_IMAGE, { names: [PYTHON], base: toolsRecipe }];
 
 interface Backup {
   readonly files: Files;
@@ -62,7 +66,7 @@ const VERDICTS: Readonly<Record<string, string>> = {
 const inTypeScript = (backup: string): string => `
 import { composeProject, disasters, drill, storedBackup, Swarm } from 'swarm-drill';
 
-const shop = await composeProject('../compose.yml');
+const shop = await composeProject('../compose.yml', { images: '../../../images.tar' });
 const night = storedBackup({ directory: '../../${backup}' });
 const data = { databases: { db: night.dump('/shop-*.sql') }, volumes: { uploads: night.files('/uploads') } };
 
@@ -82,6 +86,7 @@ export default drill('${backup}', {
 });`;
 
 async function writeProject(shop: Shop): Promise<void> {
+  await writeImageArchive(IMAGES, join(shop.path, 'images.tar'));
   const services = {
     db: postgres,
     web: {
@@ -100,6 +105,7 @@ async function writeProject(shop: Shop): Promise<void> {
       [`shop/typescript/${name}-ts.drill.ts`]: inTypeScript(name),
       [`shop/drills/${name}.drill.yml`]: {
         compose: '../compose.yml',
+        images: '../../../images.tar',
         from: { directory: `../../${name}` },
         restore: { db: { postgres: '/shop-*.sql' }, uploads: { files: '/uploads' } },
         expect: [{ http: ':8080/', contains: 'scan-1' }],
@@ -117,10 +123,10 @@ interface Outcome {
 
 async function restoreEach(shop: Shop): Promise<Record<string, Outcome>> {
   await using hoster = await Hoster.open();
-  await hoster.addImages('shop.tar', [POSTGRES_IMAGE, { names: [PYTHON], base: toolsRecipe }]);
+  await hoster.addImages('images.tar', IMAGES);
   await hoster.link(shop.data, 'srv');
   const { root } = await hoster.rent('new', 10);
-  await root.ok('docker load --input /mnt/tools.tar; docker load --input /mnt/shop.tar');
+  await root.ok('docker load --input /mnt/tools.tar');
   const outcomes: Record<string, Outcome> = {};
   for (const name of Object.keys(BACKUPS)) {
     const { said } = await root.sh(`cd /mnt/srv/shop; swarm-drill restore ${name} --yes`);
