@@ -10,7 +10,7 @@ import { restoreSwarm } from './restore/swarm/restore-swarm.ts';
 import type { FoundBackup, Restorer } from './restorer.ts';
 import { seeStarted } from './runbook/started.ts';
 import type { OnArtifact } from './locate/find-stored.ts';
-import type { RestoredStacks } from './checks/restored.ts';
+import { newRestored, type RestoredStacks } from './checks/restored.ts';
 import { namesStacks } from './drill-file/definition.ts';
 import { putFoldersOnDisk } from './deploy/database-folders.ts';
 import { describeGone } from '../lab/named/missing.ts';
@@ -66,7 +66,7 @@ export async function restoreBackup(
   const { session, forQuestions } = early
     ? { session: planned, forQuestions: planned }
     : await seeStarted(planned, { brought: knownStacks, position: { file: runbook?.file ?? file, line: 1 } });
-  return {
+  const filled = {
     session,
     drill,
     targets,
@@ -82,12 +82,12 @@ export async function restoreBackup(
       ],
     },
     seconds: startedAt - began,
+  };
+  return {
+    ...newRestored(filled),
     startedAt,
     asked: forQuestions,
     questions: early ?? questionsOf(read, forQuestions, found.stored),
-    answers: [],
-    state: {},
-    servers: new Map(),
   };
 }
 

@@ -1,6 +1,6 @@
 // Empties a volume or a bind mount on a node of the lab.
 import { evictAndEmptyVolume } from '../../containers/evict.ts';
-import type { Volume } from '../../containers/volume.ts';
+import { isBindMount, type Volume } from '../../containers/volume.ts';
 
 /** A service can't start without a file that it mounts, so a file is truncated. */
 const EMPTY = 'if test -d "$0"; then find "$0" -mindepth 1 -delete; elif test -f "$0"; then : >"$0"; fi';
@@ -8,5 +8,5 @@ const EMPTY = 'if test -d "$0"; then find "$0" -mindepth 1 -delete; elif test -f
 /** Hold its services back first. */
 export async function emptyMount(mount: Volume): Promise<void> {
   const { node, name } = mount;
-  await (name.startsWith('/') ? node.exec(['sh', '-c', EMPTY, name]) : evictAndEmptyVolume(mount));
+  await (isBindMount(mount) ? node.exec(['sh', '-c', EMPTY, name]) : evictAndEmptyVolume(mount));
 }

@@ -1,7 +1,7 @@
 // Translates the arguments of `restoreInto` and `runbook` for the restore sequence that drill files use.
 import { hideNamesIn } from '../../check/files/without-names.ts';
 import { removeVolume } from '../../containers/empty-volume.ts';
-import type { Volume } from '../../containers/volume.ts';
+import { isBindMount, type Volume } from '../../containers/volume.ts';
 import { step } from '../../support/trace.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { isDataDirectory } from '../../databases/recognise.ts';
@@ -73,7 +73,7 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
           name: asWritten(volume.name, stacks),
           async restore() {
             // The deployment has copied the committed files there.
-            if (volume.name.startsWith('/')) await emptyMount(volume);
+            if (isBindMount(volume)) await emptyMount(volume);
             await from.restoreInto(volume);
           },
         })),

@@ -1,5 +1,6 @@
 // How a restore has ended, once it has begun to change a machine.
 import type { CheckResult } from '../../model/check.ts';
+import { countStatus } from '../../report/check-status.ts';
 import { count } from '../../support/count.ts';
 import { causesOf, DrillError, hintOf, reasonOf, wordsOf } from '../../support/errors.ts';
 import { fullDiskIn } from '../../support/program/machine-failure.ts';
@@ -37,8 +38,8 @@ export function judgeChecks(
   if (failed) return { checks, result: 'check-failed', reason: failed.differences[0] ?? failed.detail };
   const open = checks.find(({ result, required }) => result === 'unproven' && required);
   if (open) return { checks, result: 'unproven', reason: `${open.name}: ${open.detail}` };
-  const passed = checks.filter(({ result }) => result === 'pass').length;
-  const skipped = checks.filter(({ notChecked }) => notChecked).length;
+  const passed = countStatus(checks, 'pass');
+  const skipped = countStatus(checks, 'not checked');
   const data = job.only ? `the data of ${[...job.only].join(', ')}` : 'the data';
   const except =
     gaps.length > 0
