@@ -105,6 +105,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   stores: { when: 'night', files: ['stores/*'], workers: 1 },
   // Random sequences of real restores, kills, rollbacks and writes of the owner.
   'restore-sequences': { when: 'night', files: ['restore/sequences/*'], workers: 1 },
+  // Drills of a backup job: the example from the package, its TypeScript twin, a decoy repository.
+  'backup-jobs': { when: 'night', files: ['backup-jobs/*'], workers: 1 },
   // The commands and files of the manual, as they are printed.
   manual: { when: 'night', files: ['manual/**/*'], workers: 1 },
   // Every report page in a browser: accessibility, narrow screens.
@@ -131,6 +133,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   facts: { when: 'thursday', files: ['facts/**/*'], workers: 2, lab: 'open-versions-lab' },
   // Real restores: of Gitea, of a swarm, over ssh, onto data, and with kills and full disks.
   'restore-more': { when: ['wednesday', 'thursday'], files: ['restore/more/*'], workers: 1 },
+  // Four real backup jobs, as they are and with each kind of gap.
+  'backup-jobs-real': { when: 'tuesday', files: ['backup-jobs/real/*'], workers: 1 },
   // What else can be wrong with the shop's backup, a drill for each.
   'own-backup-more': { when: 'friday', files: ['own-backup/more/**/*'], workers: 1 },
   // Dumps and archives with options that a seed draws; each must come back as with its own tool.

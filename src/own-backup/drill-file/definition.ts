@@ -3,30 +3,15 @@ import { z } from 'zod';
 import type { PartSize } from '../../contents/parts/choose.ts';
 import { type DumpFields, DUMPS, PHYSICAL_TOOLS, type PhysicalFields } from '../../databases/all.ts';
 import { StoreSource } from '../../store/kinds.ts';
-import type { Seconds } from '../../support/clock.ts';
-import { parseDuration } from '../../support/duration.ts';
 import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
+import { command, Duration, Packages, Placed, text, texts, typed, Value } from './field-types.ts';
+import { BackupJob, OwnTests, SeedStep } from './job-fields.ts';
 import { Headers } from './headers.ts';
 import { composeFilesOf, isInBackup } from './in-backup.ts';
 
-const text = z.string().trim().min(1);
-const texts = z.union([text, z.array(text).min(1)]);
-/** A line for a shell, or a program with its arguments, which may be empty or begin with a space. */
-const command = z.union([text, z.array(z.string()).min(1)]);
-
 /** Swarm allows no other characters in the names of services, which begin with that of their stack. */
 export const isStackName = (name: string): boolean => /^[a-z0-9][a-z0-9_-]*$/i.test(name);
-
-const Duration = z
-  .union([z.number().positive(), text])
-  .transform((value, context): Seconds => {
-    const parsed = typeof value === 'number' ? (value as Seconds) : parseDuration(value);
-    if (parsed !== undefined && parsed > 0) return parsed;
-    context.addIssue({ code: 'custom', message: 'expected a time like 26h, 90m or 2d' });
-    return z.NEVER;
-  })
-  .describe('a time like 26h, 90m or 2d; a number is seconds');
 
 const Part = z
   .union([text, z.number()])
@@ -39,14 +24,6 @@ const Part = z
     return z.NEVER;
   })
   .describe('restores only so much each time, like 20GB or 5%, and all files in turn');
-
-const Value = z
-  .union([
-    z.strictObject({ command: text.describe('prints the value; runs on this machine, as typed') }),
-    z.strictObject({ file: text }),
-    z.strictObject({ env: text.describe('name of a variable') }),
-  ])
-  .describe('where the value is: it is never written into the drill file');
 
 const NamedCopy = z.union([
   text
@@ -172,19 +149,14 @@ export const Expectation = z.union([
 ]);
 export type Expectation = z.infer<typeof Expectation>;
 
-const typed = z.union([z.string(), z.number(), z.boolean()]).transform(String);
-
 /** The procedure that people follow, rehearsed as it is. */
 const RunbookEntry = z.strictObject({
   run: text.describe(
     'the script, or a page in Markdown: the drill runs its blocks for `sh`, `bash` and `console`',
   ),
-  place: z
-    .record(text.regex(/^\//, 'expected an absolute path'), z.union([text, Value]))
-    .default({})
-    .describe(
-      'what the runbook needs on the manager, by path there: a file or folder of this machine, or where a value is',
-    ),
+  place: Placed.describe(
+    'what the runbook needs on the manager, by path there: a file or folder of this machine, or where a value is',
+  ),
   pulls: texts.default([]).describe('images that the runbook starts itself, and that belong to no service'),
   answers: z.array(typed).default([]).describe('what to type when the runbook asks, in this order'),
   arguments: z
@@ -201,10 +173,7 @@ const RunbookEntry = z.strictObject({
     .union([z.boolean(), text])
     .optional()
     .describe('people start the services when the runbook has ended; or the command that starts them'),
-  packages: z
-    .array(text.regex(/^[a-z0-9][a-z0-9+.-]+$/, 'expected the name of a Debian package'))
-    .optional()
-    .describe('Debian packages that the manager needs besides the usual ones'),
+  packages: Packages,
   'may-fail': texts.default([]).describe('lines that contain one of these texts may fail'),
 });
 
@@ -263,7 +232,13 @@ const Fields = z.strictObject({
       'for files such as .env that are not found in git or the backup: where a copy survives this machine',
     ),
   images: texts.optional().describe('archives of images that no registry has, as `docker save` writes them'),
-  from: Source.optional().describe('where the backups are'),
+  seed: z.array(SeedStep).optional().describe('with `backup`: the fixtures, loaded in this order'),
+  backup: BackupJob.optional().describe(
+    'your backup job: the drill runs it in the lab, and restores that backup instead of a stored one',
+  ),
+  from: Source.optional().describe(
+    'where the backups are; with `backup`, where the job writes inside the lab',
+  ),
   swarm: z
     .strictObject({
       state: text.describe('pattern of the file that `swarm-drill swarm backup` wrote'),
@@ -284,6 +259,7 @@ const Fields = z.strictObject({
     'your own restore procedure: the drill follows it on the first manager of an empty swarm, and restores nothing itself',
   ),
   expect: z.array(Expectation).default([]),
+  tests: OwnTests.optional().describe('your own test suite: runs once, after all comparisons'),
   nodes: z
     .strictObject({ managers: z.int().min(1).max(7).default(1), workers: z.int().min(0).max(10).default(0) })
     .optional()
@@ -300,13 +276,17 @@ const Fields = z.strictObject({
     .optional(),
 });
 export const BackupDrill = Fields.superRefine(
-  ({ stack, compose, runbook, swarm, nodes, folder }, context) => {
+  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup }, context) => {
     const refuse = (field: string, message: string): void =>
       context.addIssue({ code: 'custom', path: [field], message, input: {} });
     if (stack === undefined && compose === undefined && runbook === undefined)
       refuse('stack', 'expected stacks, a project in `compose`, or a `runbook` that starts them');
     if (stack !== undefined && compose !== undefined)
       refuse('compose', 'expected either `stack` or `compose`');
+    if (seed !== undefined && backup === undefined)
+      refuse('seed', 'expected a job in `backup`: a stored backup contains no fixtures');
+    if (backup !== undefined && stack === undefined && compose === undefined)
+      refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');
     const written = composeFilesOf({ stack, compose });
     if (runbook !== undefined && written.some(isInBackup))
       refuse('runbook', 'a `runbook` brings its compose files itself: name those of this machine, or none');

@@ -38,7 +38,8 @@ test('has to run as it did before', needs('restic'), async () => {
   });
   await using run = await DrillRun.start({}, drill);
   await run.program;
-  expect(await run.report('shop')).toMatchObject({ verdict: 'recovered' });
+  const first = await run.report('shop');
+  expect(first.verdict, first.reason).toBe('recovered');
 
   await shop.write(license, 'xxxx', daysAgo(20));
   await shop.backUp();

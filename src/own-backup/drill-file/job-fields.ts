@@ -1,0 +1,39 @@
+// The fields with which a drill file tests a backup job: its fixtures, the job, and the team's own tests.
+import { z } from 'zod';
+import { command, Duration, Packages, Placed, text, texts, typed } from './field-types.ts';
+
+const inService = {
+  command: command.describe('a line for the shell of the service, or a list of arguments'),
+  in: text.describe('the service'),
+};
+
+export const SeedStep = z.union([
+  z.strictObject({
+    sql: text.describe('a file with SQL statements'),
+    in: text.describe('the service of the database'),
+    database: text.optional().describe('default: the one that its image creates'),
+  }),
+  z.strictObject({
+    files: text.describe('a file, or a directory whose contents are copied'),
+    into: text.describe('a volume or bind mount, or a directory in one: `uploads/avatars`'),
+  }),
+  z.strictObject(inService),
+]);
+export type SeedStep = z.infer<typeof SeedStep>;
+
+const JobStep = z.union([
+  z.strictObject(inService),
+  z.strictObject({
+    run: text.describe('a script that runs on the manager'),
+    arguments: z.array(typed).optional(),
+    place: Placed.describe('what the script needs on the manager, by path there'),
+    pulls: texts.default([]).describe('images that the script starts itself'),
+    packages: Packages,
+  }),
+]);
+export type JobStep = z.infer<typeof JobStep>;
+
+/** Several steps run one after the other, such as a dump sidecar and an upload sidecar. */
+export const BackupJob = z.union([...JobStep.options, z.array(JobStep).min(1)]);
+
+export const OwnTests = z.strictObject({ ...inService, timeout: Duration.optional() });
