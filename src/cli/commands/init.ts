@@ -7,6 +7,7 @@ import { findNotIgnored } from '../../support/not-ignored.ts';
 import { asReachedHere, DEFAULT_REPORTS, FILES } from '../../support/project.ts';
 import { redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
+import { initExample } from './init-example.ts';
 import { initFromBackup } from './init-machine.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
 import { checkWritten } from './init-check.ts';
@@ -15,6 +16,7 @@ import { findAsk } from '../../terminal/ask.ts';
 
 const examples = `
 Examples:
+  swarm-drill init --example                        write a small stack and a drill of its backup job
   swarm-drill init immich/compose.yml               write drills/immich.drill.yml
   swarm-drill init deploy/shop.yml                  write drills/shop.drill.yml
   swarm-drill init base.yml live.yml --name shop    files that are deployed together, as the stack "shop"
@@ -41,51 +43,66 @@ export const initSubcommand = new Command('init')
     'look into the store of the backups: a restic or borg repository, archives, a directory',
   )
   .option('--env <file>', 'file with what the store needs, such as RESTIC_PASSWORD, as NAME=value')
+  .addOption(
+    new Option('--example', 'write an example: a stack, fixtures, a backup script and its drills').conflicts([
+      'name',
+      'compose',
+      'stack',
+      'runbook',
+      'force',
+      'counts',
+      'from',
+      'env',
+    ]),
+  )
   .addOption(redactOption())
   .addHelpText('after', examples)
-  .action(async (files: string[], options: Omit<InitOptions, 'project'>) => {
-    endChildrenWithThisProcess();
-    const ask = options.counts ? undefined : findAsk();
-    const isAsInDrill = options.counts && (options.name ?? options.stack ?? options.compose) === undefined;
-    const ofDrill =
-      isAsInDrill && files[0] !== undefined && (await countLinesOfDrill(resolve(files[0]), FILES));
-    if (ofDrill) return printCounts(ofDrill);
-    if (files.length === 0 && options.runbook === undefined && options.from !== undefined) {
-      const hasTodos = await initFromBackup(options.from, { project: FILES, ask, ...options });
-      return printNext(undefined, { hasTodos, env: options.env });
-    }
-    const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
-      files,
-      { project: FILES, ask, ...options },
-    );
-    if (options.counts) return printCounts(counts);
-    const path = relative(process.cwd(), file);
-    console.log(`wrote ${path}`);
-    if (options.runbook === undefined)
-      for (const line of describeDecision(name, decided, options)) console.log(line);
-    for (const { isFatal, reason, position } of problems)
-      console.error(
-        `${isFatal ? `Docker refuses the ${decided.isProject ? 'project' : 'stack'}` : 'note'}: ${relative(process.cwd(), position.file)}, line ${position.line}: ${reason}`,
+  .action(
+    async (files: string[], { example, ...options }: Omit<InitOptions, 'project'> & { example?: true }) => {
+      if (example) return initExample(files);
+      endChildrenWithThisProcess();
+      const ask = options.counts ? undefined : findAsk();
+      const isAsInDrill = options.counts && (options.name ?? options.stack ?? options.compose) === undefined;
+      const ofDrill =
+        isAsInDrill && files[0] !== undefined && (await countLinesOfDrill(resolve(files[0]), FILES));
+      if (ofDrill) return printCounts(ofDrill);
+      if (files.length === 0 && options.runbook === undefined && options.from !== undefined) {
+        const hasTodos = await initFromBackup(options.from, { project: FILES, ask, ...options });
+        return printNext(undefined, { hasTodos, env: options.env });
+      }
+      const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
+        files,
+        { project: FILES, ask, ...options },
       );
-    for (const note of notes) console.error(`note: ${note}`);
-    if (isEmpty)
-      console.error(
-        'note: no service keeps data here. If this stack makes backups, name the stack that it backs up.',
-      );
-    if (todos.length > 0) console.log('\nOnly you know these:');
-    for (const { line, where, what } of todos)
-      console.log(audienceOf(process.stdout).show(`  ${path}:${line}  ${where}: ${what}`));
-    if (counts.length > 0)
-      console.log(
-        [
-          '',
-          'To compare with production, add these lines to the job that writes the dump, after it ($dump is its path; $dump_<service> that of a further server):',
-          ...counts.map((line) => `  ${line}`),
-        ].join('\n'),
-      );
-    await printCheck(file);
-    await printNext(drill, { hasTodos: todos.length > 0, env: options.env });
-  });
+      if (options.counts) return printCounts(counts);
+      const path = relative(process.cwd(), file);
+      console.log(`wrote ${path}`);
+      if (options.runbook === undefined)
+        for (const line of describeDecision(name, decided, options)) console.log(line);
+      for (const { isFatal, reason, position } of problems)
+        console.error(
+          `${isFatal ? `Docker refuses the ${decided.isProject ? 'project' : 'stack'}` : 'note'}: ${relative(process.cwd(), position.file)}, line ${position.line}: ${reason}`,
+        );
+      for (const note of notes) console.error(`note: ${note}`);
+      if (isEmpty)
+        console.error(
+          'note: no service keeps data here. If this stack makes backups, name the stack that it backs up.',
+        );
+      if (todos.length > 0) console.log('\nOnly you know these:');
+      for (const { line, where, what } of todos)
+        console.log(audienceOf(process.stdout).show(`  ${path}:${line}  ${where}: ${what}`));
+      if (counts.length > 0)
+        console.log(
+          [
+            '',
+            'To compare with production, add these lines to the job that writes the dump, after it ($dump is its path; $dump_<service> that of a further server):',
+            ...counts.map((line) => `  ${line}`),
+          ].join('\n'),
+        );
+      await printCheck(file);
+      await printNext(drill, { hasTodos: todos.length > 0, env: options.env });
+    },
+  );
 
 function printCounts(lines: readonly string[]): void {
   if (lines.length > 0) console.log(lines.join('\n'));

@@ -1,0 +1,21 @@
+// swarm-drill init --example: a drill that runs without a production backup.
+import { relative } from 'node:path';
+import { writeExample } from '../../own-backup/init/example/write-example.ts';
+import { usage } from '../../support/errors.ts';
+import { findNotIgnored } from '../../support/not-ignored.ts';
+import { asReachedHere, DEFAULT_REPORTS, FILES, projectFile } from '../../support/project.ts';
+
+export async function initExample(composeFiles: readonly string[]): Promise<void> {
+  if (composeFiles.length > 0)
+    throw usage('--example: writes its own stack, and takes no compose file', 'Pass only one of the two.');
+  for (const file of await writeExample(FILES)) console.log(`wrote ${relative('.', file)}`);
+  const steps = [
+    ...(await findNotIgnored([`${DEFAULT_REPORTS}/`])).map((path) => `Add ${path} to .gitignore.`),
+    '`swarm-drill run` seeds the stack, runs its backup job, destroys it, restores it, and compares the data.',
+    `Break the backup: in ${projectFile('example/backup.sh')}, change \`pg_dump\` to \`pg_dump --exclude-table-data=orders\`. The next run is red.`,
+    'To drill your own backup job, read docs/backup-job.md.',
+  ];
+  console.log(
+    asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),
+  );
+}
