@@ -85,6 +85,7 @@ async function hollow(): Promise<string> {
         themes: { empty: 'the backup has nothing in it' },
       },
       copies: {},
+      tests: { in: 'web', command: 'ls /uploads/*' },
     },
   );
 }
@@ -324,6 +325,7 @@ const CONTROLS: readonly Control[] = [
   ],
   ['files-arrived', 'hollow', 'the tar has no file', 'fail', /empty/],
   ['expectation', 'hollow', 'the table that it asks for has no row', 'fail', /got 0/],
+  ['own-tests', 'hollow', 'the uploads that the suite reads are missing', 'fail', /the tests failed/],
   ['places-have-data', 'hollow', 'the backup has nothing of a volume', 'unproven', /themes/],
   ['places-have-entries', 'hollow', 'the drill says nothing about a volume', 'unproven', /cache/],
   [

@@ -1,0 +1,87 @@
+// `tests` runs the team's suite once, after the comparisons and outside the RTA. Its output is redacted unless the data is a fixture.
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import type { Report } from '../../src/report/schema.ts';
+import { runDrills } from '../own-backup/support/drills.ts';
+
+const CUSTOMER = 'Zofia.Wrzesniewska@mail.example';
+const TOKEN = 'literal-tulip-token';
+const web = { image: 'python:3.13-slim', command: 'sleep infinity', init: true, secrets: ['token'] };
+const stackWith = (...volumes: string[]): string =>
+  stringify({
+    services: { web: { ...web, volumes } },
+    volumes: { data: {} },
+    secrets: { token: { external: true } },
+  });
+const common = { secrets: { token: { value: TOKEN } }, restore: { data: { files: '/data' } } };
+const stored = {
+  ...common,
+  stack: { shop: '../stored.yml' },
+  from: { directory: '../backup' },
+  expect: [{ in: 'web', command: 'test -s /data/customer' }],
+};
+const job = {
+  ...common,
+  stack: { shop: '../job.yml' },
+  seed: [{ files: '../backup/data', into: 'data' }],
+  backup: { in: 'web', command: 'cp -a /data /backups/' },
+  from: { directory: '/mnt/backups' },
+};
+const PRINT = 'echo "token $(cat /run/secrets/token)"; echo "error: no invoice for $(cat /data/customer)"';
+
+let project: string;
+let reports: Readonly<Record<'wipes' | 'flaky' | 'hangs' | 'mistyped', Report>>;
+
+async function write(name: string, text: string): Promise<string> {
+  const file = join(project, name);
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, text);
+  return file;
+}
+
+const writeDrill = (name: string, fields: object, tests: object): Promise<string> =>
+  write(`drills/${name}.drill.yml`, stringify({ ...fields, tests: { in: 'web', ...tests } }));
+const suiteOf = ({ checks }: Report) => checks.find(({ kind }) => kind === 'own-tests');
+
+beforeAll(async () => {
+  project = await mkdtemp(join(tmpdir(), 'swarm-drill-test-'));
+  await write('backup/data/customer', CUSTOMER);
+  await write('stored.yml', stackWith('data:/data'));
+  await write('job.yml', stackWith('data:/data', '/mnt/backups:/backups'));
+  reports = await runDrills({
+    wipes: await writeDrill('wipes', job, { command: 'rm /data/customer' }),
+    flaky: await writeDrill('flaky', stored, { command: `${PRINT}; ! mkdir /tmp/first-attempt` }),
+    hangs: await writeDrill('hangs', job, { command: `${PRINT}; sleep 1d`, timeout: '3s' }),
+    mistyped: await writeDrill('mistyped', stored, { command: ['no-such-runner'] }),
+  });
+});
+afterAll(() => rm(project, { recursive: true }));
+
+test('a suite may delete the restored data, because it was compared before', () => {
+  expect(reports.wipes.verdict, reports.wipes.reason).toBe('recovered');
+  expect(suiteOf(reports.wipes)?.result).toBe('pass');
+});
+
+test('a suite that would pass at the second attempt fails the drill', () => {
+  expect(reports.flaky.verdict).toBe('not-recovered');
+  expect(reports.flaky.reason).toMatch(/^the tests failed \(exit code 1\).*$/);
+});
+
+test('a suite that hangs times out, after the RTA was measured', () => {
+  expect(reports.hangs.reason).toContain('the tests timed out');
+  expect(reports.hangs.actual.rtaSeconds).toBeGreaterThan(0);
+});
+
+test('a command that does not exist is not blamed on the backup', () => {
+  expect(reports.mistyped.verdict).toBe('inconclusive');
+  expect(suiteOf(reports.mistyped)?.detail).toContain('could not start');
+});
+
+test('reports show fixtures, but neither production data nor a literal secret', () => {
+  expect(JSON.stringify(suiteOf(reports.hangs))).toContain(CUSTOMER);
+  expect(JSON.stringify(reports.flaky)).not.toContain('Wrzesniewska');
+  expect(JSON.stringify(reports)).not.toContain(TOKEN);
+});
