@@ -1,7 +1,9 @@
-// Which nodes the stacks need: one, unless their constraints and ports can't all be had on the same node.
+// Which nodes the stacks need: one, unless their constraints and ports can't all be had on the same node. A backup job drill
+// also separates the services that their constraints pin to different nodes, because a job sees only the volumes of its own node.
 import { usage } from '../../support/errors.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
+import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
+import { findStorageSharers } from './shared-storage.ts';
 
 /** A node as the constraints of some services want it. */
 export interface PlannedNode {
@@ -27,23 +29,34 @@ interface Constraint {
 
 /** Host names, addresses, ids and processors are those of production. */
 const OF_PRODUCTION = /^node\.(id|hostname|ip|platform\.arch)$|^engine\.labels\./i;
+const HOST = /^node\.(id|hostname|ip)$/i;
 const LABEL = /^node\.labels\./i;
 
 /**
  * @throws DrillError `usage` for a service that no node could ever run: waiting for it would take the whole RTO
  * @param given the drill's own number of nodes, if its author says one
  * @param home role of the node that gets the services whose constraints leave the choice
+ * @param spread the stacks of the services, if each host name is to get its own node, and each label one of the `given` nodes
  */
 export function planNodes(
   services: readonly ServiceFacts[],
   given?: Topology,
   home: PlannedNode['role'] = 'manager',
+  spread?: readonly StackFacts[],
 ): NodePlan {
-  const planned: Constraint[][] = [[roleOf('manager')], ...(home === 'worker' ? [[roleOf('worker')]] : [])];
+  const planned = emptyNodes((spread && given) ?? { managers: 1, workers: home === 'worker' ? 1 : 0 });
+  const together = findStorageSharers(spread ?? []);
+  const pinsOf = ({ constraints }: ServiceFacts): Constraint[] =>
+    spread ? constraints.map(parse).filter(isPin) : [];
+  // A service that is pinned like one of these has to stay on its node.
+  const sharedPins = services.filter(({ fullName }) => together.has(fullName)).flatMap(pinsOf);
+  const ordered = services.toSorted(
+    (a, b) => pinsOf(b).length - pinsOf(a).length || b.constraints.length - a.constraints.length,
+  );
   const indexes = new Map<string, number>();
   const dropped = new Map<string, string[]>();
   // Services with constraints come first: one that runs anywhere joins the node of the one that it shares a volume with.
-  for (const service of services.toSorted((a, b) => b.constraints.length - a.constraints.length)) {
+  for (const service of ordered) {
     const { fullName } = service;
     const all = service.constraints.map((text) => ({ text, ...parse(text) }));
     const lost = all.filter(({ field, operator }) => OF_PRODUCTION.test(field) && operator === '==');
@@ -57,11 +70,12 @@ export function planNodes(
     const beside = services
       .filter((other) => sharesData(service, other))
       .flatMap((other) => indexes.get(other.fullName) ?? []);
+    const pins = pinsOf(service).some((pin) => hasPin(sharedPins, pin)) ? [] : pinsOf(service);
     for (const ports of portsOf(service)) {
-      const wanted = [...rules, ...ports];
+      const wanted = [...rules, ...pins.filter(({ field }) => HOST.test(field)), ...ports];
       const [manager = 0, ...workers] = planned.keys();
       const preferred = home === 'worker' ? [...workers, manager] : [manager, ...workers];
-      let index = [...beside, ...preferred].find(
+      let index = [...nodesFor(pins, planned), ...beside, ...preferred].find(
         (one) => !planned[one]?.some((has) => wanted.some((want) => contradict(has, want))),
       );
       index ??= planned.push(rules.some(({ field }) => field === 'node.role') ? [] : [roleOf('worker')]) - 1;
@@ -85,6 +99,27 @@ export function planNodes(
   };
   const homes = new Map([...indexes].map(([service, index]) => [service, nodes[index]?.name ?? '']));
   return { topology, nodes, homes, dropped };
+}
+
+const emptyNodes = ({ managers, workers }: Topology): Constraint[][] =>
+  Array.from({ length: managers + workers }, (_, index) => [roleOf(index < managers ? 'manager' : 'worker')]);
+
+/** Whether the constraint selects particular nodes. */
+const isPin = ({ field, operator }: Constraint): boolean =>
+  operator === '==' && (LABEL.test(field) || HOST.test(field));
+
+const hasPin = (constraints: readonly Constraint[], pin: Constraint): boolean =>
+  constraints.some((one) => isPin(one) && one.field === pin.field && !contradict(one, pin));
+
+/** Returns the indexes of the nodes that already meet one of the pins, then of those to which nothing is pinned. */
+function nodesFor(pins: readonly Constraint[], planned: readonly (readonly Constraint[])[]): number[] {
+  if (pins.length === 0) return [];
+  const all = [...planned.keys()];
+  return [
+    ...all.filter((index) => pins.some((pin) => hasPin(planned[index] ?? [], pin))),
+    // The first manager comes last: it gets the services without constraints.
+    ...[...all.slice(1), 0].filter((index) => !planned[index]?.some(isPin)),
+  ];
 }
 
 /** Returns, for each task that needs a node of its own, the ports that it takes there: one list for all tasks of most services. */

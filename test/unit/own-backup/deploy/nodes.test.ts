@@ -98,3 +98,49 @@ test("constraints on production's own nodes are left out, and named", () => {
   expect(topology).toEqual({ managers: 1, workers: 0 });
   expect([...dropped]).toEqual([['s0', ['node.hostname == prod-3']]]);
 });
+
+const THREE = { managers: 1, workers: 2 };
+const LABELS = ['node.labels.db == yes', 'node.labels.web == yes'] as const;
+const HOSTS = ['node.hostname == a', 'node.hostname == b'] as const;
+const NFS = '{ driver_opts: { type: nfs, device: ":/uploads" } }';
+
+function readPinned([db, web, backup = '']: readonly string[], uploads = '{}') {
+  const on = (constraint = ''): string => `image: a, deploy: { placement: { constraints: [${constraint}] } }`;
+  const lines = [
+    'services:',
+    `  backup: { ${on(backup)}, volumes: ['uploads:/uploads:ro'] }`,
+    `  db: { ${on(db)} }`,
+    `  web: { ${on(web)}, volumes: ['uploads:/uploads'] }`,
+    `volumes: { uploads: ${uploads} }`,
+  ];
+  return readFiles({ 'shop.yml': lines.join('\n') });
+}
+
+test.for([
+  ['gives each label a node', LABELS, THREE, '{}', 'worker-1 worker-2 worker-2'],
+  ['adds no node for a label', LABELS, undefined, '{}', 'manager-1 manager-1 manager-1'],
+  [
+    'separates a sidecar from a local volume',
+    [...LABELS, 'node.role == manager'],
+    THREE,
+    '{}',
+    'worker-1 worker-2 manager-1',
+  ],
+  ['gives each host name a node', [...HOSTS, HOSTS[0]], undefined, '{}', 'manager-1 worker-1 manager-1'],
+  [
+    'keeps the users of network storage together',
+    [...HOSTS, HOSTS[0]],
+    THREE,
+    NFS,
+    'manager-1 manager-1 manager-1',
+  ],
+] as const)('a backup job drill %s', async ([, constraints, given, volume, expected]) => {
+  const stack = await readPinned(constraints, volume);
+  const { homes } = planNodes(stack.services, given, undefined, [stack]);
+  expect(['db', 'web', 'backup'].map((name) => homes.get(`shop_${name}`)).join(' ')).toBe(expected);
+});
+
+test.for([LABELS, HOSTS])('other drills keep %s and %s on one node', async (constraints) => {
+  const { homes } = planNodes((await readPinned(constraints)).services, THREE);
+  expect([...new Set(homes.values())]).toEqual(['manager-1']);
+});
