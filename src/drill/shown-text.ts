@@ -71,10 +71,13 @@ export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'pla
   return recordedText(file, await readFile(file, 'utf8'), 'find' in plan);
 }
 
+/** `secrets: { token: { value: '…' } }` in TypeScript. */
+const LITERAL_SECRET = /\b(?:secrets|configs)\b[^;]*?:\s*\{\s*['"]?value\b/;
+
 /** As `readRecordedText`, of a text that was read before. @param isStored whether the drill restores a stored backup */
 export function recordedText(file: string, text: string, isStored: boolean): string {
   const isYaml = !file.endsWith('.ts');
-  if (!isYaml && !isStored && !/\bstoredBackup\(/.test(text)) return text;
+  if (!isYaml && !isStored && !/\bstoredBackup\(/.test(text) && !LITERAL_SECRET.test(text)) return text;
   const fields = isYaml ? salvageYaml(text) : {};
   const lines = Object.entries(typeof fields === 'object' && fields !== null ? fields : {}).map(
     ([name, value]) => yamlLine({ [name]: withoutTexts(value, name === 'env') }),
@@ -94,7 +97,7 @@ function withoutTexts(value: unknown, all: boolean): unknown {
     Object.entries(value).map(([name, one]) => [
       name,
       // A whole header may stand where its name belongs.
-      name === 'headers' ? '…' : withoutTexts(one, all || name === 'env'),
+      name === 'headers' ? '…' : withoutTexts(one, all || name === 'env' || name === 'value'),
     ]),
   );
 }

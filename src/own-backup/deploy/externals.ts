@@ -30,6 +30,14 @@ export const listExternalValues = (stacks: readonly StackFacts[]): Pick<ReadValu
     externalOf(stacks.flatMap((stack) => stack[`${kind}s`])).map((name) => ({ kind, name })),
   );
 
+/** Names the secrets and configs whose values are written in the drill file: `secret db_password`. */
+export const listLiterals = (drill: Pick<BackupDrill, 'secrets' | 'configs'>): string[] =>
+  (['secret', 'config'] as const).flatMap((kind) =>
+    Object.entries(drill[`${kind}s`] ?? {}).flatMap(([name, source]) =>
+      'value' in source ? `${kind} ${name}` : [],
+    ),
+  );
+
 /**
  * Reads the value of each external secret and config.
  * @param drill with `base`, the directory of the drill file
@@ -70,6 +78,7 @@ export async function readValue(where: string, source: ValueSource, base: string
 }
 
 async function readSource(where: string, source: ValueSource, base: string): Promise<Buffer> {
+  if ('value' in source) return Buffer.from(source.value);
   if ('env' in source) {
     const value = process.env[source.env];
     if (value) return Buffer.from(value);

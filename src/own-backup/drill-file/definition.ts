@@ -5,7 +5,7 @@ import { type DumpFields, DUMPS, PHYSICAL_TOOLS, type PhysicalFields } from '../
 import { StoreSource } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
 import { parseSize } from '../../support/size.ts';
-import { command, Duration, Packages, Placed, text, texts, typed, Value } from './field-types.ts';
+import { command, Duration, Packages, Placed, text, texts, typed, ValueOrLiteral } from './field-types.ts';
 import { BackupJob, OwnTests, SeedStep } from './job-fields.ts';
 import { Headers } from './headers.ts';
 import { composeFilesOf, isInBackup } from './in-backup.ts';
@@ -223,8 +223,8 @@ const Fields = z.strictObject({
     .union([texts, z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))])
     .optional()
     .describe('values for the variables of the compose files: a file with NAME=value, or the values'),
-  secrets: z.record(text, Value).optional().describe('values of external secrets, by their names'),
-  configs: z.record(text, Value).optional().describe('values of external configs, by their names'),
+  secrets: z.record(text, ValueOrLiteral).optional().describe('values of external secrets, by their names'),
+  configs: z.record(text, ValueOrLiteral).optional().describe('values of external configs, by their names'),
   copies: z
     .record(text, NamedCopy)
     .optional()
@@ -309,6 +309,7 @@ export const TEXT_FIELDS = [
   'env',
   'answers',
   'arguments',
+  'value',
   'values',
   'contains',
   'headers',

@@ -26,6 +26,12 @@ export const Value = z
   ])
   .describe('where the value is: it is never written into the drill file');
 
+/** For an external secret or config. */
+export const ValueOrLiteral = z.union([
+  ...Value.options,
+  z.strictObject({ value: z.string().min(1).describe("a test value; never write production's here") }),
+]);
+
 export const typed = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 
 export const Packages = z

@@ -1,7 +1,7 @@
 // No text that somebody typed into an expectation is in the name of its check, or in a refusal of it.
 import { expect, test } from 'vitest';
 import { findLess, listGone } from '../../../src/evidence/format/as-strict.ts';
-import { isShownAs, shown, withoutTyped } from '../../../src/drill/shown-text.ts';
+import { isShownAs, recordedText, shown, withoutTyped } from '../../../src/drill/shown-text.ts';
 import { usage } from '../../../src/support/errors.ts';
 
 test.for<[Parameters<typeof shown>[0], string]>([
@@ -91,4 +91,11 @@ test('a finding of an earlier version, which repeated the texts, can be closed',
   const both = (text: string) => task(`db: report: at least 5, with ${text}`);
   expect(findLess(both(shown('value', 'paid')), both('"paid"'))).toBeNull();
   expect(findLess(task(shown('sql', sql)), task('select count(*) from orders'))).not.toBeNull();
+});
+
+test.for([
+  ['a.drill.yml', 'secrets: { pin: { value: 73915528 } }'],
+  ['a.drill.ts', "await stack(files, { secrets: { key: { env: 'KEY' }, pin: { value: '73915528' } } });"],
+] as const)('the recorded text of %s has no literal secret', ([file, text]) => {
+  expect(recordedText(file, text, false)).not.toContain('73915528');
 });

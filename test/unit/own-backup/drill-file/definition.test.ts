@@ -35,7 +35,7 @@ test('a secret that was written where its place belongs is not repeated', () => 
   const start = 'stack: { shop: shop.yml }\n';
   for (const wrong of [
     'secrets: { crm_pw: Geheimnis }',
-    'configs: { site: { value: Geheimnis } }',
+    'configs: { site: { value: [Geheimnis] } }',
     'env: { DB_PASSWORD: [Geheimnis] }',
     'from: { restic: repo, env: { RESTIC_PASSWORD: Geheimnis } }',
   ])
