@@ -153,6 +153,44 @@ test('the job of a pull request is not red since a nightly drill names a file th
   expect(night.stderr).toContain('ops/backup.env: no such file or directory');
 });
 
+test('a pull request that runs no drill gets a warning, from ci init and in the job', async () => {
+  expect((await init('github', '.github/workflows/swarm-drill.yml')).next).toContain(
+    'No drill has the tag smoke',
+  );
+  const summary = join(directory, 'summary.md');
+  const { stderr } = await execa(process.execPath, [MAIN, 'run', '--tag', 'smoke', '--pass-with-no-drills'], {
+    cwd: project,
+    env: { GITHUB_STEP_SUMMARY: summary },
+  });
+  expect(stderr).toMatch(/^::warning .*::no drill has the tag smoke/m);
+  expect(await readFile(summary, 'utf8')).toContain('nothing was tested');
+
+  const { text } = await init('gitlab', '.gitlab/swarm-drill.yml');
+  const jobs = parse(text) as Record<string, { script: string[] }>;
+  const last = jobs['swarm-drill-smoke']?.script.at(-1) ?? '';
+  const { exitCode } = await execa('sh', ['-c', last], { cwd: project, reject: false });
+  expect(jobs['.swarm-drill']).toMatchObject({ allow_failure: { exit_codes: [exitCode] } });
+});
+
+test('a pull request on GitHub runs a backup job drill, with its tool, cached images and a summary', async () => {
+  await write('drills/shop.drill.yml', `${DRILL}backup: { in: db, command: /backup.sh }\n`);
+  const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
+  expect(next).toContain('Pull requests run the drills with the tag smoke: shop.');
+  expect(next).toMatch(/Pull requests get no secrets, but these drills read .*OTHER_TOKEN/);
+  const { jobs } = parse(text) as { jobs: { smoke: object } };
+  expect(JSON.stringify(jobs.smoke)).toMatch(/setup-node.*docker load.* restic .*--tag smoke.*docker save/);
+  expect(text).not.toContain('MySQL');
+  expect(parse(await readFile(join(project, 'evidence.yml'), 'utf8'))).toMatchObject({
+    notify: [{ kind: 'github-summary' }],
+  });
+});
+
+test('both jobs on GitHub unload the AppArmor profile in a project with MySQL', async () => {
+  await write('shop.yml', SHOP.replace('services: {', "services: { wiki: { image: 'mysql:9' },"));
+  const { text } = await init('github', '.github/workflows/swarm-drill.yml');
+  expect(text.match(/apparmor_parser .* true$/gm)).toHaveLength(2);
+});
+
 test('says which files and stores no hosted job can reach', async () => {
   const from = `{ restic: ${directory}/store, env: ${directory}/backup.env }`;
   await write('drills/shop.drill.yml', DRILL.replace(/^from:.*$/m, `from: ${from}`));

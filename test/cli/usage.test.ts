@@ -107,7 +107,7 @@ test('a schedule for a tag that no drill has is no mistake, if the run says so',
   expect(await swarmDrill(...weekly, '--reports', join(REPORTS, 'none'))).toMatchObject({
     exitCode: 0,
     stdout: '',
-    stderr: 'no drill has the tag weekly',
+    stderr: expect.stringMatching(/warning.*no drill has the tag weekly, so nothing was tested$/) as string,
   });
 });
 

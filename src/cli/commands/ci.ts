@@ -15,6 +15,7 @@ import {
 } from '../../support/project.ts';
 import { findJobNeeds } from '../../nights/ci/job-needs.ts';
 import { stepsForBackups } from '../../nights/ci/steps-for-backups.ts';
+import { stepsForPullRequests } from '../../nights/ci/steps-for-pull-requests.ts';
 import { findDrills } from '../../runner/select/drill-files.ts';
 import { detectKinds, proposeRules, writeTemplates } from '../../nights/ci/init.ts';
 import { CI, CI_KINDS, type CiKind } from '../../nights/ci/kinds.ts';
@@ -34,13 +35,21 @@ ciSubcommand
   .addHelpText('after', examples)
   .action(async (named: CiKind | undefined, { force = false }: { force?: boolean }) => {
     const kind = named ?? onlyKind(FILES);
-    const needs = await findJobNeeds(await readDrills(), FILES);
+    const drills = await readDrills();
+    const needs = await findJobNeeds(drills, FILES);
     for (const path of await writeTemplates(kind, FILES, { force, needs }))
       console.log(`wrote ${projectFile(path)}`);
     const missing = CI[kind].inCheckout && explainMissing();
     if (missing) console.error(missing);
     const [first = '', ...next] = CI[kind].next;
-    const all = [first, ...stepsForBackups(kind, needs), ...next, await proposeRules(FILES)];
+    const forPullRequests = CI[kind].inCheckout ? await stepsForPullRequests(drills, FILES) : [];
+    const all = [
+      first,
+      ...forPullRequests,
+      ...stepsForBackups(kind, needs),
+      ...next,
+      ...(await proposeRules(FILES, kind)),
+    ];
     const steps = all.map((step, index) => `${index + 1}. ${step}`);
     const more = 'docs/nights.md explains the schedule, the caches, the ledger and the exit codes.';
     console.log(asReachedHere(['', 'Next:', ...steps, '', more].join('\n')));

@@ -25,6 +25,7 @@ import {
   offlineOption,
   redactOption,
 } from './options.ts';
+import { warnOfNoDrills } from './run-nothing.ts';
 import { askForBackup } from '../../store/asked.ts';
 
 interface Options extends Omit<RunRequest, 'reports'> {
@@ -141,7 +142,7 @@ export const runSubcommand = new Command('run')
     }
     askForBackup(request.at);
     const selection = await select({ names, tags, passWithNoDrills, lastFailed, shard, reports });
-    if (selection.drills.length === 0) return console.error(`no drill has the tag ${tags.join(' or ')}`);
+    if (selection.drills.length === 0) return warnOfNoDrills(tags);
     const run = lastGood
       ? (await import('../../runner/last-good.ts')).findLastGood
       : (await import('../../runner/run.ts')).runDrills;

@@ -71,6 +71,7 @@ function linesFor(kind: CiKind, needs?: JobNeeds): Readonly<Record<string, reado
     // A clone installs its dependencies itself.
     PACKAGE: once(!isStartedByPath),
     PACKAGES: once(packages.length > 0, { PACKAGES: packages.join(' ') }),
+    MYSQLD: once(needs?.mayRunMysqld === true),
     FILES: once(files.length > 0),
     EACH_FILE: files.map(({ name, path, isText }) => ({
       NAME: name,
@@ -97,16 +98,28 @@ frequency: # \`swarm-drill status\` and \`swarm-drill verify\` say when a drill 
 #   - { kind: ping, url-env: SWARM_DRILL_PING_URL }
 `;
 
-/** Writes evidence.yml for these schedules if there is none. @returns what is left to do about it */
-export async function proposeRules(directory: string): Promise<string> {
+const SUMMARY = '{ kind: github-summary }';
+
+/** Writes evidence.yml for these schedules if there is none. @returns the steps that are left */
+export async function proposeRules(directory: string, kind: CiKind): Promise<string[]> {
   const file = join(directory, 'evidence.yml');
   const ping = 'add a ping (`notify:`), since a machine that is off sends no mail.';
   if (existsSync(file)) {
-    const hasRules = /^frequency:/m.test(decodeText(await readFile(file), file));
-    return `In evidence.yml, ${hasRules ? '' : 'say how often drills have to recover (`frequency:`), and '}${ping}`;
+    const text = decodeText(await readFile(file), file);
+    const hasRules = /^frequency:/m.test(text);
+    const lacksSummary = kind === 'github' && !text.includes('github-summary');
+    return [
+      `In evidence.yml, ${hasRules ? '' : 'say how often drills have to recover (`frequency:`), and '}${ping}`,
+      ...(lacksSummary
+        ? [`To see results on the job's summary page, add ${SUMMARY} to \`notify:\` there.`]
+        : []),
+    ];
   }
-  await writeAtomically(file, RULES);
-  return `Check in the new evidence.yml how often drills have to recover, and ${ping}`;
+  await writeAtomically(
+    file,
+    kind === 'github' ? RULES.replace('# notify:\n#  ', `notify:\n  - ${SUMMARY}\n  #`) : RULES,
+  );
+  return [`Check in the new evidence.yml how often drills have to recover, and ${ping}`];
 }
 
 /**

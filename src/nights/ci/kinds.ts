@@ -56,6 +56,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     next: [
       'Make a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill, and run it once.',
       'Give a disposable agent the label swarm-drill and the directories /var/lib/swarm-drill and /var/cache/swarm-drill.',
+      'For pull requests, add a multibranch pipeline with the same script that discovers only pull requests, and an agent with the label swarm-drill-smoke and /var/cache/swarm-drill.',
       `Store the private key as the secret file swarm-drill-signing-key. ${SIGNING}`,
       NOTIFY,
     ],

@@ -34,15 +34,40 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 24
+          package-manager-cache: false # the next step caches node_modules
       - name: Restore dependencies
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: node_modules
           key: swarm-drill-modules-${{ runner.arch }}-${{ hashFiles('**/package-lock.json') }}
       - run: test -f node_modules/.package-lock.json || npm ci # @PACKAGE@
-      - name: Let MySQL start in drills
-        # The runner's AppArmor profile for its own MySQL also holds in the containers of a drill.
-        run: sudo -n apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true
+      - name: Choose the week's images
+        id: week
+        run: echo "key=swarm-drill-smoke-images-${{ runner.arch }}-$(date -u +%G-%V)" >>"$GITHUB_OUTPUT"
+      - name: Restore images
+        id: images
+        uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/swarm-drill-images.tar.zst
+          key: ${{ steps.week.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ${{ steps.week.outputs.key }}-
+      - name: Load images
+        id: load
+        run: |
+          set -o pipefail
+          docker image ls --no-trunc --quiet | sort -u >"$RUNNER_TEMP/images-before"
+          images=~/swarm-drill-images.tar.zst
+          if [ -f "$images" ] && zstd --decompress --stdout "$images" | docker load; then echo loaded=true >>"$GITHUB_OUTPUT"; else rm -f "$images"; fi
+      - name: Install the programs that read the backups # @PACKAGES@
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends @PACKAGES@ >/dev/null # @PACKAGES@
+      # Build your own images here, under the names that the compose files use:
+      # - run: docker build --tag registry.example.com/shop/web:latest .
+      - name: Let MySQL start in drills # @MYSQLD@
+        # The runner's AppArmor profile for its own MySQL also holds in the containers of a drill. # @MYSQLD@
+        run: sudo -n apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true # @MYSQLD@
       - name: Drill
         env:
           GITHUB_TOKEN: ${{ github.token }}
@@ -58,6 +83,21 @@ jobs:
             !reports/latest
             !reports/latest/**
           retention-days: 14
+      - name: Save images for the next run
+        id: save
+        if: ${{ !cancelled() && steps.load.outputs.loaded != 'true' }}
+        run: |
+          set -o pipefail
+          mapfile -t names < <(docker image ls --no-trunc --format '{{.ID}} {{.Repository}}:{{.Tag}}' \
+            | grep --invert-match --fixed-strings --file "$RUNNER_TEMP/images-before" | cut -d ' ' -f 2 | grep -v '<none>')
+          # A part of the images is worse than none: the next run fetches them again.
+          if [ "${#names[@]}" -gt 0 ] && docker save "${names[@]}" | zstd -T0 -3 --force -o ~/swarm-drill-images.tar.zst; then echo saved=true >>"$GITHUB_OUTPUT"; fi
+      - name: Keep images
+        if: ${{ !cancelled() && steps.save.outputs.saved == 'true' }}
+        uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/swarm-drill-images.tar.zst
+          key: ${{ steps.images.outputs.cache-primary-key }}
 
   night:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -72,6 +112,10 @@ jobs:
       TAG: ${{ inputs.tag || (github.event.schedule == '47 3 * * 0' && 'weekly' || 'nightly') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 24
+          package-manager-cache: false # the next step caches node_modules
       - name: Restore dependencies
         id: modules
         uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
@@ -106,9 +150,11 @@ jobs:
         run: | # @FILES@
           write() { if [ -n "${!1}" ] && [ ! -e "$2" ]; then printf '%s%b' "${!1}" "${3-}" | install -D -m 600 /dev/stdin "$2"; fi; } # @FILES@
           write @NAME@ @PATH@@END@ # @EACH_FILE@
-      - name: Let MySQL start in drills
-        # The runner's AppArmor profile for its own MySQL also holds in the containers of a drill.
-        run: sudo -n apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true
+      # Build your own images here, under the names that the compose files use:
+      # - run: docker build --tag registry.example.com/shop/web:latest .
+      - name: Let MySQL start in drills # @MYSQLD@
+        # The runner's AppArmor profile for its own MySQL also holds in the containers of a drill. # @MYSQLD@
+        run: sudo -n apparmor_parser --remove /etc/apparmor.d/usr.sbin.mysqld || true # @MYSQLD@
       - name: Drill
         env:
           SIGNING_KEY: ${{ secrets.SWARM_DRILL_SIGNING_KEY }}

@@ -39,6 +39,11 @@
     - for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep 1; done
     # A damaged file is dropped, and written again after the run. The runner has set `pipefail`.
     - if [ -f "$IMAGES" ]; then zstd --decompress --stdout "$IMAGES" | docker load || rm -f "$IMAGES"; fi
+    # Build your own images here, under the names that the compose files use:
+    # - docker build --tag registry.example.com/shop/web:latest .
+  # A job that ran no drill exits with 3, which GitLab shows as a warning.
+  allow_failure:
+    exit_codes: [3]
   after_script:
     # Once a week new images are fetched: the old file is dropped on Sundays.
     - if [ "$(date -u +%u)" = 7 ]; then rm -f "$IMAGES"; fi
@@ -64,6 +69,7 @@ swarm-drill-smoke:
   # Exit codes: 0 recovered, 1 not recovered, 2 inconclusive. Stopped by SIGINT, a run still cleans up and writes its report.
   script:
     - timeout --signal=INT --kill-after=5m 35m @COMMAND@ run --tag smoke --pass-with-no-drills
+    - test -e reports/latest || exit 3
   artifacts:
     expire_in: 2 weeks
 
@@ -87,5 +93,6 @@ swarm-drill-night:
     - | # @FILES@
       if [ -f "${@NAME@:-}" ] && [ ! -e @PATH@ ]; then install -D -m 600 "$@NAME@" @PATH@; fi # @EACH_FILE@
     - timeout --signal=INT --kill-after=10m 330m @COMMAND@ run --tag "$SWARM_DRILL_TAG" --pass-with-no-drills --ledger-branch swarm-drill-ledger
+    - test -e reports/latest || exit 3
   artifacts:
     expire_in: 400 days

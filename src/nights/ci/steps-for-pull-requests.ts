@@ -1,0 +1,23 @@
+// What a person has to do after `ci init` so that the job for pull requests tests something.
+import type { Drill } from '../../drill/plan.ts';
+import { findJobNeeds } from './job-needs.ts';
+
+/** @param directory of the project */
+export async function stepsForPullRequests(drills: readonly Drill[], directory: string): Promise<string[]> {
+  const smoke = drills.filter(({ plan }) => plan.tags?.includes('smoke'));
+  if (smoke.length === 0)
+    return [
+      'No drill has the tag smoke, so the job for pull requests tests nothing and shows a warning. Add `tags: [smoke]` to a drill that needs ' +
+        'no production secret, or drill your backup job: docs/backup-job.md.',
+    ];
+  const { secrets, variables } = await findJobNeeds(smoke, directory);
+  const missing = [...secrets.map(({ file }) => file), ...variables];
+  return [
+    `Pull requests run the drills with the tag smoke: ${smoke.map(({ name }) => name).join(', ')}. If they use an image that you build, add that command at the marked place in the job.`,
+    ...(missing.length > 0
+      ? [
+          `Pull requests get no secrets, but these drills read ${missing.join(', ')}. Commit test values instead.`,
+        ]
+      : []),
+  ];
+}
