@@ -8,6 +8,7 @@ import { contents } from './contents/contents.ts';
 import { commits } from './commits.ts';
 import { copies, versionsToCopy } from './copies/copies.ts';
 import { drill } from './drill.ts';
+import { example } from './example.ts';
 import { firstRun } from './first-run.ts';
 import { growth } from './growth.ts';
 import { jobs } from './jobs.ts';
@@ -36,6 +37,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   application,
   contents,
   commits,
+  example,
   growth,
   parts,
   projects,
@@ -48,6 +50,7 @@ const ONLY_BY_NAME = [
   'application',
   'copies',
   'commits',
+  'example',
   'growth',
   'parts',
   'projects',

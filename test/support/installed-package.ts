@@ -2,6 +2,7 @@
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { withLock } from '../../src/support/lock.mjs';
 import { type ProgramResult, ROOT } from './program.ts';
@@ -25,23 +26,35 @@ export class InstalledPackage implements AsyncDisposable {
     const project = new InstalledPackage(home, env);
     // What `npm init` writes; the drills are modules nevertheless.
     await writeFile(join(home, 'package.json'), '{ "name": "shop", "type": "commonjs" }');
-    const destination = ['--pack-destination', home];
-    // Packing writes dist/ again, which another test may be packing.
-    const { stdout } = await withLock(join(ROOT, 'dist'), () =>
-      execa('npm', ['pack', '--silent', ...destination], { cwd: ROOT }),
-    );
-    const tarball = stdout.split('\n').at(-1) ?? '';
-    const { stderr } = await execa(
-      'npm',
-      ['install', '--no-audit', '--no-fund', '--prefer-offline', `./${tarball}`],
-      {
-        cwd: home,
-        env,
-      },
-    );
-    project.warnings = stderr;
+    await project.#install(await project.#pack());
     await cp(join(ROOT, 'test/fixtures/project'), home, { recursive: true });
     return project;
+  }
+
+  /** Returns a project with nothing but the package. @param source `git` installs the last commit, not the working tree */
+  static async inEmptyDirectory(source: 'tarball' | 'git'): Promise<InstalledPackage> {
+    const project = new InstalledPackage(await mkdtemp(join(tmpdir(), 'swarm drill ')), {});
+    const address = source === 'git' ? `git+${pathToFileURL(ROOT).href}` : await project.#pack();
+    // Without a prefix, npm would use any parent directory that has node_modules.
+    await project.#install('--save-dev', '--prefix', '.', address);
+    return project;
+  }
+
+  async #pack(): Promise<string> {
+    // Packing writes dist/ again, which another test may be packing.
+    const { stdout } = await withLock(join(ROOT, 'dist'), () =>
+      execa('npm', ['pack', '--silent', '--pack-destination', this.home], { cwd: ROOT }),
+    );
+    return `./${stdout.split('\n').at(-1)}`;
+  }
+
+  async #install(...args: string[]): Promise<void> {
+    const options = ['--no-audit', '--no-fund', '--prefer-offline'];
+    const { stderr } = await execa('npm', ['install', ...options, ...args], {
+      cwd: this.home,
+      env: this.#env,
+    });
+    this.warnings = stderr;
   }
 
   /** Runs `npx swarm-drill` with these arguments. */

@@ -176,7 +176,7 @@ const withoutLoader = (trace: string): string =>
 const noDrills = (project = PROJECT): Error =>
   usage(
     `this project has no drill: there is no ${SUFFIXES} in ${join(project, 'drills')}`,
-    '`swarm-drill init <compose file>` writes one for your stack; docs/writing-drills.md is a tutorial.',
+    '`swarm-drill init <compose file>` writes one for your stack, and `swarm-drill init --example` an example; docs/writing-drills.md is a tutorial.',
   );
 
 function unknownDrill(name: string, known: readonly string[]): Error {
