@@ -38,11 +38,19 @@ export async function tarOfStaged(
     await folder[Symbol.asyncDispose]();
     throw error;
   }
+  return tarAsListed({ directory, files, root }, folder.path).once(
+    'close',
+    () => void folder[Symbol.asyncDispose](),
+  );
+}
+
+/** Packs the files in `folder` with the owners and modes of their listing. */
+export function tarAsListed({ directory, files, root }: Staged, folder: string): Readable {
   const listed = new Map([[posix.normalize(root), directory]]);
   for (const file of files) listed.set(posix.join(root, pathIn(directory, file)), file);
   const tar = pack();
-  const stream = Readable.from(tar).once('close', () => void folder[Symbol.asyncDispose]());
-  add(tar, Buffer.from(join(folder.path, root)), posix.normalize(root), listed).then(
+  const stream = Readable.from(tar);
+  add(tar, Buffer.from(join(folder, root)), posix.normalize(root), listed).then(
     () => tar.finalize(),
     (error: unknown) => tar.destroy(error as Error),
   );

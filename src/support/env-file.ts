@@ -38,8 +38,13 @@ const OTHER_LINE = /[ \t]*(?:#.*|set[ \t].*|export[ \t]+[\w \t]+)?$/my;
 /**
  * Fills in known variables as a shell does. Any other `$` stays: in a file for Docker it is part of a password.
  * @param name of the file, for messages
+ * @param outer the variables that are known before its first line
  */
-export function parseEnvFile(text: string, name: string): Readonly<Record<string, string>> {
+export function parseEnvFile(
+  text: string,
+  name: string,
+  outer: NodeJS.ProcessEnv = process.env,
+): Readonly<Record<string, string>> {
   const values: Record<string, string> = {};
   for (let at = 0, number = 1; at < text.length;) {
     const place = `${name}, line ${number}`;
@@ -48,7 +53,8 @@ export function parseEnvFile(text: string, name: string): Readonly<Record<string
       ofShell ?? [OTHER_LINE, ...ASSIGNMENTS].map((line) => matchAt(line, text, at)).find(Boolean);
     if (!match) throw usage(`${place}: expected NAME=value`, 'Write one variable a line.');
     for (const [, variable, value = ''] of ofShell?.[1]?.matchAll(IN_SHELL_LINE) ?? [match])
-      if (variable !== undefined) values[variable] = valueOf(value, `${place}: ${variable}`, values);
+      if (variable !== undefined)
+        values[variable] = valueOf(value, `${place}: ${variable}`, (one) => values[one] ?? outer[one]);
     at += match[0].length + 1;
     number += match[0].split('\n').length;
   }
@@ -63,13 +69,13 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | n
 /** Quoted pieces, a letter behind a backslash, and the rest. */
 const PIECE = /'([^']*)'|"((?:[^"\\]|\\[^])*)"|\\(.)|([^'"\\]+|.)/gs;
 
-function valueOf(text: string, place: string, known: Readonly<Record<string, string>>): string {
+function valueOf(text: string, place: string, lookUp: (variable: string) => string | undefined): string {
   const fill = (part: string): string => {
     if (/\$\(|^`.*`$/s.test(part))
       throw usage(`${place} is the output of a command`, 'Write the value: this file is read, not run.');
     return part.replaceAll(/\$(?:(\w+)|\{(\w+)\})/g, (whole, plain?: string, braced?: string) => {
       const variable = plain ?? braced ?? '';
-      return known[variable] ?? process.env[variable] ?? whole;
+      return lookUp(variable) ?? whole;
     });
   };
   return [...text.matchAll(PIECE)]

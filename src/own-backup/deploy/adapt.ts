@@ -13,6 +13,7 @@ import {
   requiredBy,
   type Requirement,
 } from './requirement.ts';
+import { changesContainers, type Reach, taskWithReach } from './reach.ts';
 
 export interface AdaptOptions {
   /** Virtual IPs and the routing mesh work only with IPVS. */
@@ -24,6 +25,7 @@ export interface AdaptOptions {
   /** By the full name of a service, constraints that no node of the drill can meet. */
   readonly dropped: ReadonlyMap<string, readonly string[]>;
   readonly addedVolumes?: AddedVolumes | undefined;
+  readonly reach?: Reach | undefined;
 }
 
 /** A service starts only on a node with this label, which is set when its data is there. */
@@ -46,7 +48,9 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     const isLeftOut = options.leftOut.has(fullName);
     if (isLeftOut) differences.push(`${name}: does not run, as the drill says`);
     const changes = isLeftOut ? [] : changesOf(service, options);
-    differences.push(...changes.map(({ difference }) => `${name}: ${difference}`));
+    differences.push(
+      ...changes.flatMap(({ difference }) => (difference === undefined ? [] : `${name}: ${difference}`)),
+    );
     requirements.push(...changes.flatMap(({ needs = [] }) => requiredBy('service', name, needs)));
     // The swarm would replace the tasks of a service that is edited one by one, and wait for each to run: it has none until then.
     const startsEmpty = changes.length > 0 && mode === 'replicated';
@@ -154,12 +158,12 @@ function adaptNetwork(
 
 /** A change of a service so that it runs in a lab, with its sentence for the report. */
 interface Change {
-  readonly difference: string;
+  readonly difference?: string;
   readonly needs?: readonly Need[];
   readonly edit: (spec: ServiceSpec) => ServiceSpec;
 }
 
-function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): readonly Change[] {
+function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOptions): readonly Change[] {
   const { ports, mode, replicas, endpointMode, reserves, maxPerNode, logDriver, fullName } = service;
   // A job, or a service without tasks, answers no requests.
   const answers = !mode.endsWith('job') && replicas > 0;
@@ -221,6 +225,8 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped }: AdaptOptions): r
         needs: needsOfLogDriver(logDriver),
         edit: inTask(({ LogDriver: _, ...task }) => task),
       },
+    // The storage reports its servers once, not for each service.
+    changesContainers(reach) && { edit: inTask((task) => taskWithReach(task, reach)) },
   ];
   return changes.filter((change) => change !== false);
 }

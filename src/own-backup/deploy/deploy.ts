@@ -32,11 +32,11 @@ export async function deployStacks(session: Session): Promise<string[]> {
 }
 
 export async function adaptStacks(session: Session) {
-  const { swarm, stacks, nodes, leftOut, addedVolumes } = session;
+  const { swarm, stacks, nodes, leftOut, addedVolumes, reach } = session;
   const manager = await swarm.manager();
   const kernel = { hasIpvs: await hasIpvs(manager), hasEsp: await hasEsp(manager) };
   return stacks.map((stack) =>
-    adaptStack(stack, { ...kernel, dropped: nodes.dropped, leftOut, addedVolumes }),
+    adaptStack(stack, { ...kernel, dropped: nodes.dropped, leftOut, addedVolumes, reach }),
   );
 }
 

@@ -20,6 +20,8 @@ import type { ReadValue } from './externals.ts';
 import { type NodePlan, type PlannedNode, planNodes } from './nodes.ts';
 import { type Backup, readBackedUp, readBackedUpVariables } from '../backed-up/read-backed-up.ts';
 import { isInBackup } from '../drill-file/in-backup.ts';
+import { jobServicesOf } from '../drill-file/job-fields.ts';
+import type { Reach } from './reach.ts';
 
 /** What is known before a node starts. */
 export interface Stacks {
@@ -49,6 +51,8 @@ export interface Session extends Stacks {
   readonly restoredFiles?: readonly string[];
   /** Set on a real machine, and in a TypeScript drill. Default: that of a drill file. */
   readonly deployment?: Deployment;
+  /** Set while a backup job runs: every service can reach the lab's storage servers. */
+  readonly reach?: Reach | undefined;
   readonly composeUp?: ComposeUp | undefined;
 }
 
@@ -78,7 +82,7 @@ export interface Deployment {
   hold(): Promise<void>;
 }
 
-type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-out' | 'folder'> & {
+type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-out' | 'folder' | 'backup'> & {
   readonly from?: Source | undefined;
   readonly nodes?: Topology | undefined;
   readonly dataOn?: PlannedNode['role'] | undefined;
@@ -112,6 +116,7 @@ export async function readStacks(
             typeof files === 'string' ? resolvePath(base, files) : pathsFrom(base, files),
             env,
             name,
+            { oneShots: jobServicesOf(fields.backup) },
           ),
     ),
   ]);

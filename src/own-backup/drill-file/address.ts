@@ -74,3 +74,7 @@ export const hostOf = (address: Address): string | undefined =>
     : address.kind === 'bucket'
       ? (address.server?.host ?? 's3.amazonaws.com')
       : undefined;
+
+/** Each container has its own loopback interface, so no server of the lab can answer there. */
+export const isLoopback = (address: Address): boolean =>
+  /^(?:localhost|127\.[\d.]+)$/.test(hostOf(address) ?? '');

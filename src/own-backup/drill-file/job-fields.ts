@@ -21,19 +21,42 @@ export const SeedStep = z.union([
 ]);
 export type SeedStep = z.infer<typeof SeedStep>;
 
+const stepOptions = {
+  timeout: Duration.optional().describe('default: 10m'),
+  'creates-repository': z
+    .boolean()
+    .optional()
+    .describe(
+      'the job runs `restic init` or `borg init` itself. Default: the lab initialises the repository',
+    ),
+};
+
 const JobStep = z.union([
-  z.strictObject(inService),
+  z.strictObject({
+    ...inService,
+    command: command
+      .optional()
+      .describe(
+        'a line for the shell of the service, or a list of arguments. Default: the command of a one-shot service',
+      ),
+    ...stepOptions,
+  }),
   z.strictObject({
     run: text.describe('a script that runs on the manager'),
     arguments: z.array(typed).optional(),
     place: Placed.describe('what the script needs on the manager, by path there'),
     pulls: texts.default([]).describe('images that the script starts itself'),
     packages: Packages,
+    ...stepOptions,
   }),
 ]);
 export type JobStep = z.infer<typeof JobStep>;
 
 /** Several steps run one after the other, such as a dump sidecar and an upload sidecar. */
 export const BackupJob = z.union([...JobStep.options, z.array(JobStep).min(1)]);
+
+/** Returns the services in which a job runs, as the drill file names them. */
+export const jobServicesOf = (job: z.input<typeof BackupJob> | undefined): string[] =>
+  [job ?? []].flat().flatMap((step) => ('in' in step ? step.in : []));
 
 export const OwnTests = z.strictObject({ ...inService, timeout: Duration.optional() });

@@ -11,6 +11,7 @@ import { readValue } from '../deploy/externals.ts';
 import { type HostFile, listFiles } from '../deploy/host-files.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import type { RunbookFields } from './plan.ts';
+import { collectedOf } from '../../store/collected.ts';
 
 export interface BroughtAlong {
   readonly files: readonly HostFile[];
@@ -22,12 +23,18 @@ export interface BroughtAlong {
 
 /** @param options.base directory of the drill file @param options.stores see `storesOf` @throws DrillError `usage` for what is not there */
 export async function readBroughtAlong(
-  { place }: RunbookFields,
+  { place }: Pick<RunbookFields, 'place'>,
   {
     base,
     stacks,
     stores = [],
-  }: { readonly base: string; readonly stacks: readonly StackFacts[]; readonly stores?: readonly string[] },
+    field = 'runbook',
+  }: {
+    readonly base: string;
+    readonly stacks: readonly StackFacts[];
+    readonly stores?: readonly string[];
+    readonly field?: string;
+  },
 ): Promise<BroughtAlong> {
   const files: HostFile[] = [];
   const values: Record<string, Buffer> = {};
@@ -39,7 +46,7 @@ export async function readBroughtAlong(
   );
   // A folder comes before what takes the place of a file in it.
   for (const [path, from] of Object.entries(place).sort(([a], [b]) => a.length - b.length)) {
-    const where = `runbook.place.${path}`;
+    const where = `${field}.place.${path}`;
     if (typeof from === 'string') {
       const real = await realpath(resolvePath(base, from)).catch((error: unknown) => {
         throw usage(`${where}: ${from}: ${systemReason(error)}`, 'Correct the path.');
@@ -54,6 +61,7 @@ export async function readBroughtAlong(
 export const storesOf = ({ from, restore }: Pick<BackupDrill, 'from' | 'restore'>): string[] =>
   [from, ...Object.values(restore).map((entry) => ('from' in entry ? entry.from : undefined))].flatMap(
     (source) =>
+      collectedOf(source ?? {})?.nodePath ??
       Object.entries(source ?? {}).flatMap(([kind, address]) =>
         STORE_KINDS.some(({ field }) => field === kind) ? String(address) : [],
       ),

@@ -75,7 +75,7 @@ export function interpreterOf(name: string, text: string): string[] {
 /** Returns where `place` puts a file of this machine. A script may look for other files beside itself. */
 export async function findPlaced(
   file: string,
-  fields: RunbookFields,
+  fields: Pick<RunbookFields, 'place'>,
   base: string,
 ): Promise<string | undefined> {
   const real = await realpath(file);
@@ -84,7 +84,7 @@ export async function findPlaced(
 }
 
 /** Returns the files and folders of this machine in `place`, each with its path on the manager. */
-async function listPlaced({ place }: RunbookFields, base: string) {
+async function listPlaced({ place }: Pick<RunbookFields, 'place'>, base: string) {
   const all = Object.entries(place).map(async ([path, from]) => {
     if (typeof from !== 'string') return [];
     const source = await realpath(resolvePath(base, from)).catch(() => undefined);

@@ -1,20 +1,15 @@
 // Runs a runbook as root on a manager: in a container with the node's network, host name, folders and Docker, and with the usual tools.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TOOL_LABEL } from '../../lab/labels.ts';
-import { createTool, removeTool, stopOnAbort, uploadFiles } from '../../lab/tool-container.ts';
+import { stopOnAbort } from '../../lab/tool-container.ts';
 import { monotonic, seconds } from '../../support/clock.ts';
 import { labFailure } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
-import { hasEsp, hasIpvs } from '../../swarm/node/kernel.ts';
 import type { Node } from '../../swarm/node/node.ts';
-import { isWithin } from '../places/project.ts';
 import type { Session } from '../deploy/session.ts';
-import { managerWith } from '../../lab/image/recipes.ts';
+import { type ManagerContainer, OWN, withManagerContainer } from './manager-container.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { type Limits, Progress } from './progress.ts';
-import type { Reach } from './servers/reach.ts';
+import type { Reach } from '../deploy/reach.ts';
 import { TraceReader } from './events.ts';
 import { readTrace, type Traced } from './trace.ts';
 
@@ -33,17 +28,6 @@ export interface Ended {
   readonly differences: readonly string[];
 }
 
-/** What the script writes there has to be at the same path for the node's engine: `docker run -v /opt/shop:/data`. */
-const SHARED = [
-  ...['/backup', '/backups', '/data', '/home', '/media', '/mnt', '/opt', '/root', '/srv', '/tmp'],
-  ...['/var/backups', '/var/lib/docker', '/var/tmp'],
-];
-
-const TRUSTED = 'etc/ssl/certs/ca-certificates.crt';
-const OWN = '/run/drill';
-const FILES = ['engine.py', 'programs.py', 'terminal.py', 'trace.sh'];
-const readOwn = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
-
 const BETWEEN_LOOKS = seconds(5);
 
 /** @param options.paths that the drill has put on the manager @param options.limits when it is stopped: see `Progress` */
@@ -56,60 +40,16 @@ export async function runOnManager(
     reach,
   }: { readonly paths: readonly string[]; readonly limits: Limits; readonly reach: Reach },
 ): Promise<Ended> {
-  const { swarm, leftOut } = session;
-  const [node] = swarm.nodes as readonly [Node];
-  const { engine } = node;
-  const others = paths.filter((path) => !SHARED.some((shared) => isWithin(path, shared)));
-  const settings = {
-    hasIpvs: await hasIpvs(node),
-    hasEsp: await hasEsp(node),
-    nodes: swarm.nodes.map(({ name }) => name),
-    leftOut: [...leftOut],
-    tool: TOOL_LABEL,
+  const container: ManagerContainer = {
+    paths,
     reach,
-    socket: `${OWN}/engine.sock`,
-    ...settingsOf(runbook),
+    packages: runbook.fields.packages,
+    program: 'terminal.py',
+    settings: settingsOf(runbook),
+    env: { TERM: 'xterm', BASH_ENV: `${OWN}/trace.sh` },
+    directory: runbook.folder ?? (runbook.path.replace(/\/[^/]*$/, '') || '/'),
   };
-  const id = await createTool(
-    engine,
-    {
-      image: swarm.imageOf(managerWith(runbook.fields.packages).role),
-      argv: ['python3', `${OWN}/terminal.py`],
-      network: 'host',
-      volumes: {
-        ...Object.fromEntries([...SHARED, ...others].map((path) => [path, path])),
-        '/run/docker.sock': `${OWN}/engine.sock`,
-        ...Object.fromEntries(Object.entries(reach.files).map(([path, onNode]) => [onNode, `${path}:ro`])),
-      },
-      env: {
-        HOME: '/root',
-        USER: 'root',
-        LOGNAME: 'root',
-        SHELL: '/bin/bash',
-        TERM: 'xterm',
-        LANG: 'C.UTF-8',
-        ...reach.env,
-        // Without keys, aws would wait for a machine of AWS to give it some.
-        AWS_EC2_METADATA_DISABLED: 'true',
-        BASH_ENV: `${OWN}/trace.sh`,
-        DRILL_SETTINGS: JSON.stringify(settings),
-      },
-    },
-    {
-      WorkingDir: runbook.folder ?? (runbook.path.replace(/\/[^/]*$/, '') || '/'),
-      HostConfig: { ExtraHosts: Object.entries(reach.hosts).map((entry) => entry.join(':')) },
-    },
-  );
-  try {
-    const files = FILES.map((name) => [`${OWN}/${name}`.slice(1), readOwn(name)]);
-    // For those who become another user, too.
-    await uploadFiles(engine, id, Object.fromEntries(files), 0o755);
-    // sudo drops the variables that name it.
-    if (reach.certificate) await uploadFiles(engine, id, { [TRUSTED]: reach.certificate }, 0o644);
-    return await follow(node, id, runbook, limits);
-  } finally {
-    await removeTool(engine, id);
-  }
+  return withManagerContainer(session, container, (node, id) => follow(node, id, runbook, limits));
 }
 
 /** What terminal.py needs to know of a runbook. */

@@ -5,7 +5,7 @@ import { storeKindOf } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
 import type { StackFacts } from '../compose/facts.ts';
-import { type Address, hostOf, parseAddress } from '../drill-file/address.ts';
+import { type Address, isLoopback, parseAddress } from '../drill-file/address.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { findTargets, type Target } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
@@ -40,7 +40,7 @@ export function findRunbookTargets(
 
 function requireAddress(name: string): Address {
   const address = parseAddress(name);
-  if (address && !/^(?:localhost|127\.[\d.]+)$/.test(hostOf(address) ?? '')) return address;
+  if (address && !isLoopback(address)) return address;
   throw usage(
     `restore.${redactPasswords(name)}: the lab can put no server at this address`,
     'Write a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password. If the runbook has another address, give it one of these through `values` or a file in `place`.',

@@ -16,15 +16,8 @@ import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
 import { listedPoints, readMode } from '../listing.ts';
 import { withList } from '../part.ts';
 import type { Store, StoredFile } from '../store.ts';
-import {
-  askTool,
-  linesOf,
-  readFromTool,
-  readToolEnvironment,
-  resolvePath,
-  type Tool,
-  variablesOf,
-} from '../tool.ts';
+import { askTool, linesOf, readFromTool, resolvePath, type Tool, variablesOf } from '../tool.ts';
+import { collectedOf, readSourceEnvironment } from '../collected.ts';
 
 const BorgSource = z.strictObject({ borg: sourceText.describe('repository'), ...COMMON_FIELDS });
 export type BorgSource = z.infer<typeof BorgSource>;
@@ -45,17 +38,21 @@ export const BORG = {
   open: openBorg,
 } satisfies StoreKind<BorgSource>;
 
-export async function openBorg({ borg, env: file }: BorgSource, base: string): Promise<Store> {
-  const { env, cwd } = await readToolEnvironment(file, base);
+export async function openBorg(source: BorgSource, base: string): Promise<Store> {
+  const { borg } = source;
+  const collected = collectedOf(source);
+  const { env, cwd } = await readSourceEnvironment(source, base);
   const repository = /^([a-z]+:\/\/|[^/]+:)/.test(borg) ? borg : resolvePath(base, borg);
   // Kept from night to night: it has nothing of a backup, and borg notices by it that an older state of the repository took its place, or one
   // without encryption. Each address has its own, since a copy of the repository may be older.
-  const seen = join(cacheDirectory(), 'borg-seen', sha256(repository).slice(0, 16));
+  const seen = collected
+    ? join(await cacheOf(repository), 'seen')
+    : join(cacheDirectory(), 'borg-seen', sha256(repository).slice(0, 16));
   const tool: Tool = {
     program: 'borg',
     check: 'borg check --verify-data',
     install: 'Install it, with `apt-get install borgbackup` on Debian and Ubuntu.',
-    store: `borg repository ${redactPasswords(repository)}`,
+    store: `borg repository ${collected?.address ?? redactPasswords(repository)}`,
     env: {
       // Fail instead of asking: nobody may be there to answer.
       BORG_RSH: process.env['BORG_RSH'] ?? 'ssh -o BatchMode=yes',
@@ -172,7 +169,8 @@ const HARMLESS = /when setting extended attribute|has been deprecated/;
 /** Returns the environment for another working directory: commands and paths in it are relative to that of the tool. */
 const envFrom = ({ env, cwd }: Tool): Tool['env'] =>
   Object.fromEntries(
-    Object.entries(env).map(([name, value = '']) => {
+    Object.entries(env).map(([name, value]) => {
+      if (value === undefined) return [name, value];
       if (/_(?:PASSCOMMAND|RSH)$/.test(name)) return [name, `${commandLine(['env', '-C', cwd])} ${value}`];
       return [name, /^BORG_.*_(?:DIR|FILE)$/.test(name) ? resolvePath(cwd, value) : value];
     }),

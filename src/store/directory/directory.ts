@@ -1,6 +1,6 @@
 // A directory of this machine with backups in it: dumps, copies of volumes, a mounted share.
 import { createReadStream, type Stats } from 'node:fs';
-import { lstat, readdir, stat } from 'node:fs/promises';
+import { lstat, readdir, realpath, stat } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
@@ -17,6 +17,8 @@ import { findRemote, placeOfAddress } from '../rclone.ts';
 import type { RecoveryPoint, Store, StoredFile } from '../store.ts';
 import { readFromTool, readToolEnvironment, resolvePath, type Tool } from '../tool.ts';
 import { openRemoteDirectory } from './remote-directory.ts';
+import { collectedOf, type Owners } from '../collected.ts';
+import { tarAsListed } from '../staged.ts';
 
 const DirectorySource = z.strictObject({
   directory: sourceText.describe('directory, or address of a bucket, with files as they are'),
@@ -39,15 +41,19 @@ export const DIRECTORY = {
   },
 } satisfies StoreKind<DirectorySource>;
 
+const NO_OWNERS: Owners = new Map();
+
 /** Paths start at the directory; the full ones of this machine work, too. */
 export async function openDirectory(
-  { directory, host }: DirectorySource,
+  source: DirectorySource,
   base: string,
-  name = `directory ${resolvePath(base, directory)}`,
+  name = `directory ${collectedOf(source)?.address ?? resolvePath(base, source.directory)}`,
 ): Promise<Store> {
+  const { directory, host } = source;
   const root = resolvePath(base, directory);
+  const { nodePath: prefix = root, owners = NO_OWNERS } = collectedOf(source) ?? {};
   const inside = (path: string): string =>
-    join(root, `${path}/`.startsWith(`${root}/`) ? path.slice(root.length) : path);
+    join(root, `${path}/`.startsWith(`${prefix}/`) ? path.slice(prefix.length) : path);
   const localPath = ({ path }: StoredFile): Promise<string> => requireInside(root, inside(path), name);
   const tool: Omit<Tool, 'program'> = { install: 'Install GNU tar.', store: name, env: {}, cwd: root };
   const packFrom = (local: string, ...what: string[]): Readable =>
@@ -60,7 +66,7 @@ export async function openDirectory(
     ]);
   const listBelow = async (path: string): Promise<FileList> =>
     (await findEscapingLink(root, inside(path))) === undefined
-      ? contents(Buffer.from(inside(path)), path, { recursive: true })
+      ? contents(Buffer.from(inside(path)), path, owners, { recursive: true })
       : new FileList();
   /** The last listing: its age is asked for first, then what is in it. */
   let last: { readonly path: string; readonly files: Promise<FileList> } | undefined;
@@ -76,9 +82,9 @@ export async function openDirectory(
           // As in a snapshot, an escaping symlink is listed as a symlink, with nothing behind it.
           const link = await findEscapingLink(root, inside(path));
           if (link !== undefined && join(root, link) !== inside(path)) return [];
-          const self = await look(Buffer.from(inside(path)), path, link === undefined ? stat : lstat);
+          const self = await look(Buffer.from(inside(path)), path, owners, link === undefined ? stat : lstat);
           if (self?.type !== 'directory') return self ? [self] : [];
-          return [self, ...(await contents(Buffer.from(inside(path)), path))];
+          return [self, ...(await contents(Buffer.from(inside(path)), path, owners))];
         }),
       );
       return lists.flat();
@@ -89,7 +95,12 @@ export async function openDirectory(
     },
     async open(file) {
       const local = await localPath(file);
-      return file.type === 'directory' ? packFrom(local, '.') : createReadStream(local);
+      if (file.type !== 'directory') return createReadStream(local);
+      if (owners.size === 0) return packFrom(local, '.');
+      return tarAsListed(
+        { directory: file, files: await point.listAll(file.path), root: '.' },
+        await realpath(local),
+      );
     },
     localPath,
     async restorePart({ directory, files }, folder) {
@@ -126,7 +137,12 @@ export async function openDirectory(
 }
 
 /** @param how `stat` for a path that the drill names: `latest` is often a link to the newest copy */
-async function look(file: Buffer, path: string, how = lstat): Promise<StoredFile | undefined> {
+async function look(
+  file: Buffer,
+  path: string,
+  owners: Owners,
+  how = lstat,
+): Promise<StoredFile | undefined> {
   const found = await how(file).catch((error: NodeJS.ErrnoException) => {
     // Removed since it was listed: the directory is in use.
     if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
@@ -134,7 +150,8 @@ async function look(file: Buffer, path: string, how = lstat): Promise<StoredFile
   });
   // No tool copies a socket.
   if (!found || found.isSocket()) return undefined;
-  const { size, mtimeMs, uid, gid, mode } = found;
+  const { size, mtimeMs, ino } = found;
+  const { uid, gid, mode } = owners.get(ino) ?? found;
   const type = typeOf(found);
   const bytes = type === 'file' ? size : 0;
   const name = path.includes('\uFFFD') && { name: file.toString('latin1') };
@@ -148,6 +165,7 @@ const typeOf = (found: Stats): StoredFile['type'] =>
 async function contents(
   directory: Buffer,
   path: string,
+  owners: Owners,
   { recursive = false, files = new FileList() } = {},
 ): Promise<FileList> {
   const names = (await readdir(directory, { encoding: 'buffer' })).sort((a, b) => Buffer.compare(a, b));
@@ -155,11 +173,12 @@ async function contents(
   for (let at = 0; at < names.length; at += 64) {
     const looking = names.slice(at, at + 64).map(async (name) => {
       const file = Buffer.concat([directory, Buffer.from('/'), name]);
-      return { file, found: await look(file, posix.join(path, name.toString())) };
+      return { file, found: await look(file, posix.join(path, name.toString()), owners) };
     });
     for (const { file, found } of await Promise.all(looking)) {
       if (found) files.push(found);
-      if (recursive && found?.type === 'directory') await contents(file, found.path, { recursive, files });
+      if (recursive && found?.type === 'directory')
+        await contents(file, found.path, owners, { recursive, files });
     }
   }
   return files;

@@ -12,10 +12,11 @@ import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
 import { withList } from '../part.ts';
 import { Listings } from './listings.ts';
 import type { RecoveryPoint, RestoreCommand, Sought, Store } from '../store.ts';
-import { askTool, readFromTool, readToolEnvironment, resolvePath, type Tool, variablesOf } from '../tool.ts';
+import { askTool, readFromTool, resolvePath, type Tool, variablesOf } from '../tool.ts';
 import { restoreCommand } from './in-container.ts';
 import { readLabel } from './labels.ts';
 import { usage } from '../../support/errors.ts';
+import { collectedOf, readSourceEnvironment } from '../collected.ts';
 
 const ResticSource = z.strictObject({
   restic: sourceText.describe('repository'),
@@ -44,17 +45,15 @@ export const RESTIC = {
   open: openRestic,
 } satisfies StoreKind<ResticSource>;
 
-export async function openRestic(
-  { restic, env: file, tags, labels }: ResticSource,
-  base: string,
-): Promise<Store> {
-  const { env, cwd } = await readToolEnvironment(file, base);
+export async function openRestic(source: ResticSource, base: string): Promise<Store> {
+  const { restic, tags, labels } = source;
+  const { env, cwd } = await readSourceEnvironment(source, base);
   const isRemote = /^(?!local:)[a-z0-9]+:/.test(restic);
   const repository = isRemote ? restic : resolvePath(base, restic.replace(/^local:/, ''));
   const tool: Tool = {
     program: 'restic',
     install: 'Install it, with `apt-get install restic` on Debian and Ubuntu.',
-    store: `restic repository ${redactPasswords(repository)}`,
+    store: `restic repository ${collectedOf(source)?.address ?? redactPasswords(repository)}`,
     // Newer versions list only the snapshots of this host.
     env: { RESTIC_HOST: undefined, ...env, RESTIC_REPOSITORY: repository, RESTIC_REPOSITORY_FILE: undefined },
     cwd,

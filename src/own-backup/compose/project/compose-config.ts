@@ -3,7 +3,7 @@ import { findCompose } from '../../../lab/compose-program.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { runProgram } from '../../../support/program/command.ts';
 import { mapTexts } from '../load-compose-files.ts';
-import type { Fields } from '../raw.ts';
+import { type Fields, fieldsOf, textOf } from '../raw.ts';
 import { placeholderOf } from '../read-stack.ts';
 import type { ProjectFiles } from './project-files.ts';
 
@@ -21,6 +21,34 @@ interface ConfigOptions {
   readonly name: string | undefined;
   /** They win over `.env`. */
   readonly env: Readonly<Record<string, string>>;
+  /** Default: all services of the active profiles. */
+  readonly services?: readonly string[];
+}
+
+/**
+ * Also reads services of inactive profiles, and scales them to 0: only `docker compose run` starts them.
+ * @param oneShots their short or full names; those of other projects are ignored
+ */
+export async function readWithOneShots(
+  files: ProjectFiles,
+  options: ConfigOptions,
+  oneShots: readonly string[],
+): Promise<ComposeConfig> {
+  const namesIn = ({ config }: ComposeConfig): string[] => Object.keys(fieldsOf(config.services));
+  const active = await readConfig(files, options);
+  const means = (written: string, name: string): boolean =>
+    [name, `${textOf(active.config.name)}_${name}`].includes(written);
+  const missing = oneShots.filter((written) => !namesIn(active).some((name) => means(written, name)));
+  if (missing.length === 0) return active;
+  const all = await readConfig(files, { ...options, env: { ...options.env, COMPOSE_PROFILES: '*' } });
+  const added = namesIn(all).filter((name) => missing.some((written) => means(written, name)));
+  const read = await readConfig(files, { ...options, services: [...namesIn(active), ...added] });
+  const services = { ...fieldsOf(read.config.services) };
+  for (const name of added) {
+    const service = fieldsOf(services[name]);
+    services[name] = { ...service, scale: 0, deploy: { ...fieldsOf(service.deploy), replicas: 0 } };
+  }
+  return { ...read, config: { ...read.config, services } };
 }
 
 /** @throws DrillError `compose-refuses`, a mistake of usage; as `findCompose` */
@@ -61,12 +89,12 @@ export const optionsOf = ({ files, areNamed }: ProjectFiles, name: string | unde
   ...(areNamed ? files.flatMap((file) => ['--file', file]) : []),
 ];
 
-async function runConfig(files: ProjectFiles, { name, env }: ConfigOptions) {
+async function runConfig(files: ProjectFiles, { name, env, services = [] }: ConfigOptions) {
   const [program, ...words] = await findCompose();
   let warnings = '';
   const printed = await runProgram(
     program,
-    [...words, ...optionsOf(files, name), 'config', '--format', 'json'],
+    [...words, ...optionsOf(files, name), 'config', '--format', 'json', ...services],
     {
       cwd: files.folder,
       hasChildren: true,

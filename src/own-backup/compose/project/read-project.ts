@@ -6,7 +6,7 @@ import { type Fields, fieldsOf, isFields, listOf, textOf, textsOf } from '../raw
 import { namesIn, readObjects, requireFiles } from '../read-stack.ts';
 import { describeServices, readService, type Service } from '../service.ts';
 import { readText } from '../../../support/read-text.ts';
-import { type ComposeConfig, optionsOf, readConfig } from './compose-config.ts';
+import { type ComposeConfig, optionsOf, readWithOneShots } from './compose-config.ts';
 import { readBuild } from './dockerfile.ts';
 import {
   envFilesIn,
@@ -22,17 +22,21 @@ import {
  * @param env values that win over `.env`
  * @param name of the project. Default: the one that Compose gives it
  * @param options.readsBuilds whether the folders of `build` are those of this machine
+ * @param options.oneShots see `readWithOneShots`
  * @throws DrillError `compose-refuses` and `usage`; a variable or the file of a secret that is missing is among the `problems`
  */
 export async function readComposeProject(
   named: string | readonly string[],
   env: Readonly<Record<string, string>>,
   name?: string,
-  { readsBuilds = true } = {},
+  {
+    readsBuilds = true,
+    oneShots = [],
+  }: { readonly readsBuilds?: boolean; readonly oneShots?: readonly string[] } = {},
 ): Promise<StackFacts> {
   const found = await findProjectFiles(named, env);
   const written = await readWritten(found.files);
-  const read = await readConfig(found, { name, env });
+  const read = await readWithOneShots(found, { name, env }, oneShots);
   const { config } = read;
   const project = textOf(config.name);
   const file: ComposeFile = {

@@ -7,6 +7,7 @@ import { manual, type Need, type ReportChange, requiredBy, type Requirement } fr
 import { SERVICE_LABEL } from '../../../swarm/service/containers.ts';
 import { adaptNetworks } from './adapt-networks.ts';
 import { withoutMachine } from './without-machine.ts';
+import { changesContainers, type Reach, serviceWithReach } from '../reach.ts';
 
 export interface NodeFacts {
   readonly processors: number;
@@ -19,6 +20,7 @@ interface AdaptOptions {
   /** Full names of the services that the drill does not run. */
   readonly leftOut: ReadonlySet<string>;
   readonly addedVolumes?: AddedVolumes | undefined;
+  readonly reach?: Reach | undefined;
 }
 
 export interface AdaptedProject {
@@ -34,7 +36,7 @@ export interface AdaptedProject {
 
 export function adaptProject(
   stack: StackFacts,
-  { node, leftOut, addedVolumes }: AdaptOptions,
+  { node, leftOut, addedVolumes, reach }: AdaptOptions,
 ): AdaptedProject {
   const { name, services: written, secrets, configs } = stack.project?.config ?? {};
   const { networks, readdressed, differences, requirements } = adaptNetworks(stack, node.subnets);
@@ -63,7 +65,11 @@ export function adaptProject(
     const alone = withoutAbsent(fieldsOf(written), service.name, { running, report });
     requirements.push(...requiredBy('service', service.name, externalAddressesOf(alone, stack)));
     const inLab = withoutMachine(withoutAddresses(alone, readdressed), node, report);
-    services[service.name] = asDeployed(inLab, service, added);
+    services[service.name] = asDeployed(
+      changesContainers(reach) ? serviceWithReach(inLab, reach) : inLab,
+      service,
+      added,
+    );
   }
   return {
     config: {

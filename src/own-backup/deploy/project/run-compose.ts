@@ -8,6 +8,7 @@ import type { StackFacts } from '../../compose/facts.ts';
 import { mapTexts } from '../../compose/load-compose-files.ts';
 import type { Fields } from '../../compose/raw.ts';
 import { copyFiles } from '../host-files.ts';
+import type { ContainerProcess } from '../../../lab/engine/start-process.ts';
 
 /** On the node. The user's own folder there has only what a restore brings. */
 export const folderOf = ({ name }: StackFacts): string => `/var/lib/swarm-drill/projects/${name}`;
@@ -33,14 +34,21 @@ export async function runCompose(
   stack: StackFacts,
   words: readonly string[],
 ): Promise<string | undefined> {
+  const { exitCode, stdout, stderr } = await outputOf(await startCompose(swarm, stack, words));
+  return exitCode === 0 ? undefined : `${stdout}${stderr}`;
+}
+
+export function startCompose(
+  swarm: Swarm,
+  stack: StackFacts,
+  words: readonly string[],
+): Promise<ContainerProcess> {
   const folder = folderOf(stack);
   const script = 'cd "$0" && . ./values.sh && exec docker compose --ansi never "$@"';
-  const running = await startTool(nodeOfProjects(swarm).engine, {
+  return startTool(nodeOfProjects(swarm).engine, {
     image: swarm.imageOf('compose'),
     argv: ['sh', '-c', script, folder, ...words],
     volumes: { [folder]: `${folder}:ro`, '/run/docker.sock': '/var/run/docker.sock' },
     input: '',
   });
-  const { exitCode, stdout, stderr } = await outputOf(running);
-  return exitCode === 0 ? undefined : `${stdout}${stderr}`;
 }

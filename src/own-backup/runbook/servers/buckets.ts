@@ -88,6 +88,7 @@ export async function openBuckets(
     async () => ({ done: await exec([...listens, ...OWN_PORTS.map(String), ...ports]) }),
     { limit: seconds(120) },
   );
+  const upload = (): Promise<string> => exec(['python3', '-'], readScript('buckets-fill.py'));
   return {
     routes: endpoints.map((one) => ({
       host: one.host,
@@ -95,9 +96,16 @@ export async function openBuckets(
       to: `${server.address}:${portOf(one)}`,
     })),
     trust: endpoints.some(({ hasTls }) => hasTls) ? { certificate } : {},
+    server,
+    directoryOf: ({ bucket, path }) => ({
+      server,
+      path: `/vault/new/${bucket}${path}`,
+      upload,
+      download: () => exec(['python3', '-', bucket, path], readScript('buckets-read.py')),
+    }),
     async put({ bucket, path }, files) {
       const arrived = await putOnServer(server, `/vault/new/${bucket}${path}`, files);
-      await exec(['python3', '-'], readScript('buckets-fill.py'));
+      await upload();
       return arrived;
     },
   };

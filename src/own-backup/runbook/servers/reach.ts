@@ -4,19 +4,7 @@ import { groupBy } from '../../../support/backports/backports.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import { copyFiles } from '../../deploy/host-files.ts';
 import type { OpenServer, Route } from './server.ts';
-
-/** What each container needs to reach the servers. */
-export interface Reach {
-  /** Address by name. */
-  readonly hosts: Readonly<Record<string, string>>;
-  /** Path on the node by path in the container. */
-  readonly files: Readonly<Record<string, string>>;
-  readonly env: Readonly<Record<string, string>>;
-  /** Of the lab's own authority, if a server has TLS. */
-  readonly certificate?: string;
-}
-
-export const NO_SERVERS: Reach = { hosts: {}, files: {}, env: {} };
+import { NO_SERVERS, type Reach } from '../../deploy/reach.ts';
 
 /** In a container. */
 const CERTIFICATE = '/etc/swarm-drill.crt';

@@ -13,8 +13,9 @@ import type { FoundInStores } from '../../restore/restore-stacks.ts';
 import type { RestoredData, RestoredEntry } from '../../restore/restored-data.ts';
 import { artifactOf, type StoredTarget, withRecord } from '../../locate/find-stored.ts';
 import { openBuckets } from './buckets.ts';
-import { NO_SERVERS, type Reach, reachServers } from './reach.ts';
-import type { Files } from './server.ts';
+import { NO_SERVERS, type Reach } from '../../deploy/reach.ts';
+import { reachServers } from './reach.ts';
+import type { Files, ServerDirectory } from './server.ts';
 import { openSshHost } from './ssh-host.ts';
 
 export interface Served extends RestoredData {
@@ -77,7 +78,8 @@ export async function serveBackups(session: Session, { stored, at }: FoundInStor
   return { entries, artifacts, differences, reach: await reachServers(session.swarm, servers) };
 }
 
-async function openServers({ swarm }: Session, addresses: readonly Address[]) {
+/** Starts a server for each ssh host, and one for all buckets. */
+export async function openServers({ swarm }: Session, addresses: readonly Address[]) {
   const behindSsh = [
     ...groupBy(
       addresses.filter((one) => one.kind === 'ssh'),
@@ -98,6 +100,11 @@ async function openServers({ swarm }: Session, addresses: readonly Address[]) {
     inBuckets[0] && (await step('start a server for the buckets', () => openBuckets(swarm, inBuckets)));
   return {
     servers: [...hosts.values(), ...(buckets ? [buckets] : [])],
+    /** Undefined for a path of the manager. */
+    directoryOf: (address: Address): ServerDirectory | undefined => {
+      if (address.kind === 'ssh') return hosts.get(address.host)?.directoryOf(address);
+      return address.kind === 'bucket' ? buckets?.directoryOf(address) : undefined;
+    },
     /** Undefined for a path of the manager. */
     put: (address: Address, files: Files): Promise<Arrived> | undefined => {
       if (address.kind === 'ssh') return hosts.get(address.host)?.put(address, files);

@@ -23,6 +23,18 @@ export interface OpenServer<A> {
   /** What a client needs to trust it: lines of `known_hosts`, or a certificate. */
   readonly trust: { readonly hostKeys?: string; readonly certificate?: string };
   readonly put: (address: A, files: Files) => Promise<Arrived>;
+  readonly directoryOf: (address: A) => ServerDirectory;
+  readonly server: Server;
+}
+
+/** The directory in a server's container through which the files at an address are written and read. */
+export interface ServerDirectory {
+  readonly server: Server;
+  readonly path: string;
+  /** For a bucket: moves the directory's files into it. */
+  readonly upload?: () => Promise<unknown>;
+  /** For a bucket: copies its objects to the directory. */
+  readonly download?: () => Promise<unknown>;
 }
 
 /** A folder, or a file with its entry in the store. */

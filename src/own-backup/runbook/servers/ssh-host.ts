@@ -31,6 +31,8 @@ export async function openSshHost(
     routes: addresses.map(({ host, port }) => ({ host, port, to: `${server.address}:22` })),
     // Whatever the configuration of ssh calls the host.
     trust: { hostKeys: `* ${key.trim()}\n` },
+    server,
+    directoryOf: ({ path }) => ({ server, path }),
     put: ({ path }, files) => putOnServer(server, path, files),
   };
 }

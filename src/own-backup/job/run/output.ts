@@ -1,0 +1,66 @@
+// The output of a backup job, and the finding if it fails.
+import { stripVTControlCharacters } from 'node:util';
+import type { ContainerProcess } from '../../../lab/engine/start-process.ts';
+import { type DrillError, finding } from '../../../support/errors.ts';
+import { withoutAnySecret } from '../../../support/redaction/names.ts';
+import { redactPasswords } from '../../../support/redaction/passwords.ts';
+
+/** In characters. An error shows less, so a secret that is truncated here is not shown. */
+const KEPT = 64_000;
+const LONGEST_REASON = 200;
+const COMPLAINT = /\b(?:error|fatal|failed|denied|refused|cannot|not found|no such)\b/i;
+const INITIALISED = /already (?:exists|initialized)|encryption mode .*differs/i;
+
+/** Keeps the end of what the current process of a step has printed, also for a timeout. */
+export class JobOutput {
+  readonly #title: string;
+  #node: string | undefined;
+  #printed = '';
+  #running: ContainerProcess | undefined;
+
+  /** @param title the subject of the finding: `the backup job in db` */
+  constructor(title: string) {
+    this.#title = title;
+  }
+
+  /** Reads the process to its end, and returns its exit code. */
+  async follow(node: string, running: ContainerProcess): Promise<number> {
+    this.set(node, '');
+    this.#running = running;
+    for await (const text of running.io.setEncoding('utf8') as AsyncIterable<string>)
+      this.#printed = (this.#printed + text).slice(-KEPT);
+    return running.exitCode();
+  }
+
+  set(node: string | undefined, printed: string): void {
+    this.#node = node;
+    this.#printed = printed;
+  }
+
+  /** @throws DrillError `backup-job-failed`, a finding */
+  requireSuccess(exitCode: number): void {
+    if (exitCode !== 0) throw this.failure(`exited with code ${exitCode}`);
+  }
+
+  /** @param what continues the title */
+  failure(what: string, hint?: string): DrillError {
+    const printed = stripVTControlCharacters(`${this.#printed.trimEnd()}\n${this.#running?.stderr() ?? ''}`);
+    const output = redactPasswords(withoutAnySecret(printed)).trim();
+    const lines = output.split(/[\r\n]+/);
+    const reason = (lines.findLast((line) => COMPLAINT.test(line)) ?? lines.at(-1) ?? '')
+      .trim()
+      .slice(0, LONGEST_REASON);
+    const isInit = lines.some((line) => INITIALISED.test(line) && /repository/i.test(line));
+    return finding(`${this.#title} ${what}${reason && `: ${reason}`}`, {
+      code: 'backup-job-failed',
+      node: this.#node,
+      output,
+      isOwnOutput: true,
+      hint:
+        hint ??
+        (isInit
+          ? 'The lab has initialised the repository. If the job has to do that, add `creates-repository: true` to `backup`.'
+          : undefined),
+    });
+  }
+}

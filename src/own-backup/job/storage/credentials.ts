@@ -1,0 +1,84 @@
+// The credentials of a backup job drill come from the files that it names, never from this machine's environment.
+import { basename, dirname, join } from 'node:path';
+import { resolvePath } from '../../../store/tool.ts';
+import { parseEnvFile } from '../../../support/env-file.ts';
+import { usage } from '../../../support/errors.ts';
+import { readText } from '../../../support/read-text.ts';
+import { knowSecrets } from '../../../support/redaction/names.ts';
+import { secretsIn } from '../../../support/redaction/passwords.ts';
+import type { StackFacts } from '../../compose/facts.ts';
+import type { BackupDrill } from '../../drill-file/definition.ts';
+import { isWithin } from '../../places/project.ts';
+import type { LocatedSource } from './locations.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+/** Compose fills in the same ones. */
+const harmlessVariables = (): NodeJS.ProcessEnv =>
+  Object.fromEntries(['HOME', 'PATH', 'PWD'].map((name) => [name, process.env[name]]));
+
+/** @param names the variables that count. Default: all @throws DrillError `usage` if one would get its value from this machine */
+async function readOwnValues(file: string, names?: readonly string[]): Promise<Variables> {
+  const text = await readText(file);
+  const [own, filled] = [parseEnvFile(text, file, harmlessVariables()), parseEnvFile(text, file)];
+  const inherited = (names ?? Object.keys(own)).find((name) => own[name] !== filled[name]);
+  if (inherited !== undefined)
+    throw usage(
+      `${file}: ${inherited} takes its value from this machine's environment, which a backup job must not get`,
+      "Write a test value into the file: the lab's servers accept any key.",
+    );
+  knowSecrets(secretsIn(own));
+  return own;
+}
+
+/** @throws DrillError `usage` if an env file would pass a variable of this machine to the stacks */
+export async function requireOwnValues(
+  { env }: BackupDrill,
+  stacks: readonly StackFacts[],
+  base: string,
+): Promise<void> {
+  for (const file of [env].flat()) if (typeof file === 'string') await readOwnValues(resolvePath(base, file));
+  for (const { project, envFiles } of stacks) {
+    // Compose reads `.env` without this machine's variables. Only the values of secrets and configs are read by the drill.
+    const [file, names] = [join(project?.folder ?? base, '.env'), Object.keys(project?.values ?? {})];
+    if (names.length > 0 && envFiles.includes(file)) await readOwnValues(file, names);
+  }
+}
+
+/** Returns the password of a repository in the variable that its tool reads; nothing for other sources. @throws DrillError `usage` */
+export async function readPassword(
+  { source, field, where }: LocatedSource,
+  stacks: readonly StackFacts[],
+  base: string,
+): Promise<Variables> {
+  const file = 'env' in source && source.env !== undefined ? resolvePath(base, source.env) : undefined;
+  const values = file === undefined ? {} : await readOwnValues(file);
+  const missing = (variable: string): Error =>
+    usage(
+      `${where}.env: expected a file with ${variable}`,
+      "Write the job's test password there. A backup job drill runs no password command, and reads no password file outside the project.",
+    );
+  if (field === 'borg') {
+    const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;
+    if (BORG_PASSPHRASE === undefined && BORG_PASSCOMMAND) throw missing('BORG_PASSPHRASE');
+    return BORG_PASSPHRASE ? { BORG_PASSPHRASE } : {};
+  }
+  if (field !== 'restic') return {};
+  const named = values['RESTIC_PASSWORD_FILE'];
+  const passwordFile = file && named && findPasswordFile(named, dirname(file), stacks);
+  const password = passwordFile ? (await readText(passwordFile)).trim() : values['RESTIC_PASSWORD'];
+  if (!password) throw missing('RESTIC_PASSWORD');
+  knowSecrets([password]);
+  return { RESTIC_PASSWORD: password };
+}
+
+/** The job may share the env file. Its absolute paths are then those of production, where this machine may have the real password. */
+function findPasswordFile(
+  named: string,
+  directory: string,
+  stacks: readonly StackFacts[],
+): string | undefined {
+  if (dirname(named) === '/run/secrets')
+    return stacks.flatMap(({ secrets }) => secrets).find(({ name }) => name === basename(named))?.file;
+  return /^[/~]/.test(named) && !isWithin(named, directory) ? undefined : resolvePath(directory, named);
+}

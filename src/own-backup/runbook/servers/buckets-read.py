@@ -1,0 +1,26 @@
+"""Copies the objects below a path of a bucket to /vault/new/<bucket>, each with its upload time: `buckets-read.py <bucket> <path>`."""
+
+import os
+import sys
+
+from swift.common.internal_client import InternalClient
+
+NEW, CONFIG, ACCOUNT = "/vault/new", "/etc/swift/read.conf", "drill"
+bucket, prefix = sys.argv[1], f"{sys.argv[2].rstrip('/')}/".lstrip("/")
+
+with open(CONFIG, "w") as config:
+    # slo joins the parts of a multipart upload.
+    config.write("[pipeline:main]\npipeline = slo proxy-server\n[filter:slo]\nuse = egg:swift#slo\n")
+    config.write("[app:proxy-server]\nuse = egg:swift#proxy\n")
+inside = InternalClient(CONFIG, "the drill", request_tries=3)
+
+for name in (one["name"] for one in inside.iter_objects(ACCOUNT, bucket, prefix=prefix)):
+    # Directory markers and keys with `..` can't be files.
+    if name.endswith("/") or ".." in name.split("/"):
+        continue
+    path = f"{NEW}/{bucket}/{name}"
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    _, headers, body = inside.get_object(ACCOUNT, bucket, name)
+    with open(path, "wb") as file:
+        file.writelines(body)
+    os.utime(path, (float(headers["X-Timestamp"]),) * 2)
