@@ -60,6 +60,11 @@ export interface EmbeddedDatabase {
   isFile(dump: Dump): boolean;
   /** Whether its own tool has written these statements. */
   isDump(dump: Dump): boolean;
+  /**
+   * Returns the source of a Python module with `MAGIC` (the first bytes of a file), `SUFFIXES` (its auxiliary files) and `digests(path)`,
+   * which yields each `Digest`, and raises `ValueError` if the file is unreadable.
+   */
+  digestModule(): string;
   /** @param path relative to the volume */
   openRows(volume: Volume, path: string): RowSource;
 }

@@ -24,6 +24,7 @@ export function guarded(sql: SqlServer): SqlServer {
     count: own('count the rows', sql.count),
     checkIntegrity: own('check the database files', sql.checkIntegrity),
     openRows: own('read the rows', sql.openRows),
+    openDigests: own('read the rows', sql.openDigests),
     listAccounts: own('list the accounts', sql.listAccounts),
     ...(sql.makeRoom && { makeRoom: own('empty the new database', sql.makeRoom) }),
     query: signedIn(sql.query),

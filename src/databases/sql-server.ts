@@ -6,6 +6,7 @@ import type { Counted } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
 import type { Objects } from '../swarm/inventory.ts';
 import type { DatabaseContents } from './common/contents.ts';
+import type { DigestSource } from './common/digests.ts';
 import type { Integrity } from './common/integrity.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Variables } from './described.ts';
@@ -43,6 +44,7 @@ export interface SqlServer {
   readonly checkIntegrity: (service: ServiceRef, deadline: number) => Promise<Integrity>;
   /** Returns all its databases. */
   readonly openRows: (service: ServiceRef) => Promise<RowSource[]>;
+  readonly openDigests: (service: ServiceRef) => Promise<DigestSource>;
   /** Returns each account by its name, as an application in another container finds it. */
   readonly listAccounts: (service: ServiceRef) => Promise<ReadonlyMap<string, AccountState>>;
   /** Removes what the image has put into the database, if a dump can't be loaded beside it. */

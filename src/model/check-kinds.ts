@@ -19,6 +19,8 @@ export const CHECK_RULES = {
 /** The kinds that reports and released ledgers refer to. A new row of the table needs no entry here. */
 export type CheckKind =
   | keyof typeof CHECK_RULES
+  | 'baseline-rows'
+  | 'baseline-files'
   | 'backup-recent'
   | 'files-arrived'
   | 'dump-loaded'

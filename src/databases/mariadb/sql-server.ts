@@ -14,6 +14,7 @@ import type {
 } from '../sql-server.ts';
 import { checkMariadb } from './check-integrity.ts';
 import { countMariadb } from './counted.ts';
+import { openMariadbDigests } from './digests.ts';
 import { loadMariadbDump } from './load-dump.ts';
 import { readMariadb, readMariadbPasswords, withoutPasswords } from './objects.ts';
 import { queryMariadb } from './query-value.ts';
@@ -65,6 +66,7 @@ export const MARIADB_SERVER: SqlServer = {
   count: countMariadb,
   checkIntegrity: checkMariadb,
   openRows: async (service) => [await openMariadbRows(service)],
+  openDigests: openMariadbDigests,
   listAccounts,
   load: ({ database, ...service }, dump) =>
     loadMariadbDump(service, dump, database === undefined ? {} : { database }),

@@ -6,6 +6,7 @@ import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { readPostgres, withoutPasswords } from './compare/read-contents.ts';
 import { countPostgres } from './counted.ts';
+import { openPostgresDigests } from './digests.ts';
 import { checkPostgres } from './integrity/check-integrity.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
@@ -60,6 +61,7 @@ export const POSTGRES_SERVER: SqlServer = {
   count: async (server) => countPostgres(await signIn(server)),
   checkIntegrity: async (service, deadline) => checkPostgres(await withImageAccount(service), deadline),
   openRows: async (service) => openPostgresRows(await withImageAccount(service)),
+  openDigests: async (service) => openPostgresDigests(await withImageAccount(service)),
   listAccounts: listRoles,
   makeRoom: clearDatabase,
   load,

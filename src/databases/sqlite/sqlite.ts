@@ -1,4 +1,6 @@
 // SQLite: what tells its files, and how an entry of `restore` brings one back.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ServiceVolume } from '../../containers/volume.ts';
 import type { EmbeddedDatabase } from '../database.ts';
 import { type DumpFromStore, type Loaded, textField } from '../dumps.ts';
@@ -13,6 +15,7 @@ export const SQLITE = {
   isFile: ({ kind }) => kind === 'sqlite',
   isDump: ({ head }) => head.toString('latin1').startsWith('PRAGMA foreign_keys=OFF;'),
   openRows: openSqliteRows,
+  digestModule: () => readFileSync(join(import.meta.dirname, 'sqlite-digests.py'), 'utf8'),
   dumps: {
     fields: {
       sqlite: textField.describe('pattern of the file'),
