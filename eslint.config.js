@@ -159,7 +159,7 @@ const GUARDED_LIBRARIES = {
   'markdown-it': ['src/own-backup/**'],
   mustache: ['src/report/html.ts'],
   '@xmldom/xmldom': ['test/**'],
-  pg: ['fixtures/ledger/**'],
+  pg: ['fixtures/ledger/**', 'src/databases/**'],
   'tar-stream': [
     'src/own-backup/**',
     'src/store/**',

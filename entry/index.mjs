@@ -2,8 +2,10 @@
 import { loadLibrary } from './load.mjs';
 
 export const {
+  attach,
   backupDrill,
   baselines,
+  check,
   checks,
   composeProject,
   disasters,

@@ -2,6 +2,8 @@
 // What is needed to write a workload is in the second entry, `swarm-drill/workload`.
 
 export { drill } from './drill/drill.ts';
+export { check } from './drill/define-check.ts';
+export { attach } from './drill/attach.ts';
 /** What is recorded before the backup, for checks to compare with. */
 export * as baselines from './check/baselines.ts';
 /** What is compared after the restore. */
@@ -29,6 +31,7 @@ export {
   type StackWorkload,
 } from './own-backup/typescript/workload.ts';
 export type { DeployedStacks } from './own-backup/typescript/deployed-stacks.ts';
+export type { RunningApp } from './own-backup/typescript/running-app.ts';
 export type { StackData } from './own-backup/typescript/stack-data.ts';
 export type { StoredPart } from './own-backup/typescript/stored-part.ts';
 export { minutes, seconds, type Seconds } from './support/clock.ts';

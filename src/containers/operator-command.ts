@@ -29,7 +29,20 @@ export const inServiceCommand = ({ node, service, project }: ServiceTask, line: 
   operatorCommand(node, `${execIn(service, project)} ${line}`);
 
 /** Returns what runs a program in the service. @param service its full name @param project if `docker compose` has started it */
-export const execIn = (service: string, project: string | undefined): string =>
+export const execIn = (
+  service: string,
+  project: string | undefined,
+  flags: readonly string[] = [],
+): string =>
   project === undefined
-    ? `docker exec -i "$(docker ps -q -f ${commandLine([`label=com.docker.swarm.service.name=${service}`])})"`
-    : commandLine(['docker', 'compose', '-p', project, 'exec', '-T', service.slice(project.length + 1)]);
+    ? `${commandLine(['docker', 'exec', '-i', ...flags])} "$(docker ps -q -f ${commandLine([`label=com.docker.swarm.service.name=${service}`])})"`
+    : commandLine([
+        'docker',
+        'compose',
+        '-p',
+        project,
+        'exec',
+        '-T',
+        ...flags,
+        service.slice(project.length + 1),
+      ]);

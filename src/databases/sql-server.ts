@@ -1,5 +1,6 @@
 // All that a drill does with a running server that answers SQL, whichever database it is.
-import type { Readable } from 'node:stream';
+import type { Duplex, Readable } from 'node:stream';
+import type { Client } from 'pg';
 import type { ServiceRef } from '../containers/task.ts';
 import type { ContainerProcess } from '../lab/engine/start-process.ts';
 import type { Counted } from '../model/contents.ts';
@@ -67,6 +68,21 @@ export interface SqlServer {
   readonly ownTable: { readonly name: string; readonly create: string };
   /** Starts a client that reads statements from its input, and ends when one fails. */
   readonly startClient: (account: SqlAccount) => Promise<SqlClient>;
+  /** Set if the `pg` library can talk to the server. @param dial connects to a port of its container */
+  readonly connectPg?: (
+    account: SqlAccount,
+    dial: (port: number) => Promise<Duplex>,
+    options: PgOptions,
+  ) => Promise<PgClient>;
+}
+
+export type PgClient = Client;
+
+/** The defaults are the superuser and the database that the image created. */
+export interface PgOptions {
+  readonly database?: string;
+  readonly user?: string;
+  readonly password?: string;
 }
 
 export interface ServerRef extends ServiceRef {

@@ -11,7 +11,7 @@ import { sha256 } from '../support/sha256.ts';
  */
 export function hashDefinition(check: Check): string {
   const { name, kind, required, doesNotProve, covers, aspect, mustDiffer } = check;
-  const text = check.observe.toString();
+  const text = check.observe.toString() + (check.source ?? '');
   const rule = ruleOf(check);
   if (rule) return sha256(JSON.stringify([kind, codeOf(text), hashRule(rule)]));
   const turned = mustDiffer ? ['must differ'] : [];

@@ -6,6 +6,7 @@ import { callingFiles } from '../support/backports/backports.ts';
 import type { Backups } from './backups.ts';
 import type { Conditions, Drill, Plan, Rehearsal, Restored, Seeded } from './plan.ts';
 import { TAGS } from './tags.ts';
+import { onlyWorkloadOf } from './workload-defaults.ts';
 
 const MOST_MANAGERS = 7;
 const MOST_WORKERS = 10;
@@ -15,16 +16,19 @@ const REQUIRED_PHASES = ['seed', 'backup', 'drift', 'disaster', 'restore', 'veri
 
 /**
  * Declares the drill of the calling file; `drills/<name>.drill.ts` gives it its name, and a plan's variant a second part.
+ * If the file reads exactly one stack or Compose project, `topology` and `images` default to what that needs.
  * @throws DrillError `usage` if a phase is missing, or the variant, the tags, the topology or an objective is invalid
  */
 export function drill<W extends Seeded, B, K extends Backups, S, R extends Restored>(
   title: string,
-  plan: Plan<W, B, K, S, R>,
+  plan: Omit<Plan<W, B, K, S, R>, 'topology'> & Partial<Pick<Plan, 'topology'>>,
 ): Rehearsal {
   const file = callingFile();
   requirePhases(nameOf(file, plan.variant), plan);
+  const workload = onlyWorkloadOf(file);
+  const { topology = workload?.topology, images = workload?.images } = plan;
   // The five types are the author's; the runner passes each function what the one before it returned.
-  return declare(title, file, plan as unknown as Plan);
+  return declare(title, file, (workload ? { ...plan, topology, images } : plan) as unknown as Plan);
 }
 
 /** Names the drill after its file, and registers it. @throws DrillError `usage` */
@@ -62,8 +66,12 @@ function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASE
 function validate(name: string, plan: Conditions): void {
   const { topology, objectives, variant, tags, runsAlone } = plan;
   const hint = `Correct the plan of the drill "${name}".`;
-  for (const field of ['topology', 'objectives'] as const)
-    if (typeof plan[field] !== 'object') throw usage(`drill ${name}: \`${field}\` is missing`, hint);
+  if (typeof topology !== 'object')
+    throw usage(
+      `drill ${name}: \`topology\` is missing`,
+      'Set `topology` and `images`. They have defaults only if the drill file itself calls `stack` or `composeProject` exactly once.',
+    );
+  if (typeof objectives !== 'object') throw usage(`drill ${name}: \`objectives\` is missing`, hint);
   const { managers, workers } = topology;
   if (variant !== undefined && !/^[a-z0-9-]+$/.test(variant))
     throw usage(`expected a variant of lower-case letters, digits and "-", got "${variant}"`, hint);

@@ -110,6 +110,16 @@ export const TimingFact = z.object({
   unpackSeconds: duration.describe('to unpack it'),
 });
 
+/** A file that the drill's own code added to the report. */
+export const AttachmentFact = z.object({
+  name: z.string(),
+  file: z
+    .string()
+    .regex(/^attachments\/[\w-]+\.\w+$/)
+    .describe('relative to the report'),
+  bytes: count,
+});
+
 /** The drill stopped early. `blame` decides between `not-recovered` and `inconclusive`. */
 export const FailureFact = z.object({
   phase: z.enum(PHASES),
@@ -216,6 +226,7 @@ export type JournalEvent = { readonly t: number } & (
   /** Why something waited, as the logs of a node show it. */
   | { readonly event: 'cause'; readonly cause: KnownCause }
   | { readonly event: 'log'; readonly node: string; readonly file: string; readonly bytes: number }
+  | ({ readonly event: 'attachment' } & Fact<typeof AttachmentFact>)
   | ({ readonly event: 'failed' } & Fact<typeof FailureFact>)
   | { readonly event: 'cleanup'; readonly cleanup: CleanupFact }
   /** Seconds that this program's event loop was active during the whole drill. */

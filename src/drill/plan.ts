@@ -140,7 +140,7 @@ export interface Conditions {
   readonly engineVersion?: EngineVersion;
   /** Engine versions of nodes that the drill starts through `site.withEngineVersion`. Default none. */
   readonly otherEngineVersions?: readonly EngineVersion[];
-  /** Images that the drill needs, in addition to those that nodes and helpers run: only these are pulled or built. Default none. */
+  /** Images that the drill needs, in addition to those that nodes and helpers run: only these are pulled or built. Default: those of the file's only stack. */
   readonly images?: readonly (ImageRecipe | NamedImage)[] | undefined;
 }
 

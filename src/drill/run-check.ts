@@ -4,7 +4,10 @@ import { monotonic } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
 import { currentSignal, step } from '../support/trace.ts';
 import { hashDefinition, ruleOf } from './check-definition.ts';
+import { hasStoredData } from './current-run.ts';
+import { failedWith } from './define-check.ts';
 import { readObservation } from './read-observation.ts';
+import { describeAssertion, isAssertionFailure } from './verdict/assertion.ts';
 import { blameFor } from './verdict/blame.ts';
 import { reasonWithPlace } from './verdict/own-code.ts';
 import { describeUnasked, isUnasked, askOwn } from '../support/own-question.ts';
@@ -20,7 +23,9 @@ export const observeOwn: typeof observe = (check, isLast) =>
 /** @param isLast whether nothing comes after it that needs the swarm */
 export async function runCheck(check: Check, isLast = false, ask = observe): Promise<CheckResult> {
   const began = monotonic();
-  const observation = await step(`check: ${check.name}`, () => ask(check, isLast)).then(
+  const observation = await step(`check: ${check.name}`, () =>
+    ask(check, isLast).catch((error: unknown) => failOnAssertion(check, error)),
+  ).then(
     (returned) => withAdvice(check, readObservation(returned)),
     (error: unknown) => observationOf(error, check),
   );
@@ -48,6 +53,12 @@ export const withAdvice = ({ adviceIfUnproven }: Check, seen: Observation): Obse
   adviceIfUnproven !== undefined && 'unproven' in seen && !seen.isOpen
     ? { ...seen, unproven: `${seen.unproven.replace(/\.$/, '')}. ${adviceIfUnproven}` }
     : seen;
+
+/** @throws any other error. In a built-in check, a failed assertion is a bug in a library. */
+function failOnAssertion(check: Check, error: unknown): Observation {
+  if (ruleOf(check) || !isAssertionFailure(error)) throw error;
+  return failedWith(check.name, describeAssertion(error, { showsValues: !hasStoredData() }));
+}
 
 /** What can't be read because the restore is at fault, such as a damaged table, did not come back. */
 function observationOf(error: unknown, { mustDiffer = false }: Check): Observation {

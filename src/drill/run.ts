@@ -9,6 +9,7 @@ import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { explainFailure } from './verdict/blame.ts';
+import { withCurrentRun } from './current-run.ts';
 import { Journal } from './journal.ts';
 import { Parts } from './parts.ts';
 import {
@@ -79,8 +80,10 @@ export const beginRun = (
  * @param begin writes the beginning of the journal
  */
 export const runToEnd = (run: RunContext, parts: Parts, begin: () => Promise<void>): Promise<void> =>
-  Promise.race([begin().then(() => runParts(run, parts)), leaveWhenStopped(run.options.signal)]).catch(
-    (error: unknown) => recordFailures(run, error),
+  withCurrentRun(run, () =>
+    Promise.race([begin().then(() => runParts(run, parts)), leaveWhenStopped(run.options.signal)]).catch(
+      (error: unknown) => recordFailures(run, error),
+    ),
   );
 
 /** What this program does ends with the signal. So long, it may take: a node that is being created has to be known to be removed. */

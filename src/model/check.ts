@@ -67,6 +67,8 @@ export interface Check {
   readonly kind?: string | undefined;
   /** @internal Files and folders of `src/` with the rule of its kind. */
   readonly ruleFiles?: readonly string[];
+  /** @internal The text of the user's function that `observe` calls. */
+  readonly source?: string;
   /** @internal A sentence to add to the reason why it is unproven. */
   readonly adviceIfUnproven?: string;
   /** @internal What it looks at, if a drill may have several of its kind: `db`. */

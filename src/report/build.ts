@@ -39,6 +39,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
+  const attachments = selectFacts(events, 'attachment');
   const newestFiles = selectFacts(events, 'newest-file');
   const restoreForecast = selectFacts(events, 'restore-forecast').at(-1);
   const nodesAt = (when: 'before' | 'after') =>
@@ -107,6 +108,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     topologies: { before: nodesAt('before'), after: nodesAt('after') },
     environment: selectEvents(events, 'environment').at(-1)?.environment ?? null,
     logs: selectFacts(events, 'log'),
+    ...(attachments.length > 0 && { attachments }),
     failure: failures[0] ?? null,
     harness: { seconds: harness, share: total > 0 ? roundToThousandths(harness / total) : 0 },
     cleanup,

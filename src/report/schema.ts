@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { CoverageRow } from '../drill/coverage.ts';
 import {
+  AttachmentFact,
   CleanupFact,
   Environment,
   FailureFact,
@@ -195,6 +196,7 @@ export const Report = z.object({
   topologies: z.object({ before: z.array(TopologyNode), after: z.array(TopologyNode) }),
   environment: Environment.nullable(),
   logs: z.array(z.object({ node: z.string(), file: z.string(), bytes: count })),
+  attachments: z.array(AttachmentFact).optional().describe('files added with `attach`; not redacted'),
   failure: FailureFact.nullable(),
   harness: z.object({
     seconds: duration.describe('time in which swarm-drill itself was busy, and its own steps'),

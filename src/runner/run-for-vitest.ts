@@ -35,6 +35,7 @@ export async function runForVitest(files: readonly string[], reports: string): P
       file,
       reports: await Promise.all(ofFile.map(({ name }) => writeDrillReport(join(run.directory, name)))),
     };
+    for (const { name } of ofFile) view.print(`report: ${join(run.directory, name, 'report.html')}`);
     console.log(JSON.stringify(told));
   };
   const told: Promise<void>[] = [];

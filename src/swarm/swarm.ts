@@ -42,6 +42,8 @@ export const TASK_ANSWER_LIMIT = seconds(20);
 export class Swarm {
   /** @internal */
   readonly lab: LabFacts;
+  /** @internal Whether it began empty, and not from a backup of swarm state. */
+  isNew = false;
   readonly #site: Site | undefined;
   readonly #nodes: Node[];
 
@@ -67,6 +69,7 @@ export class Swarm {
     )) as [Node, ...Node[]];
     await step('initialise the swarm', () => initialiseSwarm(first, addressPool));
     const swarm = new Swarm(site, [first]);
+    swarm.isNew = true;
     if (others.length > 0) await step('join the nodes', () => swarm.joinNodes(others));
     else await swarm.ready();
     return swarm;

@@ -236,7 +236,12 @@ export class Vault {
 
   /** Whether a backup was to be kept here, also if that failed, or if it was lost since: the disk does not tell. */
   get isUsed(): boolean {
-    return this.#count > 0 || [...this.#accounts.keys()].some((key) => !key.startsWith('stream '));
+    return this.hasArtifacts || [...this.#accounts.keys()].some((key) => !key.startsWith('stream '));
+  }
+
+  /** @internal Whether `keep` was called. A drill's own job only uses an account. */
+  get hasArtifacts(): boolean {
+    return this.#count > 0;
   }
 
   /** Returns what the vault consists of: its hosts. */

@@ -52,7 +52,7 @@ function testOf(file: string, report: Report, check: CheckResult): Test {
   if (result === 'unproven' && !required)
     return { name, line, body: `context.skip(${JSON.stringify(unproven)});` };
   // The first difference is mostly part of the detail.
-  const others = differences.filter((difference) => !detail.includes(difference));
+  const others = differences.filter((difference) => !`${name}: ${detail}`.includes(difference));
   const message = result === 'fail' ? [detail, ...others] : [unproven];
   return { name, line, body: failure(message, placeIn(file, report, line)) };
 }

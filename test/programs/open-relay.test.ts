@@ -6,8 +6,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
-import { listen, LOCAL } from '../../src/cli/open/listen.ts';
-import { Relay, RELAY } from '../../src/cli/open/relay.ts';
+import { listen, LOCAL } from '../../src/lab/forward/listen.ts';
+import { Relay, RELAY } from '../../src/lab/forward/relay.ts';
 
 /** Starts a server, and opens its port, which is taken here. */
 async function open(serve: (socket: Socket) => void) {

@@ -3,7 +3,7 @@ import { generateIdentity } from 'age-encryption';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../lab/engine/process.ts';
-import type { Check, Observation } from '../../model/check.ts';
+import { type Check, notChecked, type Observation } from '../../model/check.ts';
 import { DrillError } from '../../support/errors.ts';
 import type { Vault } from '../../vault/vault.ts';
 
@@ -23,6 +23,8 @@ export const vaultContentsEncrypted = (vault: Vault, canaries: readonly string[]
 });
 
 async function isEncryptedAtRest(vault: Vault, canaries: readonly string[]): Promise<Observation> {
+  if (!vault.hasArtifacts)
+    return notChecked("only the drill's own job used the vault, and it does not declare whether it encrypts");
   const listed = await vault.host.exec(['find', '/vault', '-type', 'f', '-printf', '%s %P\\0']);
   const files = [...listed.matchAll(/(\d+) ([^\0]+)\0/g)].map(([, size, file = '']) => ({
     size: Number(size),

@@ -1,14 +1,14 @@
 // Opens the application of a kept drill for a browser on this machine, until Ctrl-C.
 import type { Duplex } from 'node:stream';
-import { speaksOtherProtocol } from '../../own-backup/expect/proposal.ts';
+import { listen, LOCAL } from '../../lab/forward/listen.ts';
+import { type LabPort, Relays } from '../../lab/forward/relays.ts';
+import { speaksOtherProtocol, webSchemeOf } from '../../own-backup/expect/proposal.ts';
 import { AsyncDisposableStack, withResolvers } from '../../support/backports/backports.ts';
 import { labFailure, reasonOf } from '../../support/errors.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { findKept, type KeptRequest } from './find-kept.ts';
-import { listen, LOCAL } from './listen.ts';
-import { findPorts, type LabPort } from './ports.ts';
-import { Relays } from './relays.ts';
+import { findContainer, findPorts } from './ports.ts';
 
 /** How often the engine is asked whether the lab is still there. */
 const LOOK_MS = 2000;
@@ -25,7 +25,7 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
   });
   const look = (): void => void drill.isThere().then((isThere) => isThere || end.resolve('gone'));
   setInterval(look, LOOK_MS).unref();
-  await using relays = new Relays(drill);
+  await using relays = new Relays(drill.toolsImage, (service) => findContainer(drill.nodes, service));
   // The first page does not wait for them. One that does not start says why when somebody connects.
   await Promise.allSettled(ports.map((port) => relays.reach(port)));
 
@@ -56,13 +56,8 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
 
 const nameOf = ({ service, target }: LabPort): string => `${service}:${target}`;
 
-/** The ports of the container at which servers usually speak TLS. */
-const WITH_TLS: readonly number[] = [443, 8443, 9443];
-
 const urlOf = ({ target }: LabPort, local: number): string =>
-  speaksOtherProtocol(target)
-    ? `tcp://${LOCAL}:${local}`
-    : `${WITH_TLS.includes(target) ? 'https' : 'http'}://${LOCAL}:${local}/`;
+  speaksOtherProtocol(target) ? `tcp://${LOCAL}:${local}` : `${webSchemeOf(target)}://${LOCAL}:${local}/`;
 
 /** A browser only says that the connection was closed, and tries many times: the reason is printed once. */
 function dialer(relays: Relays, port: LabPort): () => Promise<Duplex> {

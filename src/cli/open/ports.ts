@@ -1,32 +1,31 @@
 // Which ports of a kept drill are opened: those that are published, those that a proxy's label names, and those that somebody asks for.
 import type { ContainerSummary, Labels, ServiceInspection } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
+import type { LabPort, ServiceContainer } from '../../lab/forward/relays.ts';
 import { serviceOf } from '../../swarm/service/containers.ts';
 import { portsOfProxy } from '../../own-backup/expect/proposal.ts';
 import { usage } from '../../support/errors.ts';
 
-export interface LabPort {
-  /** Full name. */
-  readonly service: string;
-  /** Of the container. */
-  readonly target: number;
-  /** Where a node has it. Without this, it is reached beside the container. */
-  readonly published?: { readonly node: Engine; readonly host: string; readonly port: number };
-}
-
-export interface Running {
+interface Running {
   readonly node: Engine;
   readonly container: ContainerSummary;
 }
 
 /** Returns the containers that belong to a service or project. */
-export async function listRunning(nodes: readonly Engine[]): Promise<Running[]> {
+async function listRunning(nodes: readonly Engine[]): Promise<Running[]> {
   const lists = nodes.map(async (node) =>
     (await node.containers.list()).map((container) => ({ node, container })),
   );
   return (await Promise.all(lists))
     .flat()
     .filter(({ container }) => container.State === 'running' && serviceOf(container) !== '');
+}
+
+/** @throws if the service does not run */
+export async function findContainer(nodes: readonly Engine[], service: string): Promise<ServiceContainer> {
+  const found = (await listRunning(nodes)).find(({ container }) => serviceOf(container) === service);
+  if (!found) throw new Error('the service does not run');
+  return { node: found.node, id: found.container.Id };
 }
 
 /** @param asked each `service:port` @throws DrillError `usage` for a service that does not run, and if there is no port at all */

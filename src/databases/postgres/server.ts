@@ -140,7 +140,7 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
 }
 
 /** Returns what the image's set-up took as the superuser's password. It stays in memory. */
-const readPassword = async ({ task, service }: PostgresServer): Promise<string> =>
+export const readPassword = async ({ task, service }: PostgresServer): Promise<string> =>
   service.passwordFile === undefined
     ? (await readImageSettings(task))(
         ...(service.user === 'postgres' ? VARIABLES.superuserPassword : []),

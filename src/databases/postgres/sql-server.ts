@@ -11,6 +11,7 @@ import { checkPostgres } from './integrity/check-integrity.ts';
 import { loadPostgresDump } from './load-dump.ts';
 import { clearDatabase } from './load/clear-database.ts';
 import { readPostgresPasswords } from './passwords.ts';
+import { connectPg } from './pg-client.ts';
 import { queryPostgres } from './query.ts';
 import { listRoles } from './roles.ts';
 import { openPostgresRows } from './row-source.ts';
@@ -75,6 +76,7 @@ export const POSTGRES_SERVER: SqlServer = {
     create: `CREATE SCHEMA IF NOT EXISTS ${OWN_SCHEMA}; CREATE TABLE IF NOT EXISTS ${OWN_SCHEMA}.writes (id text PRIMARY KEY);`,
   },
   startClient,
+  connectPg,
 };
 
 const signIn = ({ database, ...service }: ServerRef): Promise<PostgresService> =>

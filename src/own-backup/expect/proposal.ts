@@ -58,6 +58,11 @@ const OTHER_PROTOCOLS: readonly number[] = [
 /** @param port of a container */
 export const speaksOtherProtocol = (port: number): boolean => OTHER_PROTOCOLS.includes(port);
 
+/** Container ports on which servers usually speak TLS. */
+const WITH_TLS: readonly number[] = [443, 8443, 9443];
+
+export const webSchemeOf = (port: number): string => (WITH_TLS.includes(port) ? 'https' : 'http');
+
 const addressOfPages = (service: ServiceFacts): string | undefined =>
   service.database === undefined ? addressOf(service, { except: OTHER_PROTOCOLS }) : undefined;
 

@@ -1,17 +1,9 @@
-// A user's stacks while they run in a TypeScript drill: commands, backup sources, the baseline and its checks.
-import type { Volume } from '../../containers/volume.ts';
-import { runsSql } from '../../databases/recognise.ts';
+// A user's stacks while they run in a TypeScript drill: the drill's records, the baseline and its checks.
 import type { Application, Restored } from '../../drill/plan.ts';
-import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import type { Check } from '../../model/check.ts';
-import { seconds } from '../../support/clock.ts';
 import type { Inventory } from '../../swarm/inventory.ts';
-import type { Swarm } from '../../swarm/swarm.ts';
-import type { ServiceFacts } from '../compose/facts.ts';
-import { awaitServers } from '../deploy/running.ts';
-import { type Session, volumeOf } from '../deploy/session.ts';
-import { findService } from '../places/lookup.ts';
-import { type RecordStorage, recordsOf, runIn } from './records.ts';
+import type { Session } from '../deploy/session.ts';
+import { type RecordStorage, recordsOf } from './records.ts';
 import {
   type ChecksOptions,
   type LeaveOut,
@@ -19,14 +11,10 @@ import {
   stackChecks,
   type StackContents,
 } from './compare/stack-contents.ts';
-import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
-
-/** How long the services may take to start. */
-export const START_LIMIT = seconds(300);
+import { RunningApp } from './running-app.ts';
 
 /** The stacks on a swarm: what `seed` and `restore` of a plan return. It writes and reads the records with which a drill measures what was lost. */
-export class DeployedStacks implements Application, Restored {
-  readonly swarm: Swarm;
+export class DeployedStacks extends RunningApp implements Application, Restored {
   readonly app = this;
   readonly #session: Session;
   readonly #records: Application;
@@ -34,8 +22,8 @@ export class DeployedStacks implements Application, Restored {
 
   /** @internal @param usual of its checks, unless they are asked for with others */
   constructor(session: Session, storage: RecordStorage, usual: ChecksOptions = {}) {
+    super(session);
     this.#usual = usual;
-    this.swarm = session.swarm;
     this.#session = session;
     this.#records = recordsOf(session, storage);
   }
@@ -46,32 +34,6 @@ export class DeployedStacks implements Application, Restored {
 
   present(ids: readonly string[]): Promise<readonly string[]> {
     return this.#records.present(ids);
-  }
-
-  /**
-   * Runs a command in a task of the service, e.g. to fill the stack before the backup. @returns what it printed
-   * @param command a text is run by the service's shell
-   * @throws DrillError `command-failed`, `no-task`
-   */
-  run(service: string, command: string | readonly string[], options?: ExecOptions): Promise<string> {
-    return runIn(this.#session, { in: service, command }, options);
-  }
-
-  /** Returns the service of that name. @throws DrillError `usage` */
-  service(name: string): ServiceFacts {
-    return findService(name, this.#session.stacks, 'service');
-  }
-
-  /** Waits for the database server of that name, and returns it for a method that dumps it. @throws DrillError `usage`, `wait-timeout` */
-  async database(name: string): Promise<DatabaseTarget> {
-    const service = this.service(name);
-    if (runsSql(service)) await awaitServers(this.swarm, [service], START_LIMIT);
-    return databaseTarget(this.swarm, service);
-  }
-
-  /** Returns the volume or bind mount of that name. @throws DrillError `usage` */
-  volume(name: string): Volume {
-    return volumeOf(this.#session, name);
   }
 
   /**

@@ -24,8 +24,8 @@ export interface RecordCommands {
   readonly read: ServiceCommand;
 }
 
-/** Runs it in a task of its service. @throws DrillError `command-failed`, `no-task` */
-export function runIn(
+/** Unlike `app.run`, it records no step: a drill writes many records. @throws DrillError `command-failed`, `no-task` */
+function runIn(
   { swarm, stacks }: Session,
   { in: name, command }: ServiceCommand,
   options?: ExecOptions,
@@ -43,10 +43,9 @@ export type RecordStorage = OwnStorage | { readonly kind: 'commands'; readonly c
 
 /** @throws DrillError `usage` if the stacks have nothing that records can be in, or no service that a command names */
 export function findRecordStorage(
-  session: Pick<Session, 'stacks' | 'leftOut'>,
-  options: Partial<RecordCommands> & { readonly mounts?: object | undefined },
+  session: Pick<Session, 'stacks' | 'leftOut' | 'disposable'>,
+  { write, read }: Partial<RecordCommands>,
 ): RecordStorage {
-  const { write, read, mounts = {} } = options;
   if (write && read) {
     for (const [name, command] of Object.entries({ write, read }))
       findService(command.in, session.stacks, name);
@@ -60,9 +59,7 @@ export function findRecordStorage(
     );
   const server = services.find(runsSql);
   if (server) return { kind: 'rows', service: server };
-  // The only entry that a volume can have in `mounts` is `empty`.
-  const disposable = new Map(Object.keys(mounts).map((name) => [name, '']));
-  for (const { place, source, ...mount } of listDataMounts({ ...session, disposable })) {
+  for (const { place, source, ...mount } of listDataMounts(session)) {
     const { kind, role, service, path } = place;
     // Not in that of a key-value server: a backup with the server's own tools has no other files.
     if (kind !== 'volume' || role !== 'data' || service.database !== undefined) continue;

@@ -2,6 +2,8 @@
 // they were before the backup.
 import { dirname } from 'node:path';
 import { callingFile } from '../../drill/drill.ts';
+import { currentRun } from '../../drill/current-run.ts';
+import { registerWorkload } from '../../drill/workload-defaults.ts';
 import type { Volume } from '../../containers/volume.ts';
 import type { ImageRecipe, NamedImage } from '../../lab/lab.ts';
 import { askedBackup } from '../../store/asked.ts';
@@ -27,10 +29,11 @@ import { findForeign } from '../runbook/foreign.ts';
 import { stoppedError } from '../runbook/judge.ts';
 import { planRunbook } from '../runbook/plan.ts';
 import { commandToStart } from '../runbook/start-services.ts';
-import { DeployedStacks, START_LIMIT } from './deployed-stacks.ts';
+import { DeployedStacks } from './deployed-stacks.ts';
 import { imagesForRunbook, type NeededImages } from './images-for-runbook.ts';
 import { findMounted } from './mounted.ts';
 import { findRecordStorage, type RecordCommands, type RecordStorage } from './records.ts';
+import { START_LIMIT } from './running-app.ts';
 import { holdExisting, scenarioDeployment, settle } from './scenario-deployment.ts';
 import {
   findForRunbook,
@@ -102,10 +105,12 @@ async function readWorkload(
 ): Promise<StackWorkload> {
   const base = dirname(file);
   const stacks = await readStacks({ ...options, ...files }, base);
-  return new StackWorkload(stacks, options, file, {
+  const workload = new StackWorkload(stacks, options, file, {
     ofProject: await findMounted(stacks, options.mounts),
     images: imagesForRunbook(await readText(file)),
   });
+  registerWorkload(file, workload);
+  return workload;
 }
 
 /** The stacks of some compose files, for a drill: which nodes and images they need, and how they are deployed and restored. */
@@ -113,12 +118,14 @@ export class StackWorkload {
   /** The nodes that the constraints of the services need. */
   readonly topology: Topology;
   readonly images: readonly (ImageRecipe | NamedImage)[];
-  readonly #stacks: Stacks;
+  readonly #stacks: Stacks & Pick<Session, 'disposable'>;
   readonly #options: StackOptions;
   readonly #file: string;
   readonly #base: string;
   readonly #records: RecordStorage;
   readonly #ofProject: readonly ProjectPath[];
+  /** New swarms to which the restore has deployed the stacks. */
+  readonly #rebuilt = new WeakSet<Swarm>();
 
   /** @internal @param file the drill file @param ofProject what the lab gets from this machine */
   constructor(
@@ -128,11 +135,14 @@ export class StackWorkload {
     { ofProject, images }: { readonly ofProject: readonly ProjectPath[]; readonly images: NeededImages },
   ) {
     this.#ofProject = ofProject;
-    this.#stacks = stacks;
+    const disposable = Object.entries(options.mounts ?? {}).flatMap(([name, one]) =>
+      'empty' in one ? [[name, one.empty] as const] : [],
+    );
+    this.#stacks = { ...stacks, disposable: new Map(disposable) };
     this.#options = options;
     this.#file = file;
     this.#base = dirname(file);
-    this.#records = findRecordStorage(stacks, options);
+    this.#records = findRecordStorage(this.#stacks, options);
     this.topology = stacks.nodes.topology;
     this.images = [
       ...images.recipes,
@@ -146,6 +156,7 @@ export class StackWorkload {
     const session = this.#sessionOn(swarm);
     const deployment = scenarioDeployment(session);
     await deployment.deploy(await this.#readExternals());
+    this.#noteDeployment(swarm);
     await deployment.release(START_LIMIT);
     await settle(session, START_LIMIT);
     return awaitAnswer(this.on(swarm));
@@ -160,6 +171,7 @@ export class StackWorkload {
     const { stored, artifacts, replaced } = await resolveData(this.#sessionOn(swarm), what);
     const plain = { ...this.#sessionOn(swarm, stored), newAccounts: await findNewAccounts(stored) };
     const isDeployed = await holdExisting(plain);
+    if (!isDeployed) this.#noteDeployment(swarm);
     await Promise.all(replaced.mounts.map(emptyMount));
     const session = { ...plain, deployment: scenarioDeployment(plain, { isDeployed }) };
     const found = { stored, externals: isDeployed ? [] : await this.#readExternals(), swarm: undefined };
@@ -167,7 +179,7 @@ export class StackWorkload {
     await this.#addChecks(stored, { session, data, replaced, seconds: monotonic() - began });
     await startOthers(session, START_LIMIT);
     await settle(session, START_LIMIT);
-    return awaitAnswer(new DeployedStacks(session, this.#records));
+    return awaitAnswer(this.#appOf(session));
   }
 
   /**
@@ -213,21 +225,30 @@ export class StackWorkload {
 
   /** Returns the stacks on a swarm that has them, e.g. on the nodes that survived. */
   on(swarm: Swarm): DeployedStacks {
-    return new DeployedStacks(this.#sessionOn(swarm), this.#records);
+    return this.#appOf(this.#sessionOn(swarm));
+  }
+
+  #appOf(session: Session): DeployedStacks {
+    return new DeployedStacks(
+      session,
+      this.#records,
+      this.#rebuilt.has(session.swarm) ? { isRebuilt: true } : {},
+    );
+  }
+
+  /** A swarm that was restored from its state must keep its identity, even if it has lost the services. */
+  #noteDeployment(swarm: Swarm): void {
+    if (swarm.isNew && currentRun()?.phase === 'restore') this.#rebuilt.add(swarm);
   }
 
   /** @param stored what the backup provides instead of the project */
   #sessionOn(swarm: Swarm, stored: readonly StoredTarget[] = []): Session {
     const sources = stored.flatMap(({ target }) => (target.kind === 'files' ? target.source : []));
-    const declared = Object.entries(this.#options.mounts ?? {});
     return {
       ...this.#stacks,
       swarm,
       ofProject: this.#ofProject.filter(({ path }) => !sources.includes(path)),
       restoredFiles: stored.flatMap(({ target, mounted }) => (mounted ? target.name : [])),
-      disposable: new Map(
-        declared.flatMap(([name, one]) => ('empty' in one ? [[name, one.empty] as const] : [])),
-      ),
     };
   }
 

@@ -2,6 +2,7 @@
 import { declaredDrills } from '../../drill/drill.ts';
 import type { DrillFile } from '../../drill/file-name.ts';
 import type { Drill } from '../../drill/plan.ts';
+import { forgetWorkloads } from '../../drill/workload-defaults.ts';
 import { forgetProjectFiles, takeImportedFiles } from '../../loader/loader.mjs';
 import { usage } from '../../support/errors.ts';
 import { onTextRead } from '../../support/read-text.ts';
@@ -24,6 +25,7 @@ export function filesOfDrill(): readonly string[] {
 /** @throws DrillError `usage` with the line of a mistake */
 export async function loadAnew({ name, file }: DrillFile): Promise<Loaded> {
   forgetProjectFiles();
+  forgetWorkloads();
   files = new Set([file]);
   const before = declaredDrills().length;
   using _reading = onTextRead((path) => files.add(path));

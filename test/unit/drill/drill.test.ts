@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { seconds } from '../../../src/support/clock.ts';
 import { declaredDrills, drill, onDrillDeclared } from '../../../src/drill/drill.ts';
 import type { Plan } from '../../../src/drill/plan.ts';
+import { forgetWorkloads, registerWorkload } from '../../../src/drill/workload-defaults.ts';
 
 const unused = (): never => {
   throw new Error('a drill that is only declared must not run');
@@ -64,4 +65,15 @@ test.each([
 test('accepts a plan without its optional phases', () => {
   const { baseline: _baseline, ...required } = plan;
   expect(drill('no more than required', required).plan).toMatchObject(required);
+});
+
+test("takes topology and images from the file's only stack", ({ onTestFinished }) => {
+  onTestFinished(forgetWorkloads);
+  const { topology, ...short } = plan;
+  const workload = { topology: { managers: 1, workers: 2 }, images: [{ name: 'shop', archives: [] }] };
+  registerWorkload(import.meta.filename, workload);
+  expect(drill('defaults', short).plan).toMatchObject(workload);
+  expect(drill('explicit', { ...plan, images: [] }).plan).toMatchObject({ topology, images: [] });
+  registerWorkload(import.meta.filename, workload);
+  expect(() => drill('two stacks', short)).toThrow('`topology` is missing');
 });

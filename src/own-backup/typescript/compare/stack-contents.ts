@@ -38,7 +38,7 @@ export interface ChecksOptions {
   readonly loses?: readonly Aspect[];
   /**
    * Whether the stacks were deployed again on a new swarm. Ids, join tokens, subnets and password salts may then differ; services, networks,
-   * secrets and roles must not. Default: after a runbook, and for a Compose project.
+   * secrets and roles must not. Default: on a swarm that `restore` has started, after a runbook, and for a Compose project.
    */
   readonly isRebuilt?: boolean;
 }

@@ -7,6 +7,7 @@ import { buildAnswers } from '../answers-view.ts';
 import { capitalize, formatInteger, phaseLabel, pluralize } from '../format.ts';
 import { signOfCheck, VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
+import { buildAttachments } from './attachments-view.ts';
 import { buildAvailability } from './availability-view.ts';
 import { buildChanges } from './changes-view.ts';
 import { buildFindings } from './findings-view.ts';
@@ -47,6 +48,7 @@ export function buildDrillView(report: Report) {
     availability: buildAvailability(report),
     timeline: buildWaterfall(report),
     checks: buildChecks(report),
+    attachments: report.attachments && buildAttachments(report.attachments),
     coverage: report.coverage.map((row) => ({
       ...row,
       count: row.count === null ? 'not counted' : formatInteger(row.count),

@@ -50,6 +50,6 @@ test('a disposable volume gets no records', async () => {
     { web: { ...web, volumes: ['cache:/cache', 'uploads:/uploads'] } },
     { cache: {}, uploads: {} },
   );
-  const storage = findRecordStorage(session, { mounts: { cache: { empty: 'rebuilt at start' } } });
+  const storage = findRecordStorage({ ...session, disposable: new Map([['cache', 'rebuilt at start']]) }, {});
   expect(storage).toMatchObject({ volume: { name: 'uploads' } });
 });

@@ -10,9 +10,10 @@ const lab = { host: 'unix:///nowhere/docker.sock', images: [] } as unknown as La
 const host = { container: 'vault', startedAt: '2026-12-20T00:00:00Z', volumes: [], networks: [] };
 
 /** Runs a drill with a vault whose disk is empty. */
-const runWithEmptyVault = (isUsed: boolean) => {
+const runWithEmptyVault = (isUsed: boolean, hasArtifacts = isUsed) => {
   const vault = {
     isUsed,
+    hasArtifacts,
     parts: async () => [host],
     host: { exec: async () => '', gatewayParts: async () => host },
     unencryptedAccounts: new Set(),
@@ -39,4 +40,10 @@ test('a drill whose backups are no longer there is unproven', async () => {
   const { verdict, reason } = await runWithEmptyVault(true);
   expect(verdict).toBe('inconclusive');
   expect(reason).toContain('no artifact to try a wrong key on');
+});
+
+test('a drill whose own job uses an account recovers, and encryption is not checked', async () => {
+  const { verdict, reason, checks } = await runWithEmptyVault(true, false);
+  expect(verdict, reason).toBe('recovered');
+  expect(checks.find(({ name }) => name.includes('encrypted'))).toMatchObject({ notChecked: true });
 });

@@ -1,14 +1,29 @@
-// The relays of one `open`: one on each node for its published ports, and one beside each service that is reached directly.
+// The relays into one lab: one on each node for its published ports, and one beside each service that is reached directly.
 import type { Duplex } from 'node:stream';
 import { PassThrough } from 'node:stream';
-import type { Engine } from '../../lab/engine/engine.ts';
-import { startTool, type ToolOptions } from '../../lab/tool-container.ts';
-import { serviceOf } from '../../swarm/service/containers.ts';
+import type { Engine } from '../engine/engine.ts';
+import { startTool, type ToolOptions } from '../tool-container.ts';
 import { orTimedOut } from '../../support/abort.ts';
 import { seconds } from '../../support/clock.ts';
-import type { KeptDrill } from './find-kept.ts';
-import { type LabPort, listRunning } from './ports.ts';
 import { Relay, RELAY } from './relay.ts';
+
+export interface LabPort {
+  /** Full name. */
+  readonly service: string;
+  /** Of the container. */
+  readonly target: number;
+  /** The address that the server listens on in its container. Default 127.0.0.1. */
+  readonly address?: string;
+  /** Where a node has it. Without this, it is reached beside the container. */
+  readonly published?: { readonly node: Engine; readonly host: string; readonly port: number };
+}
+
+export interface ServiceContainer {
+  readonly node: Engine;
+  readonly id: string;
+}
+
+type FindContainer = (service: string) => Promise<ServiceContainer>;
 
 /** A node, or the name of a service. */
 type Place = Engine | string;
@@ -16,12 +31,14 @@ type Place = Engine | string;
 const placeOf = ({ published, service }: LabPort): Place => published?.node ?? service;
 
 export class Relays implements AsyncDisposable {
-  readonly #drill: KeptDrill;
+  readonly #toolsImage: string;
+  readonly #findContainer: FindContainer;
   readonly #current = new Map<Place, Promise<Relay>>();
   readonly #running = new Set<Relay>();
 
-  constructor(drill: KeptDrill) {
-    this.#drill = drill;
+  constructor(toolsImage: string, findContainer: FindContainer) {
+    this.#toolsImage = toolsImage;
+    this.#findContainer = findContainer;
   }
 
   /** Returns the relay for this port, which it starts if there is none. @throws why it does not start */
@@ -38,7 +55,7 @@ export class Relays implements AsyncDisposable {
 
   /** @throws why nothing accepts the connection */
   async dial(port: LabPort): Promise<Duplex> {
-    const { host = '127.0.0.1', port: number = port.target } = port.published ?? {};
+    const { host = port.address ?? '127.0.0.1', port: number = port.target } = port.published ?? {};
     const address = `${host}:${number}`;
     const reached = this.reach(port);
     const relay = await reached;
@@ -69,7 +86,7 @@ export class Relays implements AsyncDisposable {
   async #start(port: LabPort): Promise<Relay> {
     const { node, network } = await this.#locate(port);
     // An input without an end: the relay writes to the program itself.
-    const tool = { image: this.#drill.toolsImage, argv: RELAY, network, input: new PassThrough() };
+    const tool = { image: this.#toolsImage, argv: RELAY, network, input: new PassThrough() };
     const relay = new Relay((await startTool(node, tool)).asSocket());
     this.#running.add(relay);
     void relay.ended.then(() => {
@@ -84,10 +101,7 @@ export class Relays implements AsyncDisposable {
     service,
   }: LabPort): Promise<{ node: Engine; network: NonNullable<ToolOptions['network']> }> {
     if (published) return { node: published.node, network: 'host' };
-    const found = (await listRunning(this.#drill.nodes)).find(
-      ({ container }) => serviceOf(container) === service,
-    );
-    if (!found) throw new Error('the service does not run');
-    return { node: found.node, network: `container:${found.container.Id}` };
+    const { node, id } = await this.#findContainer(service);
+    return { node, network: `container:${id}` };
   }
 }

@@ -1,0 +1,50 @@
+// Copies a screenshot or log into the report of the running drill.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, extname, join } from 'node:path';
+import { usage } from '../support/errors.ts';
+import { sha256 } from '../support/sha256.ts';
+import { requireRun } from './current-run.ts';
+import { whatCame } from './what-came.ts';
+
+/** File signatures in hex, by extension. Browsers return screenshots without a file name. */
+const SIGNATURES = { '.png': '89504e47', '.jpg': 'ffd8ff' };
+const HINT = "Pass a name and a path or bytes: `attach('log', Buffer.from(text))`.";
+
+/**
+ * Adds a file to the report, which shows images and links to other files. Attachments are not redacted.
+ * @param file a path relative to the working directory, or the contents, such as `await page.screenshot()`
+ * @throws DrillError `usage` if the file cannot be read, or no drill is running
+ */
+export async function attach(name: string, file: string | URL | Uint8Array): Promise<void> {
+  const { journal, options } = requireRun('attach').run;
+  if (typeof name !== 'string' || name.trim() === '')
+    throw usage(`attach: expected a name, got ${whatCame(name)}`, HINT);
+  // Synchronous, so that a missing `await` loses nothing.
+  const contents = file instanceof Uint8Array ? Buffer.from(file) : read(name, file);
+  const extension = extensionOf(contents, file instanceof Uint8Array ? name : String(file));
+  const label = name.replaceAll(/\W+/g, '-').slice(0, 60);
+  const path = `attachments/${sha256(contents).slice(0, 12)}-${label}${extension}`;
+  const target = join(options.dir, path);
+  mkdirSync(dirname(target), { recursive: true });
+  writeFileSync(target, contents);
+  journal.write({ event: 'attachment', name, file: path, bytes: contents.length });
+}
+
+function read(name: string, file: string | URL): Buffer {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    // The path is omitted because it may be a log's text, passed by mistake.
+    throw usage(
+      `attach: cannot read the file for "${name}" (${(error as NodeJS.ErrnoException).code})`,
+      HINT,
+    );
+  }
+}
+
+function extensionOf(contents: Buffer, fileName: string): string {
+  const start = contents.toString('hex', 0, 4);
+  const [image] = Object.entries(SIGNATURES).find(([, signature]) => start.startsWith(signature)) ?? [];
+  const [given] = /^\.\w{1,8}$/.exec(extname(fileName).toLowerCase()) ?? [];
+  return image ?? given ?? (contents.includes(0) ? '.bin' : '.txt');
+}
