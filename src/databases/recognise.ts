@@ -109,8 +109,9 @@ export function kindOfService(
 const SERVERS = new RegExp(String.raw`^\s*-|\bdocker-entrypoint\b|${programsOfAll('servers')}`);
 /** Jobs use the images of databases for their clients: `until pg_isready -h db; do sleep 1; done; psql -h db …`. */
 const CLIENTS = new RegExp(String.raw`\b(?:${programsOfAll('clients')})(?:\s+\S|\s*$)`);
-/** What keeps a container for somebody who runs a client in it: a shell, or `sleep infinity` as its last command. */
-const IDLES = /^\s*(?:\/\S*\/)?(?:ba)?sh\s*$|\b(?:sleep|tail\s+-[fF])\s+[\w./]+(?:\s*;\s*done)?\s*$/;
+/** What keeps a container for somebody who runs a client in it: a shell, or `sleep infinity` as its last command or with `exec`. */
+const IDLES =
+  /^\s*(?:\/\S*\/)?(?:ba)?sh\s*$|\bexec\s+sleep\b|\b(?:sleep|tail\s+-[fF])\s+[\w./]+(?:\s*;\s*done)?\s*$/;
 const startsServer = (run: string): boolean => SERVERS.test(run) || !(CLIENTS.test(run) || IDLES.test(run));
 
 /** Whether it answers SQL, and loads a dump while it runs. */
