@@ -107,6 +107,7 @@ const LAYERS = {
       { at: `src/${room}`, may: [...BELOW_OWN_BACKUP, ...OWN_BACKUP_ROOMS.slice(0, index)] },
     ]),
   ),
+  // Includes `job/`, which builds on the drill of a stored backup.
   ownBackup: { at: 'src/own-backup', may: [...BELOW_OWN_BACKUP, ...OWN_BACKUP_ROOMS] },
   drill: {
     at: 'src/drill',

@@ -159,6 +159,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly onlyHarmless?: true;
       /** Set if the drill restores a backup that was stored before it: its artifacts are what was read. */
       readonly stored?: true;
+      /** Set if the drill runs the user's own backup job on fixtures. */
+      readonly job?: true;
       /** Which backup was asked for instead of the newest: a day, a moment, or a name in the store. */
       readonly earlier?: string;
       /** The entries of which it restores only a part. */
@@ -216,6 +218,8 @@ export type JournalEvent = { readonly t: number } & (
   /** Time of the newest file that an entry of `restore` has brought, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }
   | { readonly event: 'mark'; readonly mark: Mark; readonly at: string }
+  /** The drill has held the recovery back for this long, to inspect it. That time is not part of the RTA. */
+  | { readonly event: 'paused'; readonly seconds: number }
   | { readonly event: 'proof'; readonly rows: readonly ProofRow[] }
   /** Which acknowledged writes the restored workload still has. */
   | { readonly event: 'surviving'; readonly ids: readonly string[] }

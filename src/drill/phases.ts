@@ -2,6 +2,7 @@
 import { relative } from 'node:path';
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
+import type { Aftermath } from '../model/disaster.ts';
 import { firstResponseId } from '../model/own-writes.ts';
 import { orTimedOut } from '../support/abort.ts';
 import { minutes, seconds, utcNow } from '../support/clock.ts';
@@ -20,6 +21,7 @@ import {
 import { separate, type Separated } from './backups.ts';
 import { coverageOf } from './coverage.ts';
 import { JOURNAL_VERSION, type Phase, recordObjectives } from './events.ts';
+import { isJobPlan } from './job-plan.ts';
 import type { Application, Plan, Restored, Seeded } from './plan.ts';
 import { readRecordedText } from './shown-text.ts';
 import { readChecks } from './read-checks.ts';
@@ -92,6 +94,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     rerunCommand: options.rerunCommand,
     tags: plan.tags ?? DEFAULT_TAGS,
     ...('find' in plan && { stored: true as const }),
+    ...(isJobPlan(plan) && { job: true as const }),
     ...(plan.isRestorable && { restoreCommand: restoreCommandOf(drill.name, options.at) }),
     ...(plan.inParts && { inParts: plan.inParts }),
     ...(plan.isProject && { isProject: true }),
@@ -182,10 +185,15 @@ export async function runDrift(
   return sentinel;
 }
 
-/** Starts the recovery clock. @throws DrillError `no-disaster` unless every row of the proof says that something changed */
 export async function runDisaster(run: RunContext<Plan>, swarm: Swarm): Promise<unknown> {
   enterPhase(run, 'disaster');
-  const { proof, survivors } = await run.drill.plan.disaster({ swarm });
+  const aftermath = await run.drill.plan.disaster({ swarm });
+  recordDisaster(run, aftermath);
+  return aftermath.survivors;
+}
+
+/** Starts the recovery clock. @throws DrillError `no-disaster` unless every row of the proof says that something changed */
+export function recordDisaster(run: RunContext, { proof }: Aftermath<unknown>): void {
   run.journal.write({ event: 'proof', rows: proof });
   const untouched = proof.filter((row) => row.after === row.before).map(({ what }) => what);
   if (proof.length === 0 || untouched.length > 0) {
@@ -193,7 +201,6 @@ export async function runDisaster(run: RunContext<Plan>, swarm: Swarm): Promise<
     throw new DrillError(`the disaster did not take hold: ${reason}`, { code: 'no-disaster' });
   }
   run.journal.write({ event: 'mark', mark: 'disaster', at: utcNow() });
-  return survivors;
 }
 
 export async function observeOutage(

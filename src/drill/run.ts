@@ -10,6 +10,8 @@ import { withTrace, withSignal } from '../support/trace.ts';
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { explainFailure } from './verdict/blame.ts';
 import { withCurrentRun } from './current-run.ts';
+import { runJobPhases } from './job-phases.ts';
+import { isJobPlan, type JobPlan } from './job-plan.ts';
 import { Journal } from './journal.ts';
 import { Parts } from './parts.ts';
 import {
@@ -97,9 +99,12 @@ async function leaveWhenStopped(signal: AbortSignal): Promise<never> {
 }
 
 const restoresStored = (run: RunContext): run is RunContext<BackupPlan> => 'find' in run.drill.plan;
+const testsJob = (run: RunContext): run is RunContext<JobPlan> => isJobPlan(run.drill.plan);
 
 async function runParts(run: RunContext, parts: Parts): Promise<void> {
-  await (restoresStored(run) ? runStoredPhases(run, parts) : runPhases(run as RunContext<Plan>, parts));
+  if (restoresStored(run)) await runStoredPhases(run, parts);
+  else if (testsJob(run)) await runJobPhases(run, parts);
+  else await runPhases(run as RunContext<Plan>, parts);
   // Node.js tells of a rejection that nobody handled when everything else has been done.
   await setImmediate();
   requireHandled(run);

@@ -1,8 +1,10 @@
-// Starts the empty nodes that a stored backup is restored on.
+// Starts the empty nodes of a drill file.
+import { step } from '../support/trace.ts';
 import type { Site } from '../swarm/site.ts';
 import type { Swarm } from '../swarm/swarm.ts';
+import { enterPhase } from './phases.ts';
 import type { Conditions } from './plan.ts';
-import type { Runtime } from './runtime.ts';
+import type { RunContext, Runtime } from './runtime.ts';
 
 /** A runbook may use a swarm, whatever its compose files are. */
 export const needsSwarm = ({ isProject, runbook }: Conditions): boolean =>
@@ -10,3 +12,23 @@ export const needsSwarm = ({ isProject, runbook }: Conditions): boolean =>
 
 export const startNodes = (runtime: Runtime, site: Site, plan: Conditions): Promise<Swarm> =>
   needsSwarm(plan) ? runtime.startSwarm(site, plan.topology, plan.addressPool) : runtime.startMachine(site);
+
+/** The provision phase of a drill without a vault. The site stays open when a watched drill starts its nodes again. */
+export async function provisionNodes(run: RunContext): Promise<Swarm> {
+  const { journal, runtime } = run;
+  const { name, plan } = run.drill;
+  enterPhase(run, 'provision');
+  const site = (run.site ??= await step('open the site', () =>
+    runtime.openSite(name, run.scope, plan.engineVersion ?? run.options.engineVersion),
+  ));
+  const swarm = await startNodes(runtime, site, plan);
+  const environment = await step('record the environment', () => runtime.environment(), { harness: true });
+  journal.write({ event: 'environment', environment });
+  return swarm;
+}
+
+export async function recordTopology(run: RunContext, swarm: Swarm, when: 'before' | 'after'): Promise<void> {
+  if (!needsSwarm(run.drill.plan)) return;
+  const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
+  run.journal.write({ event: 'topology', when, nodes: topology });
+}

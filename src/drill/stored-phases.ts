@@ -7,7 +7,7 @@ import { enterPhase, runChecks } from './phases.ts';
 import type { BackupPlan } from './plan.ts';
 import type { RunContext } from './runtime.ts';
 import { noteServiceLogs } from './service-logs.ts';
-import { needsSwarm, startNodes } from './start-nodes.ts';
+import { provisionNodes, recordTopology } from './start-nodes.ts';
 
 export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts): Promise<void> {
   const { journal } = run;
@@ -25,10 +25,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   enterPhase(run, 'verify');
   const results = await runChecks(run, plan.verify({ restored, reports }));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
-  if (needsSwarm(plan)) {
-    const { topology } = await step('record the topology', () => swarm.inventory(), { harness: true });
-    journal.write({ event: 'topology', when: 'after', nodes: topology });
-  }
+  await recordTopology(run, swarm, 'after');
   // The checks that follow replace the containers.
   await noteServiceLogs(swarm);
   const spare = run.spare && (async () => plan.expecting({ restored: await run.spare?.(found) }));
@@ -37,7 +34,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
 }
 
 async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
-  const { journal, runtime } = run;
+  const { journal } = run;
   const { plan } = run.drill;
   // A store without the backup is the result: no node has to start for it.
   enterPhase(run, 'backup');
@@ -46,13 +43,7 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   );
   await recordForecast(run, found);
 
-  enterPhase(run, 'provision');
-  const site = (run.site ??= await step('open the site', () =>
-    runtime.openSite(run.drill.name, run.scope, plan.engineVersion ?? run.options.engineVersion),
-  ));
-  const swarm = await startNodes(runtime, site, plan);
-  const environment = await step('record the environment', () => runtime.environment(), { harness: true });
-  journal.write({ event: 'environment', environment });
+  const swarm = await provisionNodes(run);
 
   enterPhase(run, 'disaster');
   journal.write({ event: 'proof', rows: await plan.prepare({ swarm, found }) });

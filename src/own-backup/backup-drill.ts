@@ -3,8 +3,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
-import { DEFAULT_TAGS, type Tag } from '../drill/tags.ts';
-import { managerWith } from '../lab/image/recipes.ts';
+import type { Tag } from '../drill/tags.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { BackupDrill, type BackupDrillInput } from './drill-file/definition.ts';
 import { askRestored } from './expect/ask-restored.ts';
@@ -20,21 +19,32 @@ import { scopeOf } from './scope.ts';
 import { coverageOfStack } from './checks/coverage.ts';
 import type { RestoredStacks } from './checks/restored.ts';
 import { selectChecks } from './checks/select.ts';
-import { orchestratorOf } from './deploy/orchestrator.ts';
-import { helpersOf, isInParts } from './drill-file/targets.ts';
-import { ownWordsOf } from './compose/own-words.ts';
+import { describeConditions, objectivesOf, tagsOf } from './conditions.ts';
+import { isInParts } from './drill-file/targets.ts';
+import { declareJobDrill, type JobFunctions } from './job/job-drill.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
 import { readFields } from './drill-file/read-fields.ts';
 import { storesOf } from './locate/find-stored.ts';
 
+/** The fields of a `<name>.drill.yml`. With `backup`, `seed` may be a function, and `verify` adds checks. */
+export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
+  Pick<JobFunctions, 'verify'> & { readonly seed?: BackupDrillInput['seed'] | JobFunctions['seed'] };
+
 /**
- * Declares a drill of a backup that exists, in `drills/<name>.drill.ts`; the fields are those of a `<name>.drill.yml`.
+ * Declares a drill of a stored backup, or of the job in `backup`, in `drills/<name>.drill.ts`.
  * @throws DrillError `usage` for a field that is wrong, or a name that no compose file has
  */
-export const backupDrill = (definition: BackupDrillInput): Promise<Drill> => {
+export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition): Promise<Drill> => {
   const file = callingFile();
-  const parsed = BackupDrill.safeParse(definition);
+  const isFunction = typeof seed === 'function';
+  const parsed = BackupDrill.safeParse({ ...fields, ...(seed && { seed: isFunction ? [] : seed }) });
   if (!parsed.success) throw usage(`${file}: ${z.prettifyError(parsed.error)}`, 'Correct the drill.');
+  if (parsed.data.backup) return declareJobDrill(file, parsed.data, { verify, ...(isFunction && { seed }) });
+  if (verify)
+    throw usage(
+      `${file}: \`verify\` needs a job in \`backup\``,
+      'For a stored backup, use `expect` or `tests`.',
+    );
   return declareBackupDrill(file, parsed.data);
 };
 
@@ -43,10 +53,10 @@ export const loadDrillFile = async (file: string): Promise<Drill> =>
   declareBackupDrill(file, await readFields(file));
 
 /** Returns the tags of `drills/<name>.drill.yml`, also if a file that it names is missing here. @throws as `loadDrillFile` for its fields */
-export const readTags = async (file: string): Promise<readonly Tag[]> =>
-  (await readFields(file)).tags ?? DEFAULT_TAGS;
+export const readTags = async (file: string): Promise<readonly Tag[]> => tagsOf(await readFields(file));
 
 export async function declareBackupDrill(file: string, written: BackupDrill): Promise<Drill> {
+  if (written.backup) return declareJobDrill(file, written);
   // The first check goes on with the stores from which the compose files were read. Then their listings can go.
   const opened = [storesOf(dirname(file))];
   const read = await readDrill(file, written, opened[0]).catch((error: unknown) => {
@@ -57,6 +67,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
   const { drill, base } = read;
   const restorer = restorerOf(read);
   const plan: BackupPlan<FoundBackup, RestoredStacks> = {
+    ...describeConditions(read),
     ...describePlan(read),
     scope: scopeOf(written),
 
@@ -126,11 +137,6 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
 
 const FAILURE = 'production is gone, its backup is left';
 
-const objectivesOf = ({ rto, rpo }: BackupDrill): Conditions['objectives'] => ({
-  ...(rto && { rto }),
-  ...(rpo && { rpo }),
-});
-
 const readOfDrills = new WeakMap<Drill, ReadDrill | DrillError>();
 
 /** Returns the fields and files of a drill of a stored backup; undefined for any other drill. @throws DrillError if the backup lacks them */
@@ -141,23 +147,11 @@ export function readOf(drill: Drill): ReadDrill | undefined {
 }
 
 /** Returns what is known of the drill without looking into a store. */
-const describePlan = ({ drill, nodes, images, runbook, stacks, targets }: ReadDrill) => ({
+const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
   failure: FAILURE,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
-  ...(drill.formerly !== undefined && { formerly: drill.formerly }),
-  ...(orchestratorOf({ stacks }).unit === 'project' && { isProject: true as const }),
   ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
-  inOwnWords: ownWordsOf(stacks),
-  topology: nodes.topology,
-  objectives: objectivesOf(drill),
-  ...(drill.tags && { tags: drill.tags }),
-  images: [
-    ...(runbook ? [managerWith(runbook.fields.packages)] : orchestratorOf({ stacks }).images),
-    ...helpersOf(targets),
-    ...images,
-  ],
-  ...(runbook && { runbook: { file: runbook.file, sha256: runbook.digest } }),
 });
 
 function titleOf({ stacks, runbook }: ReadDrill): string {

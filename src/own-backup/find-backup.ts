@@ -4,7 +4,7 @@ import { toDrillFile } from '../drill/file-name.ts';
 import type { StoredBackup } from '../drill/plan.ts';
 import { readExternalValues, type ReadValue } from './deploy/externals.ts';
 import { requireHeaders } from './expect/header-values.ts';
-import { canProve, findOrigins } from './origins/find-origins.ts';
+import { canProve, findOrigins, type Origins } from './origins/find-origins.ts';
 import { requireEntries } from './origins/missing-entries.ts';
 import type { ReadDrill } from './read-drill.ts';
 import { findSwarmFile, type SwarmFile } from './restore/swarm/file.ts';
@@ -42,13 +42,15 @@ interface Wanted {
   readonly reports?: string | undefined;
   /** Names of the targets to look for. Default: all. */
   readonly only?: ReadonlySet<string> | undefined;
+  /** Set if a baseline shows what is missing: the backup is then not searched for gaps. */
+  readonly origins?: Origins;
 }
 
 /** @throws DrillError also if the drill could not prove anything with what was found */
 export async function findBackup(
   read: ReadDrill,
   restorer: Restorer,
-  { at, reports, only }: Wanted,
+  { at, reports, only, origins: known }: Wanted,
 ): Promise<FoundBackup> {
   const { drill, targets } = read;
   const options = { ...findOptionsOf(read), ...(at !== undefined && { at, rpo: undefined }) };
@@ -68,13 +70,13 @@ export async function findBackup(
   // Before the clock of the recovery starts.
   await requireHeaders(drill.expect, read.base);
   // A backup that is not there is the result, whatever else is missing.
-  const origins = await findOrigins({ ...read, options, withFetched: true });
+  const origins = known ?? (await findOrigins({ ...read, options, withFetched: true }));
   if (origins.missingEntries.length > 0 && !canProve(origins.missingEntries, targets))
     requireEntries(origins.missingEntries);
   const broughtAlong = await restorer.readBroughtAlong();
-  const unused = await findUnused(stored, read);
+  const unused = known ? [] : await findUnused(stored, read);
   // A drill whose compose files are in the backup may need no file of this machine.
-  const needed = drill.runbook ? [] : await listNeededFiles(read);
+  const needed = (drill.runbook ?? known) ? [] : await listNeededFiles(read);
   return {
     stored: stored.map(intoFolder),
     swarm,

@@ -51,16 +51,8 @@ export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
 
 /** @throws DrillError `usage` for a name that no stack has, and for what Docker would refuse: nothing should start then */
 export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
-  const { drill, images, stacks, leftOut, targets, options } = request;
-  // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
-  if (!drill.runbook) requireAccepted(request);
-  requireNames(request);
-  await requireHeaders(drill.expect, options.base);
-  // Whether they can be had is checked by `validate`, or when the lab opens.
-  for (const { name, isOptional } of images) if (isOptional !== true) requireImageName(name, stacks);
-  // A runbook sets them itself.
-  const variables = drill.runbook ? [] : stacks.flatMap((stack) => stack.variables);
-  const unset = variables.filter(({ isSet }) => !isSet);
+  const { drill, stacks, leftOut, targets, options } = request;
+  const ofStacks = await checkStacks(request, options.base);
   const found: StoredTarget[] = [];
   const stored = targets.filter(isFromBackup).map((target) =>
     observe(`restore.${target.name}`, async () => {
@@ -72,10 +64,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
       return [describeItem(item, options), ...describePartOf(one)].join('; ');
     }),
   );
-  const [needs, ofStacks] = await Promise.all([
-    Promise.all([...stored, checkObjects(request)]),
-    Promise.all(drill.runbook ? [] : stacks.map((stack) => checkStack(stack, request.env))),
-  ]);
+  const needs = await Promise.all([...stored, checkObjects(request)]);
   // To find the symlinks, a tar is read in full, and may turn out to be damaged.
   const links = await observe('restore', () => requireContainedLinks(stacks, found).then(() => ''));
   const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
@@ -84,24 +73,44 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   request.onFound?.({ ...origins, stored: found, unused, externals: [], swarm: undefined, broughtAlong });
   return [
     ...ofStacks,
-    ...(drill.runbook ? [] : stacks.flatMap(checkBreaking)),
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
     ...checkGaps(found, unused, request),
     ...(drill.expect.length === 0
       ? [unproven('expect', 'none', 'Add an expectation that only the data can meet.')]
       : []),
-    ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
-      subject: `variable ${name}`,
-      state: 'missing' as const,
-      detail: `has no value: ${orchestratorOf(request).words.unsetVariable}`,
-      fix: 'Add it to `env:` in the drill.',
-    })),
     ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
     ...needs.flat(),
     ...(links.state === 'ok' ? [] : [links]),
     ...(await checkCounts(found, request)),
     ...(await checkCopies(found, request)),
     ...checkRoom(found, request, await findRoom()),
+  ];
+}
+
+/** Checks the compose files, and the names that the drill file takes from them. @throws as `checkNeeds` */
+export async function checkStacks(
+  request: Omit<Needs, 'options' | 'readExternals'>,
+  base: string,
+): Promise<CheckedNeed[]> {
+  const { drill, images, stacks, env } = request;
+  // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
+  if (!drill.runbook) requireAccepted(request);
+  requireNames(request);
+  await requireHeaders(drill.expect, base);
+  // Whether they can be had is checked by `validate`, or when the lab opens.
+  for (const { name, isOptional } of images) if (isOptional !== true) requireImageName(name, stacks);
+  // A runbook sets the variables itself.
+  if (drill.runbook) return [];
+  const unset = stacks.flatMap(({ variables }) => variables).filter(({ isSet }) => !isSet);
+  return [
+    ...(await Promise.all(stacks.map((stack) => checkStack(stack, env)))),
+    ...stacks.flatMap(checkBreaking),
+    ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
+      subject: `variable ${name}`,
+      state: 'missing' as const,
+      detail: `has no value: ${orchestratorOf(request).words.unsetVariable}`,
+      fix: 'Add it to `env:` in the drill.',
+    })),
   ];
 }
 

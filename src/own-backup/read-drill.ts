@@ -51,6 +51,12 @@ export async function readDrill(
   return { ...read, stacks, file, base, drill, runbook, targets, knownStacks, images };
 }
 
+/** Returns the same drill with other `from` fields. */
+export function withSources(read: ReadDrill, written: BackupDrill): ReadDrill {
+  const drill = withFullPaths(written, read.stacks);
+  return { ...read, drill, targets: readTargets(drill, read.stacks) };
+}
+
 function readTargets(drill: BackupDrill, stacks: readonly StackFacts[]): Target[] {
   try {
     const targets = drill.runbook ? findRunbookTargets(drill, stacks) : findTargets(drill, stacks);

@@ -7,9 +7,8 @@ import { addedVolumes, copiesOf } from './drill-file/targets.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
 import { type ReadDrill } from './read-drill.ts';
 import { restoreSwarm } from './restore/swarm/restore-swarm.ts';
-import type { FoundBackup, Restorer } from './restorer.ts';
+import type { FoundBackup, RestoreHooks, Restorer } from './restorer.ts';
 import { seeStarted } from './runbook/started.ts';
-import type { OnArtifact } from './locate/find-stored.ts';
 import { newRestored, type RestoredStacks } from './checks/restored.ts';
 import { namesStacks } from './drill-file/definition.ts';
 import { putFoldersOnDisk } from './deploy/database-folders.ts';
@@ -52,7 +51,7 @@ export async function prepareSwarm(
 export async function restoreBackup(
   read: ReadDrill,
   restorer: Restorer,
-  { onArtifact, ...empty }: OnEmptySwarm & { readonly onArtifact: OnArtifact },
+  { onArtifact, beforeStart, ...empty }: OnEmptySwarm & RestoreHooks,
 ): Promise<RestoredStacks> {
   const { file, drill, runbook, targets, knownStacks } = read;
   const { found } = empty;
@@ -61,7 +60,7 @@ export async function restoreBackup(
   // A mistake in one of them ends the drill before it takes time.
   const early = namesStacks(drill) ? questionsOf(read, planned, found.stored) : undefined;
   const began = monotonic();
-  const { data, ...by } = await restorer.restore(planned, found, onArtifact);
+  const { data, ...by } = await restorer.restore(planned, found, { onArtifact, beforeStart });
   const startedAt = monotonic();
   const { session, forQuestions } = early
     ? { session: planned, forQuestions: planned }

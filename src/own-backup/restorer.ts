@@ -4,7 +4,13 @@ import type { ProofRow } from '../model/disaster.ts';
 import type { StackFacts } from './compose/facts.ts';
 import type { Session } from './deploy/session.ts';
 import type { ReadDrill } from './read-drill.ts';
-import { DEFAULT_LIMIT, type FoundInStores, proveLost, restoreStacks } from './restore/restore-stacks.ts';
+import {
+  DEFAULT_LIMIT,
+  type FoundInStores,
+  proveLost,
+  restoreData,
+  startOthers,
+} from './restore/restore-stacks.ts';
 import type { RestoredData } from './restore/restored-data.ts';
 import { withoutKnown } from './restore/swarm/swarm-contents.ts';
 import type { SwarmFile } from './restore/swarm/file.ts';
@@ -32,7 +38,13 @@ export interface Restorer {
   readonly readBroughtAlong: () => Promise<BroughtAlong>;
   /** Prepares the empty swarm. @returns proof that it has nothing of what will be restored */
   readonly prepare: (session: Session, found: FoundBackup) => Promise<readonly ProofRow[]>;
-  readonly restore: (session: Session, found: FoundBackup, onArtifact: OnArtifact) => Promise<BroughtBack>;
+  readonly restore: (session: Session, found: FoundBackup, hooks: RestoreHooks) => Promise<BroughtBack>;
+}
+
+export interface RestoreHooks {
+  readonly onArtifact: OnArtifact;
+  /** Is awaited when the data is restored and the application is still held back. A runbook has no such moment. */
+  readonly beforeStart?: ((session: Session) => Promise<void>) | undefined;
 }
 
 interface BroughtBack {
@@ -54,9 +66,13 @@ const bySwarmDrill = ({ stacks, nodes, drill }: ReadDrill): Restorer => ({
     for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
     return rows;
   },
-  restore: async (session, found, onArtifact) => ({
-    data: await restoreStacks(session, found, { onArtifact, limit: drill.rto ?? DEFAULT_LIMIT }),
-  }),
+  async restore(session, found, { onArtifact, beforeStart }) {
+    const limit = drill.rto ?? DEFAULT_LIMIT;
+    const data = await restoreData(session, found, { onArtifact, limit });
+    await beforeStart?.(session);
+    await startOthers(session, limit);
+    return { data };
+  },
 });
 
 const byRunbook = (
@@ -79,7 +95,7 @@ const byRunbook = (
       servedTo.set(session.swarm, await serveBackups(session, found));
       return rows;
     },
-    async restore(session, found, onArtifact) {
+    async restore(session, found, { onArtifact }) {
       const followed = await followRunbook(session, found, {
         runbook,
         broughtAlong: found.broughtAlong,

@@ -4,7 +4,7 @@ import { judge } from '../drill/verdict/verdict.ts';
 import type { Fact } from '../model/fact.ts';
 import { measureAvailability } from './measure/availability.ts';
 import { selectEvents, selectFacts } from './journal-reader.ts';
-import { findMarks, measureActuals } from './measure/actuals.ts';
+import { findMarks, measureActuals, measurePauses } from './measure/actuals.ts';
 import { nameCauses } from './measure/name-causes.ts';
 import type { Report, Step } from './schema.ts';
 import { measureOthers } from './measure/side-by-side.ts';
@@ -42,6 +42,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const attachments = selectFacts(events, 'attachment');
   const newestFiles = selectFacts(events, 'newest-file');
   const restoreForecast = selectFacts(events, 'restore-forecast').at(-1);
+  const differences = selectEvents(events, 'adapted').flatMap((event) => event.differences);
   const nodesAt = (when: 'before' | 'after') =>
     selectEvents(events, 'topology').findLast((event) => event.when === when)?.nodes ?? [];
 
@@ -56,7 +57,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     title: plan?.title ?? name,
     failureClass: plan?.failure ?? plan?.title ?? name,
     ...judge({
-      stored: plan?.stored === true,
+      stored: plan?.stored === true || plan?.job === true,
       objectives,
       actual,
       checks,
@@ -73,7 +74,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     subject: plan?.subject ?? null,
     ...(plan?.stored && {
       stored: {
-        differences: selectEvents(events, 'adapted').flatMap(({ differences }) => differences),
+        differences,
         ...(plan.earlier !== undefined && { earlier: plan.earlier }),
         ...(newestFiles.length > 0 && { newestFiles }),
         ...(plan.isProject && { isProject: true }),
@@ -81,6 +82,9 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
         ...(restoreForecast && { restoreForecast }),
         ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),
       },
+    }),
+    ...(plan?.job && {
+      job: { differences, pausedSeconds: measurePauses(events), ...(plan.isProject && { isProject: true }) },
     }),
     ...(runbooks.length > 0 && { runbooks }),
     baselineTiming: selectFacts(events, 'baseline-timing').at(-1) ?? null,

@@ -87,9 +87,13 @@ function judgeObjectives(report: Report): FailureRow['objectives'] {
 }
 
 /** Returns the step that the recovery waited for longest; null if the service never answered. */
-function findDominant({ steps, marks: { disaster, firstResponse } }: Report): FailureRow['dominant'] {
+function findDominant({ steps, job, marks: { disaster, firstResponse } }: Report): FailureRow['dominant'] {
   if (disaster === null || firstResponse === null) return null;
-  const path = findCriticalPath(steps, disaster, firstResponse).filter(({ step }) => !step.gap);
+  const path = findCriticalPath(
+    job ? steps.filter(({ harness }) => !harness) : steps,
+    disaster,
+    firstResponse,
+  ).filter(({ step }) => !step.gap);
   const [longest] = sumByStep(path);
   if (!longest) return null;
   const { step, within, seconds } = longest;

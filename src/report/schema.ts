@@ -152,6 +152,16 @@ export const Report = z.object({
     })
     .optional()
     .describe('set if the drill restored a backup that was stored before it; `artifacts` are what it read'),
+  job: z
+    .object({
+      differences: z
+        .array(z.string())
+        .describe('what differs from production, because the lab can’t have it'),
+      pausedSeconds: duration.describe('spent on inspecting the restore, and subtracted from the RTA'),
+      isProject: z.literal(true).optional().describe('set for a project of docker compose'),
+    })
+    .optional()
+    .describe('set if the drill ran the user’s own backup job on fixtures'),
   runbooks: z
     .array(RunbookFact)
     .optional()

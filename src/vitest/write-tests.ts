@@ -65,7 +65,7 @@ function testAround(file: string, report: Report): Test {
     actual,
     cleanup,
     damagedLines,
-    stored: report.stored !== undefined,
+    stored: (report.stored ?? report.job) !== undefined,
     checks: checks.map((check) => ({ ...check, result: 'pass' })),
     failures: ended ? [ended] : [],
     disaster: report.marks.disaster !== null,

@@ -29,6 +29,7 @@ export const runtime: Runtime = {
   openSite: async () => site,
   startSwarm: async () => swarm,
   startMachine: async () => swarm,
+  destroyNodes: async () => ({ proof: [], survivors: undefined }),
   openVault: async () => ({}) as unknown as Vault,
   vaultChecks: async () => [],
   leftovers: async () => ({}),

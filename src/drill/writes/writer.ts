@@ -10,7 +10,7 @@ export type Writer = ReturnType<typeof writerTo>;
 export function writerTo(journal: Pick<Journal, 'write'>) {
   const acknowledged: string[] = [];
   /** @returns the id of the write: its `kind` and a random suffix */
-  const write = async (app: Application, kind: string): Promise<string> => {
+  const write = async (app: Pick<Application, 'write'>, kind: string): Promise<string> => {
     const id = `${kind}-${randomBytes(8).toString('hex')}`;
     await app.write(id);
     acknowledged.push(id);
@@ -20,7 +20,7 @@ export function writerTo(journal: Pick<Journal, 'write'>) {
   return {
     acknowledged: acknowledged as readonly string[],
     write,
-    async writeMany(app: Application, kind: string, count: number): Promise<void> {
+    async writeMany(app: Pick<Application, 'write'>, kind: string, count: number): Promise<void> {
       for (let index = 0; index < count; index++) await write(app, kind);
     },
     /** Checks that the workload has every acknowledged write: otherwise nothing could be measured. @throws DrillError `lost-acknowledged-write` */

@@ -38,6 +38,8 @@ export interface RestoredStacks extends Filled {
   readonly questions: readonly Question[];
   /** Empty until they were asked. */
   readonly answers: Answered[];
+  /** Full names of services that have answered the drill itself. */
+  readonly queried?: readonly string[];
   /** Of what the questions are asked. */
   readonly asked: Session;
   /** Since when the stacks run on empty volumes, on the monotonic clock; undefined while they have their data. */
@@ -70,5 +72,11 @@ export const newRestored = (filled: Filled): RestoredStacks => ({
 });
 
 /** Returns the full names of the services that an expectation has queried. */
-export const answeringServices = ({ answers }: Pick<RestoredStacks, 'answers'>): Set<string> =>
-  new Set(answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName)));
+export const answeringServices = ({
+  answers,
+  queried = [],
+}: Pick<RestoredStacks, 'answers' | 'queried'>): Set<string> =>
+  new Set([
+    ...queried,
+    ...answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName)),
+  ]);

@@ -2,8 +2,8 @@
 import type { Check } from '../../model/check.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
-/** Who has restored the backup. `yaml` includes `backupDrill`. */
-export type Runner = 'yaml' | 'typescript' | 'restore';
+/** Who has restored the backup. `yaml` includes `backupDrill`; `job` is either of them with `backup`. */
+export type Runner = 'yaml' | 'job' | 'typescript' | 'restore';
 
 /**
  * - `arrival`: judges what the restore itself has measured, so it needs no running service.
@@ -24,7 +24,7 @@ export interface CheckRow {
   readonly rule: readonly string[];
   /** How it may change data. `restore` never runs such a check. */
   readonly writes?: string;
-  /** What `restore` runs instead of a check that writes. */
+  /** What `restore` and a job drill run instead: neither needs the comparison with empty volumes. */
   readonly readOnly?: MakeChecks;
   /** Who does not run it, and why. */
   readonly except?: Readonly<Partial<Record<Runner, string>>>;

@@ -17,7 +17,7 @@ export function selectChecks(restored: RestoredStacks, { runner, stages, ...cont
   );
   const made = new Map<MakeChecks, readonly Check[]>();
   return rows.flatMap((row) => {
-    const make = (runner === 'restore' && row.readOnly) || row.make;
+    const make = ((runner === 'restore' || runner === 'job') && row.readOnly) || row.make;
     const checks = made.get(make) ?? make(restored, context).map(requireRow);
     made.set(make, checks);
     const advice = runner === 'typescript' && row.inTypeScript;

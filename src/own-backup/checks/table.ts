@@ -20,6 +20,7 @@ import { swarmCameBack } from '../restore/swarm/swarm-contents.ts';
 import { runbookWorks } from '../runbook/check.ts';
 
 const HAS_VERIFY = 'it has `verify` instead of expectations';
+const HAS_BASELINE = 'it compares every row and file with its baseline';
 const IN_GAPS = '`all-data-restored` includes it';
 const EMPTIES = 'the check restarts the services on empty volumes';
 
@@ -42,8 +43,15 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'backup-recent',
     stage: 'data',
     make: checksOfRestore,
-    rule: ['checks/checks.ts', '../store/age.ts'],
+    rule: [
+      'checks/checks.ts',
+      '../store/age.ts',
+      '../store/copied-file.ts',
+      '../store/staging-job.ts',
+      'locate/undated-copy.ts',
+    ],
     except: {
+      job: 'its RPA is measured with markers, and is compared with the RPO',
       typescript: 'its RPA is at least the age of the backup, and is compared with the RPO',
       restore: 'the plan shows the age, and the operator confirms it',
     },
@@ -73,18 +81,21 @@ export const CHECKS: readonly CheckRow[] = [
       'application/lost-formats.ts',
       'application/formats/',
     ],
+    except: { job: HAS_BASELINE },
   },
   {
     kind: 'rows-find-files',
     stage: 'data',
     make: dataCanBeUsed,
     rule: ['application/findings.ts', 'application/rows/'],
+    except: { job: HAS_BASELINE },
   },
   {
     kind: 'folders-in-use',
     stage: 'data',
     make: dataCanBeUsed,
     rule: ['application/findings.ts', 'application/folders-in-use.ts'],
+    except: { job: HAS_BASELINE },
   },
   {
     kind: 'expectation',
@@ -104,7 +115,11 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: checksOfAnswers,
     rule: ['checks/checks.ts'],
-    except: { typescript: HAS_VERIFY, restore: 'the check judges the drill file, not the data' },
+    except: {
+      job: HAS_BASELINE,
+      typescript: HAS_VERIFY,
+      restore: 'the check judges the drill file, not the data',
+    },
   },
   {
     kind: 'part-arrived',
@@ -127,7 +142,13 @@ export const CHECKS: readonly CheckRow[] = [
     ],
     writes: 'the checker installs an extension, or locks tables and marks them as corrupt',
   },
-  { kind: 'database-has-rows', stage: 'data', make: databasesHaveRows, rule: ['checks/copied-databases.ts'] },
+  {
+    kind: 'database-has-rows',
+    stage: 'data',
+    make: databasesHaveRows,
+    rule: ['checks/copied-databases.ts'],
+    except: { job: HAS_BASELINE },
+  },
   {
     kind: 'tar-in-place',
     stage: 'arrival',
@@ -135,7 +156,13 @@ export const CHECKS: readonly CheckRow[] = [
     rule: ['checks/folder-of-tar.ts'],
     inTypeScript: 'pass that path to `files()`',
   },
-  { kind: 'store-has-data', stage: 'data', make: storesHaveData, rule: ['checks/counted-stores.ts'] },
+  {
+    kind: 'store-has-data',
+    stage: 'data',
+    make: storesHaveData,
+    rule: ['checks/counted-stores.ts'],
+    except: { job: HAS_BASELINE },
+  },
   {
     kind: 'file-access',
     stage: 'data',
@@ -149,6 +176,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: lacksNothing,
     rule: ['checks/lacks-nothing.ts', 'origins/came-back-empty.ts'],
     inTypeScript: 'that entry belongs in the option `mounts` of the stack',
+    except: { job: HAS_BASELINE },
   },
   { kind: 'links-lead-to-data', stage: 'data', make: lacksNothing, rule: ['checks/lacks-nothing.ts'] },
   {
@@ -156,16 +184,23 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: lacksNothing,
     rule: ['checks/lacks-nothing.ts', 'locate/unused.ts'],
-    except: { restore: IN_GAPS },
+    except: { job: HAS_BASELINE, restore: IN_GAPS },
     inTypeScript: '`unused` is an option of the stack',
   },
-  { kind: 'replicas-have-data', stage: 'data', make: lacksNothing, rule: ['checks/lacks-nothing.ts'] },
+  {
+    kind: 'replicas-have-data',
+    stage: 'data',
+    make: lacksNothing,
+    rule: ['checks/lacks-nothing.ts'],
+    except: { job: HAS_BASELINE },
+  },
   {
     kind: 'files-survive',
     stage: 'data',
     make: ({ found }) => (found.findCopies ? [filesSurvive(found.findCopies)] : []),
     rule: ['checks/files-survive.ts', 'copies/'],
     except: {
+      job: 'it uses test secrets, which need no backup',
       typescript: 'the check is about the files that `restore` needs, and `restore` takes no such drill',
       restore: 'these files are present, or it would not have started',
     },
@@ -184,6 +219,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: servicesWork,
     rule: ['application/findings.ts', 'application/services/'],
     writes: 'the check follows links, and a request may change data',
+    except: { job: HAS_BASELINE },
   },
   {
     kind: 'needs-data',
@@ -191,14 +227,18 @@ export const CHECKS: readonly CheckRow[] = [
     make: needsData,
     rule: ['checks/without-data.ts'],
     writes: EMPTIES,
-    except: { typescript: HAS_VERIFY },
+    except: { job: HAS_BASELINE, typescript: HAS_VERIFY },
   },
   {
     kind: 'services-asked',
     stage: 'controls',
     make: needsData,
     rule: ['checks/without-data.ts'],
-    except: { typescript: HAS_VERIFY, restore: 'the check needs the result of `needs-data`' },
+    except: {
+      job: HAS_BASELINE,
+      typescript: HAS_VERIFY,
+      restore: 'the check needs the result of `needs-data`',
+    },
   },
   {
     kind: 'places-have-entries',
@@ -206,6 +246,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: (restored) => [everyPlaceHasEntry(restored)],
     rule: ['checks/every-place.ts', 'origins/find-origins.ts'],
     except: {
+      job: HAS_BASELINE,
       typescript:
         'it may restore only what its disaster has destroyed; `checks(baseline)` compares every mount',
       restore: IN_GAPS,
@@ -217,6 +258,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: allDataIsRestored,
     rule: ['checks/gaps.ts'],
     except: {
+      job: HAS_BASELINE,
       yaml: '`places-have-entries` and `backup-all-used` cover the services that it starts',
       typescript: '`backup-all-used` and `checks(baseline)` cover it',
     },
@@ -228,5 +270,6 @@ export const CHECKS: readonly CheckRow[] = [
     make: hasAllOfBefore,
     rule: ['checks/changes.ts', '../contents/compare.ts', '../contents/judge.ts', '../contents/gone.ts'],
     writes: 'the check loads an earlier dump, and updates the history of the drill',
+    except: { job: HAS_BASELINE },
   },
 ];

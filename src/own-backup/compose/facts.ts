@@ -14,6 +14,8 @@ export interface StackFacts {
   readonly files: readonly string[];
   /** Absolute paths of the env files of services. */
   readonly envFiles: readonly string[];
+  /** Set if the lab gets mounted files from the working tree instead of the last commit: the project's directory if git is absent. */
+  readonly workTree?: string;
   /** The `version` of the files; undefined if they have none. */
   readonly version: string | undefined;
   readonly services: readonly ServiceFacts[];

@@ -1,5 +1,5 @@
 // What a fresh clone of the project has of the paths that a stack mounts. Git knows it; this machine may have more, such as live data.
-import { existsSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -75,6 +75,25 @@ export async function readClone(top: string, paths: readonly string[]): Promise<
     lacks: all.flatMap((one) => one.lacks),
     empty: all.flatMap((one) => one.empty),
   };
+}
+
+/** Returns what a commit of the working tree would have: every file as it is now, unless git ignores it. */
+export async function readWorkTree(top: string, paths: readonly string[]): Promise<Clone> {
+  const wanted = paths.map((path) => relative(top, path) || '.');
+  const list = async (...args: string[]): Promise<string[]> =>
+    (await runGit(top, ['--literal-pathspecs', 'ls-files', '-z', ...args, '--', ...wanted])).split('\0');
+  const names = await Promise.all([list('--recurse-submodules'), list('--others', '--exclude-standard')]);
+  return asClone([...new Set(names.flat())].map((name) => join(top, name)));
+}
+
+/** Skips directories, and paths that do not exist. */
+export function asClone(paths: readonly string[]): Clone {
+  const files = paths.flatMap((path): Committed[] => {
+    const found = lstatSync(path, { throwIfNoEntry: false });
+    if (found?.isSymbolicLink()) return [{ path, mode: undefined, otherIn: undefined }];
+    return found?.isFile() ? [{ path, mode: found.mode & 0o100 ? 0o755 : 0o644, otherIn: undefined }] : [];
+  });
+  return { files, lacks: [], empty: [] };
 }
 
 const modeOf = (mode: string): number | undefined =>

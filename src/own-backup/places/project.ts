@@ -3,7 +3,7 @@ import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import type { StackFacts } from '../compose/facts.ts';
-import { type Clone, findRepository, readClone } from './clone.ts';
+import { asClone, type Clone, findRepository, readClone, readWorkTree } from './clone.ts';
 
 export interface Project {
   /** Why git can't say what a fresh clone has, such as a repository of another user. */
@@ -24,7 +24,7 @@ export interface MountedPath {
   readonly clone: Clone | undefined;
 }
 
-export async function readProject({ files, services, backedUp }: StackFacts): Promise<Project> {
+export async function readProject({ files, services, backedUp, workTree }: StackFacts): Promise<Project> {
   // Nothing of it is here, whatever this machine has at the same paths.
   if (backedUp)
     return {
@@ -42,7 +42,7 @@ export async function readProject({ files, services, backedUp }: StackFacts): Pr
   const read = async () => {
     const top = await findRepository(directory);
     if (top === undefined) return undefined;
-    const clone = await readClone(
+    const clone = await (workTree === undefined ? readClone : readWorkTree)(
       top,
       [realPath(first), ...sources].filter((path) => isWithin(path, top)),
     );
@@ -54,14 +54,17 @@ export async function readProject({ files, services, backedUp }: StackFacts): Pr
     doubt = error instanceof DrillError ? error.message : reasonOf(error);
     return undefined;
   });
-  const root = repository?.top ?? directory;
+  const root = repository?.top ?? realPath(workTree ?? directory);
   return {
     doubt,
     look(path) {
       const real = realPath(path);
       const isInside = isWithin(real, root);
-      const clone = isInside && repository ? below(repository.clone, real) : undefined;
-      return { real, type: typeOf(real), isInside, clone };
+      const type = typeOf(real);
+      // Without git, a writable directory may be live data, but a single file is taken to be a script or a setting.
+      const single = workTree !== undefined && type === 'file' ? asClone([real]) : undefined;
+      const clone = repository ? below(repository.clone, real) : single;
+      return { real, type, isInside, clone: isInside ? clone : undefined };
     },
   };
 }

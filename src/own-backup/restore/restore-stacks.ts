@@ -113,17 +113,6 @@ interface RestoreOptions {
   readonly beforeServers?: (unfilled: readonly string[]) => Promise<unknown>;
 }
 
-/** Restores the data, and then starts all services. */
-export async function restoreStacks(
-  session: Session,
-  found: FoundInStores,
-  options: RestoreOptions,
-): Promise<RestoredData> {
-  const data = await restoreData(session, found, options);
-  await startOthers(session, options.limit);
-  return data;
-}
-
 export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
   step('let the other services start', () => deploymentOf(session).release(limit));
 

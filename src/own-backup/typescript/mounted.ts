@@ -14,6 +14,7 @@ const SETTINGS = /^\/(?:usr\/local\/)?etc\/|\/(?:conf|config)(?:\.d)?(?:\/|$)/;
 export async function findMounted(
   { stacks, leftOut }: Stacks,
   mounts: Readonly<Record<string, RestoreEntry>> = {},
+  field: 'mounts' | 'restore' = 'mounts',
 ): Promise<readonly ProjectPath[]> {
   // `uploads/media` is a directory in a volume, which only the checks of a stored backup look at.
   const whole = Object.entries(mounts).filter(([name]) => !/^\w[^:]*\//.test(name));
@@ -44,7 +45,7 @@ export async function findMounted(
   const entries = Object.fromEntries(names.map((name) => [name, { project: 'settings' }]));
   throw usage(
     `a fresh clone lacks ${names.join(', ')}, which the stack mounts`,
-    `Commit it, or say that it comes along: \`mounts: ${JSON.stringify(entries)}\` in the options of \`stack\`. For what is not needed, write { empty: <why> }.`,
+    `Commit it, or say that it comes along: \`${field}: ${JSON.stringify(entries)}\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. For what is not needed, write { empty: <why> }.`,
   );
 }
 

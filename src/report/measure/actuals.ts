@@ -19,12 +19,15 @@ export function measureActuals(events: readonly JournalEvent[], marks: Report['m
     t === null || marks.disaster === null ? null : round(t - marks.disaster);
   const writes = measureWrites(events, marks.disaster);
   return {
-    rtaSeconds: since(marks.firstResponse),
+    rtaSeconds: since(marks.firstResponse === null ? null : marks.firstResponse - measurePauses(events)),
     provenSeconds: since(marks.proven),
     ...writes,
-    ...measureStoredAge(events, writes),
+    ...(!selectEvents(events, 'plan')[0]?.job && measureStoredAge(events, writes)),
   };
 }
+
+export const measurePauses = (events: readonly JournalEvent[]): number =>
+  roundToThousandths(selectEvents(events, 'paused').reduce((sum, { seconds }) => sum + seconds, 0));
 
 type Writes = Omit<Report['actual'], 'rtaSeconds' | 'provenSeconds'>;
 

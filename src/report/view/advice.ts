@@ -16,8 +16,14 @@ const ASK_PRODUCTION =
 const ASK_RUNBOOK =
   'Look where the runbook has put the data, with `--keep`: it may fill another database or volume than the application reads. If it is nowhere, the backup lacks it: repair its job.';
 
+const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
+const FIX_JOB =
+  'Make the backup job save this data, and give it an entry in `restore`. If it needs no backup, declare that there with `{ empty: <reason> }`.';
+
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
+  ['baseline-rows', FIX_JOB],
+  ['baseline-files', FIX_JOB],
   [
     'has-all',
     'Keep the older backups: `swarm-drill run --last-good` finds the newest one with everything. If production still has the data, repair the backup job. If it has lost them, restore them. If they were deleted on purpose, the report has the command to accept that.',
@@ -27,7 +33,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
     'Keep the older backups, and run the database checker in production. If production is intact, the job probably copies the files of a running server: stop the server first, or use a dump or its backup tool.',
   ],
   ['backup-recent', BACKUP_JOB],
-  ['runbook-works', 'Correct this line of the runbook, and run the drill again.'],
+  ['runbook-works', FIX_RUNBOOK],
   ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],
   [
     'files-whole',
@@ -79,6 +85,9 @@ export function adviseOn(report: Report): string {
   );
   if (advice === ASK_PRODUCTION && isDown) return READ_LOG;
   if (advice === ASK_PRODUCTION && report.runbooks) return ASK_RUNBOOK;
+  if (advice === FIX_JOB && failed.some((check) => isOfKind(check, 'runbook-works'))) return FIX_RUNBOOK;
+  if (advice === ASK_PRODUCTION && report.job)
+    return 'The data equals the baseline. Check this expectation against the fixtures.';
   if (failed.length > 0) return advice ?? REPAIR;
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
   if (missed === 'RTO')

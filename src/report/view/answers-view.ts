@@ -53,13 +53,13 @@ function describeTime(report: Report) {
   };
 }
 
-function describeMissing({ checks, actual, verdict, stored, failure }: Report) {
+function describeMissing({ checks, actual, verdict, stored, job, failure }: Report) {
   const failed = checks.filter(({ result }) => result === 'fail');
   // What a comparison has found says more than the expectation that fails for it.
   const losses = failed
     .toSorted((a, b) => Number(Boolean(b.comparison)) - Number(Boolean(a.comparison)))
     .flatMap(({ name, detail, differences }) =>
-      stored && differences.length > 0 ? differences : `${name}: ${detail}`,
+      (stored ?? job) && differences.length > 0 ? differences : `${name}: ${detail}`,
     );
   const halved = describeHalved(checks);
   if (losses.length > 0) {
@@ -77,6 +77,12 @@ function describeMissing({ checks, actual, verdict, stored, failure }: Report) {
     return { value: 'Not known', tone: '', note };
   }
   const { lostWrites, acknowledgedWrites } = actual;
+  if (job && actual.lostBeforeBackup === 0)
+    return {
+      value: 'No loss was found',
+      tone: '',
+      note: `Compared with the fixtures. ${pluralize(lostWrites ?? 0, 'test write')} made after the backup, on purpose, measured the RPA.`,
+    };
   if (lostWrites)
     return {
       value: pluralize(lostWrites, 'write'),

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { vaultContentsEncrypted } from '../../check/vault/encryption.ts';
 import { vaultIsolatedFromSwarm } from '../../check/vault/isolation.ts';
+import { destroyAllNodes } from '../../disaster/nodes/destroy.ts';
 import type { Conditions } from '../../drill/plan.ts';
 import type { Runtime } from '../../drill/runtime.ts';
 import { nameOfLab } from '../../lab/embedded-homes.ts';
@@ -63,6 +64,7 @@ export function createRuntime({ lab, run: id, images = [], keep = false }: Runti
     },
     startSwarm: (ofSite, topology, addressPool) => Swarm.start(ofSite, topology, addressPool),
     startMachine: (ofSite) => Swarm.startAlone(ofSite),
+    destroyNodes: destroyAllNodes,
     async openVault(ofSite, scope, onArtifact, options) {
       vault = await Vault.open(ofSite, scope, onArtifact, options);
       return vault;

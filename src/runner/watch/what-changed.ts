@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import ts from 'typescript';
+import { isJobPlan } from '../../drill/job-plan.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { type Part, PARTS } from '../../drill/parts.ts';
 import { sha256 } from '../../support/sha256.ts';
@@ -26,6 +27,7 @@ const PART_OF: Readonly<Record<string, Part>> = {
   tags: 'checks',
   // Of a drill of a stored backup.
   expect: 'checks',
+  tests: 'checks',
 };
 
 /** Returns the first part that does something else now; undefined if none does. */
@@ -46,11 +48,10 @@ export async function readSources({ file, plan }: Drill, files: readonly string[
       ([path]) => path !== file && !isModule(path) && (path === plan.runbook?.file) === isRunbook,
     ),
   );
-  return {
-    ...fields,
-    lab: sha256(JSON.stringify([fields.lab, others])),
-    recovery: sha256(JSON.stringify([fields.recovery, runbook])),
-  };
+  const recovery = sha256(JSON.stringify([fields.recovery, runbook]));
+  // With a backup job, `from` and `restore` also decide where it writes, and what the baseline covers.
+  const lab = sha256(JSON.stringify([fields.lab, others, isJobPlan(plan) && recovery]));
+  return { ...fields, lab, recovery };
 }
 
 function splitDefinition(text: string): Sources {

@@ -1,5 +1,6 @@
 // What may be shown of a path: folders and files are often named after customers.
-import { isKnownName, isKnownPathPart } from './names.ts';
+import { showsFixtures } from './fixtures.ts';
+import { isKnownName, isKnownPathPart, withoutAnySecret } from './names.ts';
 import { KNOWN_WORDS } from './words.ts';
 
 /** A day, a time of day, a letter, or a short number. Longer numbers may be those of customers. */
@@ -23,6 +24,9 @@ function isHarmlessPart(part: string): boolean {
 
 /** Returns the path with `…` in place of each part that may be a name of somebody; the ending of a file stays. */
 export const shownPath = (path: string): string =>
+  showsFixtures() ? withoutAnySecret(path) : redactPath(path);
+
+const redactPath = (path: string): string =>
   path
     .split('/')
     .map((part) => {

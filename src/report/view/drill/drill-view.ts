@@ -22,7 +22,7 @@ import type { CheckResult } from '../../../model/check.ts';
 
 export function buildDrillView(report: Report) {
   const { environment, topologies, topology } = report;
-  const isProject = report.stored?.isProject === true;
+  const isProject = (report.stored ?? report.job)?.isProject === true;
   return {
     ...report,
     verdict: VERDICT_SIGNS[report.verdict],

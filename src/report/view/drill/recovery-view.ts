@@ -6,11 +6,15 @@ import { cssPercent, formatShare, formatTime } from '../format.ts';
 /** How many of the longest steps get a row each. */
 const MOST_ROWS = 6;
 
-export function buildRecovery({ marks, actual, steps }: Report) {
+export function buildRecovery({ marks, actual, steps, job }: Report) {
   const { disaster, firstResponse } = marks;
   if (disaster === null || firstResponse === null || actual.rtaSeconds === null) return null;
-  const rta = firstResponse - disaster;
-  const path = findCriticalPath(steps, disaster, firstResponse).filter(({ step }) => !step.gap);
+  const rta = firstResponse - disaster - (job?.pausedSeconds ?? 0);
+  const path = findCriticalPath(
+    job ? steps.filter(({ harness }) => !harness) : steps,
+    disaster,
+    firstResponse,
+  ).filter(({ step }) => !step.gap);
   const longest = sumByStep(path).slice(0, MOST_ROWS);
   const rest = rta - longest.reduce((sum, { seconds }) => sum + seconds, 0);
   return {

@@ -7,7 +7,7 @@ import { CHECKS } from '../../../../src/own-backup/checks/table.ts';
 import { ROOT } from '../../../support/program.ts';
 
 const row: CheckRow = { kind: 'new', stage: 'data', make: () => [], rule: [] };
-const RUNNERS = ['yaml', 'typescript', 'restore'] as const;
+const RUNNERS = ['yaml', 'job', 'typescript', 'restore'] as const;
 
 test('a new row runs everywhere', () => {
   expect(RUNNERS.filter((runner) => exemptionOf(row, runner))).toEqual([]);
@@ -28,7 +28,12 @@ test('`restore` runs nothing of the stage that may destroy data', () => {
 test('the manual lists every exemption; `npm run docs` writes them', async () => {
   const page = join(ROOT, 'docs/reference/checks.md');
   const [before] = (await readFile(page, 'utf8')).split('| kind | skipped by |');
-  const names = { yaml: 'drill file', typescript: 'TypeScript drill', restore: '`restore`' };
+  const names = {
+    yaml: 'drill file',
+    job: 'backup job drill',
+    typescript: 'TypeScript drill',
+    restore: '`restore`',
+  };
   const lines = RUNNERS.flatMap((runner) =>
     CHECKS.filter((one) => exemptionOf(one, runner)).map(
       (one) => `| \`${one.kind}\` | ${names[runner]} | ${exemptionOf(one, runner)} |\n`,

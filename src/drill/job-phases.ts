@@ -1,0 +1,79 @@
+// The phases of a drill of a user's own backup job: seed, run the job, keep writing, destroy every node, restore, compare.
+import { utcNow } from '../support/clock.ts';
+import { step } from '../support/trace.ts';
+import type { Site } from '../swarm/site.ts';
+import type { JobPlan } from './job-plan.ts';
+import type { Parts } from './parts.ts';
+import { enterPhase, recordDisaster, runChecks } from './phases.ts';
+import type { RunContext } from './runtime.ts';
+import { noteServiceLogs } from './service-logs.ts';
+import { provisionNodes, recordTopology, startNodes } from './start-nodes.ts';
+import { collectLogs } from './teardown.ts';
+import { writerTo } from './writes/writer.ts';
+
+const LATE_WRITES = 2;
+
+export async function runJobPhases(run: RunContext<JobPlan>, parts: Parts): Promise<void> {
+  const { journal } = run;
+  const { plan } = run.drill;
+  const { site, backup, written } = await parts.reach('lab', journal, () => runUntilDisaster(run));
+  const { swarm, restored } = await parts.reach('recovery', journal, () => restore(run, site, backup));
+
+  enterPhase(run, 'first-response');
+  const { isUp, checks, coverage } = await plan.awaitAnswer(restored);
+  if (isUp) journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
+
+  enterPhase(run, 'verify');
+  journal.write({ event: 'surviving', ids: plan.surviving(restored, written) });
+  const results = await runChecks(run, await checks());
+  journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
+  journal.write({ event: 'coverage', rows: coverage(results) });
+  await Promise.all([recordTopology(run, swarm, 'after'), noteServiceLogs(swarm)]);
+}
+
+async function runUntilDisaster(run: RunContext<JobPlan>) {
+  const { plan } = run.drill;
+  const writer = writerTo(run.journal);
+  const swarm = await provisionNodes(run);
+
+  enterPhase(run, 'seed');
+  const seeded = await plan.deploy(swarm, run.scope);
+  const app = { write: (id: string) => plan.write(seeded, id) };
+  const marker = await step('write a marker into each volume and database', () =>
+    writer.write(app, 'before'),
+  );
+  await recordTopology(run, swarm, 'before');
+
+  enterPhase(run, 'backup');
+  const backup = await plan.runJob(seeded, marker);
+
+  enterPhase(run, 'drift');
+  await step('write after the backup', () => writer.writeMany(app, 'late', LATE_WRITES));
+  await step('collect logs', () => collectLogs(run), { harness: true });
+
+  enterPhase(run, 'disaster');
+  recordDisaster(run, await run.runtime.destroyNodes(swarm));
+  return { site: swarm.site, backup, written: writer.acknowledged };
+}
+
+async function restore(run: RunContext<JobPlan>, site: Site, backup: unknown) {
+  const { journal, runtime } = run;
+  const { plan } = run.drill;
+  enterPhase(run, 'restore');
+  const swarm = await startNodes(runtime, site, plan);
+  try {
+    const restored = await plan.restore(swarm, backup, {
+      onArtifact: (artifact) => journal.write({ event: 'artifact', artifact }),
+      async pause(name, body) {
+        const began = journal.now();
+        const result = await step(name, body, { harness: true });
+        journal.write({ event: 'paused', seconds: journal.now() - began });
+        return result;
+      },
+    });
+    return { swarm, restored };
+  } catch (error) {
+    await noteServiceLogs(swarm);
+    throw error;
+  }
+}

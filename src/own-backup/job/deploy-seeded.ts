@@ -1,0 +1,76 @@
+// Stands in for production: deploys the stacks beside the lab's backup servers, and loads the fixtures.
+import { tmpdir } from 'node:os';
+import { runsSql } from '../../databases/recognise.ts';
+import { DrillError, reasonOf, usage } from '../../support/errors.ts';
+import { createPrivateFolder } from '../../support/private-folder.ts';
+import { showFixtures } from '../../support/redaction/fixtures.ts';
+import type { Scope } from '../../support/scope.ts';
+import { reportFact, step } from '../../support/trace.ts';
+import type { Swarm } from '../../swarm/swarm.ts';
+import { putFoldersOnDisk } from '../deploy/database-folders.ts';
+import { deploymentOf } from '../deploy/deployment.ts';
+import { readExternalValues } from '../deploy/externals.ts';
+import { awaitServers } from '../deploy/running.ts';
+import { servicesToStart, type Session } from '../deploy/session.ts';
+import { addedVolumes } from '../drill-file/targets.ts';
+import { START_LIMIT } from '../typescript/deployed-stacks.ts';
+import { type DataSet, findDataSet } from './baseline/data-set.ts';
+import type { JobDrill } from './read-job.ts';
+import { awaitApplication } from './services.ts';
+import { type OpenStorage, openStorage } from './storage/open-storage.ts';
+
+export interface Seeded {
+  readonly session: Session;
+  readonly storage: OpenStorage;
+  readonly data: DataSet;
+  /** A private directory of this machine, for the baseline and the copy of the backup. */
+  readonly directory: string;
+}
+
+/** @throws DrillError never a finding: no backup exists yet */
+export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope): Promise<Seeded> {
+  const { stacks, env, leftOut, nodes, targets } = drill.read;
+  const folder = await createPrivateFolder({ at: tmpdir() });
+  scope.defer('remove the backup and the baseline', async () => {
+    showFixtures(false);
+    await folder[Symbol.asyncDispose]();
+  });
+  showFixtures(true);
+  const { ofProject } = drill;
+  const plain = { stacks, env, leftOut, nodes, swarm, ofProject, addedVolumes: addedVolumes(targets) };
+  await putFoldersOnDisk(plain);
+  const storage = await openStorage(plain, drill.storage);
+  reportFact({ event: 'adapted', differences: storage.differences });
+  const session = { ...plain, reach: storage.reach };
+  await step('start the stack', () => start(drill, session)).catch(asMistake(NOT_STARTED, START_HINT));
+  await drill.seed(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
+  const data = await step('list the volumes and databases', () =>
+    findDataSet(session, { targets, storagePaths: drill.storage.paths }),
+  );
+  return { session, storage, data, directory: folder.path };
+}
+
+async function start({ read: { drill, base } }: JobDrill, session: Session): Promise<void> {
+  const { swarm, stacks, nodes } = session;
+  for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
+  const deployment = deploymentOf(session);
+  await deployment.deploy(await readExternalValues(stacks, { ...drill, base }));
+  await deployment.release(START_LIMIT);
+  const reason = await awaitApplication(session);
+  if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, START_HINT);
+  await awaitServers(swarm, servicesToStart(session).filter(runsSql), START_LIMIT);
+}
+
+const NOT_STARTED = 'the stack does not start on empty volumes';
+const START_HINT =
+  'This says nothing about the backup job. Inspect the service with `--keep`. If it needs the internet, name it in `leave-out`.';
+const SEED_HINT =
+  'Correct this step of `seed`. If it ran before the application was ready, give the service a healthcheck: the drill waits for it.';
+
+const asMistake =
+  (what: string, hint: string) =>
+  (error: unknown): never => {
+    if (!(error instanceof DrillError) || error.blame === 'lab' || error.blame === 'usage') throw error;
+    const { code, output } = error;
+    throw new DrillError(`${what}: ${reasonOf(error)}`, { code, output, hint, blame: 'usage' });
+  };

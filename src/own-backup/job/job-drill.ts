@@ -1,0 +1,87 @@
+// A drill of the team's own backup job, as a plan for the runner: what happens, in this order, and which file does it.
+import { declare } from '../../drill/drill.ts';
+import type { JobPlan } from '../../drill/job-plan.ts';
+import type { CheckedNeed, Drill } from '../../drill/plan.ts';
+import { count } from '../../support/count.ts';
+import { describeConditions } from '../conditions.ts';
+import { readExternalValues } from '../deploy/externals.ts';
+import type { Session } from '../deploy/session.ts';
+import type { BackupDrill } from '../drill-file/definition.ts';
+import { checkNumbers } from '../drill-file/unclear-numbers.ts';
+import { observe } from '../locate/check-store.ts';
+import { findMachineNeeds } from '../machine-needs.ts';
+import { checkStacks } from '../needs.ts';
+import { restorerOf } from '../restorer.ts';
+import { scopeOf } from '../scope.ts';
+import { RunningApp } from '../typescript/running-app.ts';
+import { survivingMarkers } from './baseline/checks.ts';
+import { writeMarker } from './baseline/markers.ts';
+import { deploySeeded, type Seeded } from './deploy-seeded.ts';
+import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
+import { type RestoredJob, restoreJob } from './restore-job.ts';
+import { copyIn, takeBackup, type TakenBackup } from './take-backup.ts';
+import { type Verify, verifyJob } from './verify-job.ts';
+
+/** What only a drill in TypeScript can have. */
+export interface JobFunctions {
+  /** Loads the fixtures into the running application. */
+  readonly seed?: ((app: RunningApp) => Promise<unknown>) | undefined;
+  readonly verify?: Verify | undefined;
+}
+
+/** @throws DrillError `usage` */
+export async function declareJobDrill(
+  file: string,
+  written: BackupDrill,
+  { seed, verify }: JobFunctions = {},
+): Promise<Drill> {
+  const drill = {
+    ...(await readJobDrill(file, written)),
+    ...(seed && { seed: async (session: Session) => seed(new RunningApp(session)) }),
+  };
+  const { read, storage, job } = drill;
+  const conditions = describeConditions(read);
+  let copy = NOWHERE;
+  const plan: JobPlan<Seeded, TakenBackup, RestoredJob> = {
+    ...conditions,
+    failure: 'loss of every node after the backup job',
+    images: [...job.images, ...conditions.images, ...storage.images],
+    scope: scopeOf(written),
+    inOwnWords: (message) => conditions.inOwnWords(storage.reword(message, copy)),
+
+    // Before any node starts.
+    ofMachine: async () => ({
+      ...(await findMachineNeeds(read.drill, read.base, read.stacks)),
+      directories: [],
+    }),
+    check: () => checkJobNeeds(drill),
+
+    deploy: (swarm, scope) => deploySeeded(drill, swarm, scope),
+    write: ({ session, data }, id) => writeMarker(session, data, id),
+    runJob(seeded, marker) {
+      copy = copyIn(seeded.directory);
+      return takeBackup(drill, seeded, marker);
+    },
+
+    // On new nodes.
+    restore: restoreJob,
+    surviving: ({ snapshot }, ids) => survivingMarkers(snapshot, ids),
+    awaitAnswer: (restored) => verifyJob(read, restored, verify),
+  };
+  const names = read.stacks.map(({ name }) => name).join(', ');
+  return declare(written.title ?? `does the backup job of ${names} save all its data?`, file, plan);
+}
+
+async function checkJobNeeds({ read }: JobDrill): Promise<CheckedNeed[]> {
+  const { drill, stacks, base, file } = read;
+  const readValues = async (): Promise<string> =>
+    `${count((await readExternalValues(stacks, { ...drill, base })).length, 'external value')} can be read`;
+  return [
+    // The drill deploys these files itself, even if a runbook restores them.
+    ...(await checkStacks({ ...read, drill: { ...drill, runbook: undefined } }, base)),
+    await observe('external secrets and configs', readValues),
+    { subject: 'from', state: 'ok', detail: 'exists only inside the lab, and is not contacted from here' },
+    ...(await restorerOf(read).check()),
+    ...(await checkNumbers(file, drill)),
+  ];
+}

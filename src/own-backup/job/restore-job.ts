@@ -1,0 +1,44 @@
+// Restores the job's backup with the code of the nightly drill, and reads the result before the application can change it.
+import type { RestoreRecorder } from '../../drill/job-plan.ts';
+import { reportFact } from '../../support/trace.ts';
+import type { Swarm } from '../../swarm/swarm.ts';
+import type { RestoredStacks } from '../checks/restored.ts';
+import { servicesToStart, type Session } from '../deploy/session.ts';
+import { prepareSwarm, restoreBackup } from '../restore-backup.ts';
+import { startServers } from '../restore/fill-servers.ts';
+import { patientLimit } from '../restore/restore-stacks.ts';
+import { restorerOf } from '../restorer.ts';
+import type { Snapshot } from './baseline/snapshot.ts';
+import { type TakenBackup, takeSnapshot } from './take-backup.ts';
+
+export interface RestoredJob {
+  readonly backup: TakenBackup;
+  readonly stacks: RestoredStacks;
+  readonly snapshot: Snapshot;
+}
+
+export async function restoreJob(
+  swarm: Swarm,
+  backup: TakenBackup,
+  { onArtifact, pause }: RestoreRecorder,
+): Promise<RestoredJob> {
+  const { read, found } = backup;
+  const restorer = restorerOf(read);
+  const readRestored = (session: Session): Promise<Snapshot> =>
+    pause('read the restored data', () => takeSnapshot(session, backup));
+  let snapshot: Snapshot | undefined;
+  let queried: string[] = [];
+  const beforeStart = async (session: Session): Promise<void> => {
+    // A server that was restored as files, or not at all, does not run yet.
+    const servers = servicesToStart(session).filter(({ database }) => database !== undefined);
+    await startServers(session, servers, patientLimit(read.drill.rto));
+    queried = servers.map(({ fullName }) => fullName);
+    snapshot = await readRestored(session);
+  };
+  await pause('prepare the empty nodes', () => prepareSwarm(read, restorer, { swarm, found }));
+  const stacks = await restoreBackup(read, restorer, { swarm, found, onArtifact, beforeStart });
+  reportFact({ event: 'adapted', differences: stacks.data.differences });
+  // A runbook starts the application itself.
+  snapshot ??= await readRestored(stacks.session);
+  return { backup, stacks: { ...stacks, queried }, snapshot };
+}

@@ -1,0 +1,57 @@
+// Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
+import { mkdtemp } from 'node:fs/promises';
+import { join } from 'node:path';
+import { step } from '../../support/trace.ts';
+import type { Session } from '../deploy/session.ts';
+import { copiesOf } from '../drill-file/targets.ts';
+import { findBackup } from '../find-backup.ts';
+import { isWithin } from '../places/project.ts';
+import { type ReadDrill, withSources } from '../read-drill.ts';
+import { type FoundBackup, restorerOf } from '../restorer.ts';
+import { readSnapshot, type Snapshot } from './baseline/snapshot.ts';
+import type { Seeded } from './deploy-seeded.ts';
+import type { JobDrill } from './read-job.ts';
+import { runJob } from './run/run-job.ts';
+
+/** What outlives the nodes. */
+export interface TakenBackup extends Pick<Seeded, 'data' | 'directory'> {
+  /** The drill with the copy of the backup as its source. */
+  readonly read: ReadDrill;
+  readonly found: FoundBackup;
+  readonly marker: string;
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+}
+
+/** Returns where the copy of the job's output is. */
+export const copyIn = (directory: string): string => join(directory, 'backup');
+
+export const takeSnapshot = async (
+  session: Session,
+  { data, directory }: Pick<Seeded, 'data' | 'directory'>,
+): Promise<Snapshot> => readSnapshot(session, data, await mkdtemp(join(directory, 'snapshot-')));
+
+/** @throws DrillError a finding if the job fails, or its backup lacks a restore target */
+export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
+  const { session, storage, data, directory } = seeded;
+  const record = (when: string): Promise<Snapshot> =>
+    step(`record the baseline ${when} the job`, () => takeSnapshot(session, seeded), { harness: true });
+  const before = await record('before');
+  await runJob(session, drill.job);
+  const [after] = await Promise.all([
+    record('after'),
+    step('copy the backup out of the lab', () => storage.collect(copyIn(directory))),
+  ]);
+  const read = withSources(drill.read, drill.storage.localDrill(copyIn(directory)));
+  // A directory that the backup restores must not get its files from the working tree.
+  const restored = read.targets.flatMap(copiesOf);
+  const ofProject = drill.ofProject
+    .filter(({ path }) => !restored.some((one) => isWithin(path, one)))
+    .map((one) => ({ ...one, except: [...one.except, ...restored] }));
+  // A volume without a restore target stays empty, and the comparison names it.
+  const origins = { ofProject, missingEntries: [], remarks: [] };
+  const found = await step('find the backup', () =>
+    findBackup(read, restorerOf(read), { at: undefined, origins }),
+  );
+  return { read, found, data, directory, marker, before, after };
+}

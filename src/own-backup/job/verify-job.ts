@@ -1,0 +1,50 @@
+// Waits for the restored application of a backup job drill, and lists its checks: the comparison first, the team's own tests last.
+import type { Answered } from '../../drill/job-plan.ts';
+import { readChecks } from '../../drill/read-checks.ts';
+import type { Check } from '../../model/check.ts';
+import { step } from '../../support/trace.ts';
+import { coverageOfStack } from '../checks/coverage.ts';
+import { selectChecks } from '../checks/select.ts';
+import { askRestored } from '../expect/ask-restored.ts';
+import { questionsOf } from '../expect/questions-of-drill.ts';
+import type { ReadDrill } from '../read-drill.ts';
+import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
+import { RunningApp } from '../typescript/running-app.ts';
+import { baselineChecks } from './baseline/checks.ts';
+import type { RestoredJob } from './restore-job.ts';
+import { awaitApplication, withoutSidecars } from './services.ts';
+
+/** Returns further checks of the restored application. They run after the comparison with the baseline. */
+export type Verify = (app: RunningApp) => readonly Check[] | Promise<readonly Check[]>;
+
+/** @param read as it is now: a watched drill may have new expectations */
+export async function verifyJob(
+  read: ReadDrill,
+  { backup, stacks, snapshot }: RestoredJob,
+  verify: Verify = () => [],
+): Promise<Answered> {
+  const { session, startedAt, found } = stacks;
+  const { drill } = read;
+  const isByRunbook = stacks.runbook !== undefined;
+  const questions = questionsOf(read, stacks.asked, found.stored);
+  const [answers, trouble] = await Promise.all([
+    askRestored(session, questions, { limit: drill.rto ?? DEFAULT_LIMIT, startedAt, isByRunbook }),
+    questions.length > 0 ? undefined : step('wait for the application', () => awaitApplication(session)),
+  ]);
+  const restored = { ...stacks, drill, questions, answers };
+  const context = { runner: 'job', drillFile: read.file, reports: undefined } as const;
+  const ofTable = selectChecks({ ...restored, session: withoutSidecars(session) }, context);
+  const compared = baselineChecks({ ...backup, restored: snapshot, hasStarted: isByRunbook });
+  // These name the cause of a difference: a failed line, or an archive with an extra top directory.
+  const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
+  return {
+    isUp: trouble === undefined && answers.every(({ reply }) => reply.holds),
+    checks: async () => [
+      ...ofTable.filter(isCause),
+      ...compared.map((check) => ({ ruleFiles: ['own-backup/job/baseline/'], ...check })),
+      ...ofTable.filter((check) => !isCause(check)),
+      ...readChecks(await verify(new RunningApp(session))),
+    ],
+    coverage: (results) => coverageOfStack(restored, results),
+  };
+}
