@@ -99,3 +99,8 @@ test('the RPA of a restored backup that was there before the drill is its age', 
   // One that the drill made itself.
   expect(actual({ ...read, t: 55 }, ...events, surviving('a'))).toMatchObject({ rpaSeconds: 90 });
 });
+
+test('subtracts the time that the drill held the recovery back from the RTA', () => {
+  const answered: JournalEvent = { t: 130, event: 'mark', mark: 'first-response', at };
+  expect(actual(disaster, { t: 120, event: 'paused', seconds: 12 }, answered).rtaSeconds).toBe(18);
+});
