@@ -36,6 +36,7 @@ import { adviseOnLost, describeCopy, isLost } from './copies/describe.ts';
 import { findCopies } from './copies/find-copies.ts';
 import { listNeededFiles } from './copies/needed-files.ts';
 import { sourcesOf } from './machine-needs.ts';
+import { findTestService } from './checks/own-tests.ts';
 import { checkCounts } from './checks/production-counts.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
@@ -285,6 +286,7 @@ export function requireNames({
   }
   // The runbook decides what there is.
   if (!namesStacks(drill)) return;
+  if (drill.tests) findTestService(drill.tests, { stacks, leftOut });
   // Only names are looked up: there is no swarm yet.
   const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) };
   for (const one of drill.expect) toQuestion(one, session as unknown as Session, { backupAt: new Date() });

@@ -12,6 +12,7 @@ import { filesSurvive } from './files-survive.ts';
 import { tarsAreInPlace } from './folder-of-tar.ts';
 import { allDataIsRestored } from './gaps.ts';
 import { lacksNothing } from './lacks-nothing.ts';
+import { ownTests } from './own-tests.ts';
 import { partsCameBack } from './parts.ts';
 import type { CheckRow } from './row.ts';
 import { servicesAreUp } from './services-up.ts';
@@ -204,6 +205,15 @@ export const CHECKS: readonly CheckRow[] = [
       typescript: 'the check is about the files that `restore` needs, and `restore` takes no such drill',
       restore: 'these files are present, or it would not have started',
     },
+  },
+  // After all that reads the data, and before the volumes are emptied.
+  {
+    kind: 'own-tests',
+    stage: 'controls',
+    make: ownTests,
+    rule: ['checks/own-tests.ts'],
+    writes: 'a test suite may change or delete data',
+    except: { typescript: 'it has `verify` instead of `tests`' },
   },
   {
     kind: 'services-run',

@@ -50,10 +50,7 @@ export async function declareJobDrill(
     inOwnWords: (message) => conditions.inOwnWords(storage.reword(message, copy)),
 
     // Before any node starts.
-    ofMachine: async () => ({
-      ...(await findMachineNeeds(read.drill, read.base, read.stacks)),
-      directories: [],
-    }),
+    ofMachine: async () => storage.machineNeeds(await findMachineNeeds(read.drill, read.base, read.stacks)),
     check: () => checkJobNeeds(drill),
 
     deploy: (swarm, scope) => deploySeeded(drill, swarm, scope),

@@ -49,14 +49,11 @@ function rootOf({ files: [first = ''] }: StackFacts, base: string): string {
   return [base, dirname(base)].find((one) => one !== '/' && isWithin(first, one)) ?? dirname(first);
 }
 
-async function findProjectFiles(read: ReadDrill, { paths }: StoragePlan): Promise<readonly ProjectPath[]> {
+async function findProjectFiles(read: ReadDrill, storage: StoragePlan): Promise<readonly ProjectPath[]> {
   const declared = Object.entries(read.drill.restore).filter(([, one]) => 'empty' in one || 'project' in one);
-  const ofBackups = paths
+  const ofBackups = storage.paths
     .filter((path) => usersOf(path, read.stacks).length > 0)
     .map((path) => [path, { empty: 'the job writes here' }] as const);
   const found = await findMounted(read, Object.fromEntries([...declared, ...ofBackups]), 'restore');
-  // This machine may have real backups at the same path.
-  return found
-    .filter((one) => !paths.some((path) => isWithin(one.path, path)))
-    .map((one) => ({ ...one, except: [...one.except, ...paths] }));
+  return storage.withoutStorage(found);
 }

@@ -37,13 +37,15 @@ export async function verifyJob(
   const compared = baselineChecks({ ...backup, restored: snapshot, hasStarted: isByRunbook });
   // These name the cause of a difference: a failed line, or an archive with an extra top directory.
   const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
+  const isSuite = ({ kind }: Check): boolean => kind === 'own-tests';
   return {
     isUp: trouble === undefined && answers.every(({ reply }) => reply.holds),
     checks: async () => [
       ...ofTable.filter(isCause),
       ...compared.map((check) => ({ ruleFiles: ['own-backup/job/baseline/'], ...check })),
-      ...ofTable.filter((check) => !isCause(check)),
+      ...ofTable.filter((check) => !isCause(check) && !isSuite(check)),
       ...readChecks(await verify(new RunningApp(session))),
+      ...ofTable.filter(isSuite),
     ],
     coverage: (results) => coverageOfStack(restored, results),
   };
