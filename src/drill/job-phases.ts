@@ -20,12 +20,12 @@ export async function runJobPhases(run: RunContext<JobPlan>, parts: Parts): Prom
   const { swarm, restored } = await parts.reach('recovery', journal, () => restore(run, site, backup));
 
   enterPhase(run, 'first-response');
-  const { isUp, checks, coverage } = await plan.awaitAnswer(restored);
+  const { isUp, checks, surviving, coverage } = await plan.awaitAnswer(restored);
   if (isUp) journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
 
   enterPhase(run, 'verify');
-  journal.write({ event: 'surviving', ids: plan.surviving(restored, written) });
   const results = await runChecks(run, await checks());
+  journal.write({ event: 'surviving', ids: surviving(written, results) });
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   journal.write({ event: 'coverage', rows: coverage(results) });
   await Promise.all([recordTopology(run, swarm, 'after'), noteServiceLogs(swarm)]);

@@ -16,8 +16,6 @@ export interface JobPlan<S = unknown, B = unknown, R = unknown> extends Conditio
   readonly runJob: (seeded: S, marker: string) => Promise<B>;
   /** Restores the backup on new nodes, and reads the restored data before the application starts. */
   readonly restore: (swarm: Swarm, backup: B, recorder: RestoreRecorder) => Promise<R>;
-  /** Returns those of the markers that were restored. */
-  readonly surviving: (restored: R, ids: readonly string[]) => readonly string[];
   /** Resolves when the application answers, or will not. */
   readonly awaitAnswer: (restored: R) => Promise<Answered>;
 }
@@ -31,6 +29,8 @@ export interface RestoreRecorder {
 export interface Answered {
   readonly isUp: boolean;
   readonly checks: () => Promise<readonly Check[]>;
+  /** Returns those of the markers that were restored. */
+  readonly surviving: (ids: readonly string[], results: readonly CheckResult[]) => readonly string[];
   readonly coverage: (results: readonly CheckResult[]) => readonly CoverageRow[];
 }
 

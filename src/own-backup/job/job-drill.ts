@@ -14,7 +14,6 @@ import { checkStacks } from '../needs.ts';
 import { restorerOf } from '../restorer.ts';
 import { scopeOf } from '../scope.ts';
 import { RunningApp } from '../typescript/running-app.ts';
-import { survivingMarkers } from './baseline/checks.ts';
 import { writeMarker } from './baseline/markers.ts';
 import { deploySeeded, type Seeded } from './deploy-seeded.ts';
 import { type JobDrill, NOWHERE, readJobDrill } from './read-job.ts';
@@ -62,7 +61,6 @@ export async function declareJobDrill(
 
     // On new nodes.
     restore: restoreJob,
-    surviving: ({ snapshot }, ids) => survivingMarkers(snapshot, ids),
     awaitAnswer: (restored) => verifyJob(read, restored, verify),
   };
   const names = read.stacks.map(({ name }) => name).join(', ');

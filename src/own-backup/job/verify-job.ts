@@ -10,7 +10,7 @@ import { questionsOf } from '../expect/questions-of-drill.ts';
 import type { ReadDrill } from '../read-drill.ts';
 import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import { RunningApp } from '../typescript/running-app.ts';
-import { baselineChecks } from './baseline/checks.ts';
+import { baselineChecks, survivingMarkers } from './baseline/checks.ts';
 import type { RestoredJob } from './restore-job.ts';
 import { awaitApplication, withoutSidecars } from './services.ts';
 
@@ -42,11 +42,17 @@ export async function verifyJob(
     isUp: trouble === undefined && answers.every(({ reply }) => reply.holds),
     checks: async () => [
       ...ofTable.filter(isCause),
-      ...compared.map((check) => ({ ruleFiles: ['own-backup/job/baseline/'], ...check })),
+      ...compared,
       ...ofTable.filter((check) => !isCause(check) && !isSuite(check)),
       ...readChecks(await verify(new RunningApp(session))),
       ...ofTable.filter(isSuite),
     ],
+    surviving(ids, results) {
+      const found = survivingMarkers(snapshot, ids);
+      const hasLoss = results.some(({ kind, result }) => result === 'fail' && kind?.startsWith('baseline-'));
+      // A job that saves only the subdirectories with data skips the marker, and loses nothing.
+      return hasLoss ? found : [...new Set([backup.marker, ...found])];
+    },
     coverage: (results) => coverageOfStack(restored, results),
   };
 }
