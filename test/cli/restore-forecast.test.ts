@@ -22,6 +22,7 @@ const CONFLICT = withPassword('PW: tulip-of-production\n');
 const PROJECTS = {
   bound: MACHINE_BOUND,
   secret: EXTERNAL_SECRET,
+  literal: { ...EXTERNAL_SECRET, drill: { ...EXTERNAL_SECRET.drill, secrets: { key: { value: 'tulip' } } } },
   conflict: CONFLICT,
   same: withPassword('PW="tulip-$$of-the-lab" # as Compose quotes it\nUNUSED=other\n'),
   'backed-up': {
@@ -104,6 +105,11 @@ describe('validate', () => {
       expect(linesOf(name, 'refusals')).toEqual([expect.stringContaining('would override PW with')]);
     expect(linesOf('same', 'refusals')).toEqual([]);
     expect(linesOf('same', 'warnings')).toEqual([expect.stringContaining('get PW from')]);
+  });
+
+  test('warns of a literal secret', () => {
+    expect(linesOf('literal', 'warnings')).toEqual(['test values from the drill: secret key']);
+    expect(linesOf('secret', 'warnings')).toEqual([]);
   });
 
   test('prints no value of a variable, secret or driver option', () => {

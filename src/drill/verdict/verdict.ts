@@ -77,12 +77,13 @@ const ofFailures = ({ failures, stored = false }: VerdictFacts): Objection[] =>
     return unclear(phase === 'plan' || stored ? reason : `the harness stopped in ${phase}: ${reason}`);
   });
 
+/** A difference may have a program's output below its first line. */
 const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =>
   checks
     .filter((check) => check.result === 'fail')
     .map((check) =>
       stored && check.differences[0] !== undefined
-        ? red(check.differences[0], check.mismatched)
+        ? red(check.differences[0].replace(/\n.*/s, ''), check.mismatched)
         : red(`check "${check.name}" failed: ${check.detail}`),
     );
 

@@ -129,7 +129,7 @@ export async function readStacks(
     stacks,
     env,
     leftOut,
-    nodes: planNodes(servicesOf({ stacks, leftOut }), fields.nodes, fields.dataOn),
+    nodes: planNodes(servicesOf({ stacks, leftOut }), fields.nodes, fields.dataOn, fields.backup && stacks),
   };
 }
 

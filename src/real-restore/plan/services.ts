@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../own-backup/compose/facts.ts';
 import { nameOf } from '../../own-backup/compose/names.ts';
 import { fieldsOf, textOf } from '../../own-backup/compose/raw.ts';
-import { externalNetworksOf, listExternalValues } from '../../own-backup/deploy/externals.ts';
+import { externalNetworksOf, listExternalValues, listLiterals } from '../../own-backup/deploy/externals.ts';
 import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
 import { servicesOf } from '../../own-backup/deploy/session.ts';
 import { copiesOf } from '../../own-backup/drill-file/targets.ts';
@@ -12,7 +12,7 @@ import { isWithin } from '../../own-backup/places/project.ts';
 import { allServices, type Job } from './job.ts';
 import type { Place } from './places.ts';
 import { note, ok, type Row, stop } from './row.ts';
-import { judgeVariables } from './variables.ts';
+import { DRILL_LITERALS, judgeVariables } from './variables.ts';
 import { powersOf } from '../../own-backup/compose/powers.ts';
 
 /** Returns the services that the restore starts. One of `leave-out` is among them if another can't run without its network. */
@@ -58,6 +58,11 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
       'Add them to `env:` in the drill, or the services get empty ones.',
     ),
     ...(await judgeVariables(job)),
+    note(
+      DRILL_LITERALS,
+      listLiterals(job.drill).join(', '),
+      "If the swarm lacks one, it is created with the `value` in the drill file. Name production's with `file`, `env` or `command` before you restore.",
+    ),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
 }

@@ -10,6 +10,8 @@ import { note, type Row, stop } from './row.ts';
 
 /** The subject of the row that names the variables. */
 export const DRILL_VARIABLES = 'variables from the drill';
+/** The subject of the row that names literal secrets and configs. */
+export const DRILL_LITERALS = 'test values from the drill';
 
 export async function judgeVariables(job: Job): Promise<Row[]> {
   if (Object.keys(job.env).length === 0) return [];
