@@ -110,8 +110,10 @@ export const findTargets = (
 ): Target[] =>
   Object.entries(drill.restore)
     .flatMap(([name, entry]): Target | Target[] =>
-      'empty' in entry && !name.startsWith('/') && posix.dirname(name) in drill.restore
-        ? // A folder at the top of what another entry restores.
+      'empty' in entry &&
+      !name.startsWith('/') &&
+      Object.keys(drill.restore).some((other) => name.startsWith(`${other}/`))
+        ? // A part of what another entry restores.
           { kind: 'empty', name, reason: entry.empty, services: [] }
         : findTarget(name, entry, drill.from, stacks),
     )

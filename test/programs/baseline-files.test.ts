@@ -1,0 +1,139 @@
+// The comparison of a backup job drill, on real files and SQLite databases.
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { runCheck } from '../../src/drill/run-check.ts';
+import { baselineChecks, survivingMarkers } from '../../src/own-backup/job/baseline/checks.ts';
+import type { Mount } from '../../src/own-backup/job/baseline/data-set.ts';
+import { MARKER_PREFIX, readMounts } from '../../src/own-backup/job/baseline/read-mounts.ts';
+import type { Snapshot } from '../../src/own-backup/job/baseline/snapshot.ts';
+import { needs } from '../support/needs.ts';
+
+/** The scripts see a directory for each node: `a` and `b` before the disaster, `new` after it. */
+interface Case extends Partial<Pick<Mount, 'nodes' | 'hasTarget'>> {
+  readonly seed?: string;
+  readonly job: string;
+  readonly hasStarted?: boolean;
+}
+
+const FILES = 'mkdir -p a/img/2026 a/tmp; echo 1 > a/img/2026/cat.png; echo 2 > a/01.log; ln -s img a/link';
+const COPY = 'cp -a a new';
+const SQLITE = `sqlite3 a/app.db '.dbconfig no_ckpt_on_close on' "PRAGMA journal_mode = wal;
+  CREATE TABLE notes (id INTEGER PRIMARY KEY AUTOINCREMENT, body); INSERT INTO notes (body) VALUES ('é'), (x'ff00'), (1.0 / 3);
+  CREATE TABLE tags (name); INSERT INTO tags VALUES ('a'), ('a');
+  CREATE VIRTUAL TABLE search USING fts5 (body); INSERT INTO search VALUES ('word')"`;
+const inDatabase = (sql: string): Case => ({ seed: SQLITE, job: `${COPY}; sqlite3 new/app.db "${sql}"` });
+
+async function drill({ seed = FILES, job, hasStarted = false, nodes = ['a'], hasTarget = true }: Case) {
+  const cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-baseline-'));
+  onTestFinished(() => rm(cwd, { recursive: true }));
+  const read = async (names: readonly string[]): Promise<Snapshot> => {
+    const mounts = names
+      .map((node) => ({ node, source: 'data', root: join(cwd, node), excluded: [] }))
+      .filter(({ root }) => existsSync(root));
+    const copies = await readMounts(mounts, cwd, ([program = '', ...args], input, take) =>
+      take(Readable.from(execFileSync(program, args, { input, maxBuffer: 2 ** 26 }), { objectMode: false })),
+    );
+    return { copies, servers: new Map() };
+  };
+  execFileSync(
+    'sh',
+    ['-ec', `for n in a b; do mkdir $n; echo first > $n/${MARKER_PREFIX}$n; done; ${seed}`],
+    { cwd },
+  );
+  const before = await read(nodes);
+  execFileSync('sh', ['-ec', job], { cwd });
+  const [after, restored] = [await read(nodes), await read(['new'])];
+  const mount: Mount = {
+    name: 'data',
+    source: 'data',
+    kind: 'volume',
+    service: 'web',
+    path: '/data',
+    excluded: [],
+    nodes,
+    hasTarget,
+  };
+  const checks = baselineChecks({
+    data: { mounts: [mount], servers: [] },
+    before,
+    after,
+    restored,
+    marker: 'first',
+    hasStarted,
+  });
+  const results = await Promise.all(checks.map((check) => runCheck(check)));
+  return { results, restored, problems: results.filter(({ result }) => result !== 'pass') };
+}
+
+describe('the baseline of a mount', needs('python3', 'sqlite3'), () => {
+  test.for<[string, Case]>([
+    ['an empty volume with its marker', { seed: '', job: COPY }],
+    ['a copy without hidden files and empty directories', { job: 'mkdir new; cp -a a/* new; rmdir new/tmp' }],
+    ['a file that exists only during the job', { job: `touch a/busy; ${COPY}; rm a/busy` }],
+    [
+      'a file that the job changes and changes back',
+      { job: `echo 3 > a/01.log; ${COPY}; echo 2 > a/01.log` },
+    ],
+    ['equal copies on two nodes', { seed: 'echo 1 | tee a/x b/x', job: COPY, nodes: ['a', 'b'] }],
+    [
+      'a log that the restored application rotates',
+      { job: `${COPY}; mv new/01.log new/02.log`, hasStarted: true },
+    ],
+    [
+      'a database that is dumped as SQL',
+      { seed: SQLITE, job: 'mkdir new; sqlite3 a/app.db .dump | sqlite3 new/app.db' },
+    ],
+  ])('accepts %s', async ([, one]) => {
+    expect((await drill(one)).problems).toEqual([]);
+  });
+
+  test.for<[string, Case]>([
+    ['volume data on a was not restored. Add it', { seed: '', job: '', hasTarget: false }],
+    ['volume data on a was not restored. Add it to', { job: 'mkdir new; cp -a a/* new', hasTarget: false }],
+    ['volume data on b was not restored (files: y)', { seed: 'touch a/x b/y', job: COPY, nodes: ['a', 'b'] }],
+    ['directory img of volume data was not restored', { job: `${COPY}; rm -r new/img`, hasStarted: true }],
+    ['lacks 1 file: 01.log', { job: `${COPY}; echo 3 >> a/01.log; rm new/01.log` }],
+    ['different content in 01.log', { job: `${COPY}; echo 3 > new/01.log` }],
+    [
+      'lost the owner or permissions of hook',
+      { seed: 'touch a/hook; chmod +x a/hook', job: `${COPY}; chmod -x new/hook` },
+    ],
+    ['table notes (3 rows) of database data/app.db', inDatabase('DROP TABLE notes')],
+    ['lacks 1 of 2 rows of table tags', inDatabase('DELETE FROM tags WHERE rowid = 1')],
+    ['changed 1 of 3 rows of table notes', inDatabase("UPDATE notes SET body = '?' WHERE id = 1")],
+    ['sequence of notes', inDatabase('UPDATE sqlite_sequence SET seq = 1')],
+    ['database is unreadable', { seed: SQLITE, job: `${COPY}; rm new/app.db-*; truncate -s 50 new/app.db` }],
+    [
+      'lacks 1 of 25000 rows',
+      {
+        ...inDatabase('DELETE FROM big WHERE value = 7'),
+        seed: 'sqlite3 a/app.db "CREATE TABLE big AS SELECT value FROM generate_series(1, 25000)"',
+      },
+    ],
+  ])('reports "%s"', async ([sentence, one]) => {
+    expect((await drill(one)).problems).toMatchObject([
+      { result: 'fail', detail: expect.stringContaining(sentence) },
+    ]);
+  });
+
+  test('lists the single rows and files that change during the job', async () => {
+    const job = `${COPY}; echo 3 >> a/01.log; sqlite3 a/app.db 'UPDATE notes SET body = 0 WHERE id = 1'`;
+    const { results, restored } = await drill({ seed: `${FILES}; ${SQLITE}`, job });
+    expect(results).toMatchObject([
+      { result: 'pass', excluded: [{ what: 'changed during the backup job: 01.log', count: 1 }] },
+      { result: 'pass', excluded: [{ what: 'changed during the backup job: rows of notes', count: 1 }] },
+    ]);
+    expect(survivingMarkers(restored, ['first', 'late'])).toEqual(['first']);
+  });
+
+  test('is unproven without any data', async () => {
+    expect((await drill({ job: '', nodes: [] })).results).toMatchObject([
+      { result: 'unproven', required: true },
+    ]);
+  });
+});
