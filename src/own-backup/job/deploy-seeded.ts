@@ -12,8 +12,8 @@ import { deploymentOf } from '../deploy/deployment.ts';
 import { readExternalValues } from '../deploy/externals.ts';
 import { awaitServers } from '../deploy/running.ts';
 import { servicesToStart, type Session } from '../deploy/session.ts';
-import { addedVolumes } from '../drill-file/targets.ts';
-import { START_LIMIT } from '../typescript/deployed-stacks.ts';
+import { addedVolumes, type Target } from '../drill-file/targets.ts';
+import { START_LIMIT } from '../typescript/running-app.ts';
 import { type DataSet, findDataSet } from './baseline/data-set.ts';
 import type { JobDrill } from './read-job.ts';
 import { awaitApplication } from './services.ts';
@@ -45,7 +45,7 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   await step('start the stack', () => start(drill, session)).catch(asMistake(NOT_STARTED, START_HINT));
   await drill.seed(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
   const data = await step('list the volumes and databases', () =>
-    findDataSet(session, { targets, storagePaths: drill.storage.paths }),
+    findDataSet(session, { targets: dataTargets(drill), storagePaths: drill.storage.paths }),
   );
   return { session, storage, data, directory: folder.path };
 }
@@ -74,3 +74,11 @@ const asMistake =
     const { code, output } = error;
     throw new DrillError(`${what}: ${reasonOf(error)}`, { code, output, hint, blame: 'usage' });
   };
+
+/** With a runbook, the targets only place the backup, and omit what is declared `empty` or `project`. */
+function dataTargets({ read: { drill, targets } }: JobDrill): readonly Target[] {
+  if (!drill.runbook) return targets;
+  return Object.entries(drill.restore)
+    .filter(([, entry]) => 'empty' in entry || 'project' in entry)
+    .map(([name]) => ({ kind: 'empty', name, reason: '', services: [] }));
+}
