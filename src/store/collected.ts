@@ -13,6 +13,8 @@ export interface Collected {
   readonly nodePath: string | undefined;
   /** The repository's password, in the variable that its tool reads. */
   readonly env: Readonly<Record<string, string>>;
+  /** The file that the password was read from, if it has its own. */
+  readonly files: readonly string[];
   /** What the files had in the lab. Empty if the copies have the same, which takes root. */
   readonly owners: Owners;
 }

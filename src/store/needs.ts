@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { StorePlace } from './kind.ts';
 import { storeKindOf, type StoreSource } from './kinds.ts';
 import { readToolEnvironment, resolvePath } from './tool.ts';
+import { collectedOf } from './collected.ts';
 
 export interface StoreNeeds extends StorePlace {
   /** Absolute paths: the `env` file, those that it names, and keys. */
@@ -15,13 +16,15 @@ export async function findStoreNeeds(source: StoreSource, base: string): Promise
   const files = named.flatMap((name) => (name === undefined ? [] : resolvePath(base, name)));
   const { path, packages, usesSsh } = storeKindOf(source).placeOf(source);
   const keyText = source.key && (await readFile(resolvePath(base, source.key), 'latin1').catch(() => ''));
+  // A backup job's env file may name production's credentials, which its drill does not read.
+  const inEnv = collectedOf(source)?.files ?? (await namedInEnv(source.env, base));
   return {
     usesSsh,
     // Only the program age opens what was encrypted for an SSH key.
     packages: [...packages, ...(/(?:OPENSSH|RSA) PRIVATE KEY/.test(keyText ?? '') ? ['age'] : [])],
     // A `fetch` command fills the directory.
     path: path === undefined || source.fetch !== undefined ? undefined : resolvePath(base, path),
-    files: [...files, ...(await namedInEnv(source.env, base))],
+    files: [...files, ...inEnv],
   };
 }
 

@@ -3,6 +3,7 @@ import type { Drill } from '../../drill/plan.ts';
 import { readOf } from '../../own-backup/backup-drill.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
 import { usage } from '../../support/errors.ts';
+import { isJobPlan } from '../../drill/job-plan.ts';
 
 export interface Selection {
   readonly all?: true;
@@ -29,14 +30,27 @@ export async function selectToRestore(
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
     throw usage(`${names.join(' or ')} has several drills`, 'Name one of them.');
+  const job = drills.find(({ plan }) => isJobPlan(plan));
+  if (!all && job)
+    throw usage(
+      `${job.name} ${TESTS_JOB}`,
+      'Name a drill without `backup`. `swarm-drill init` writes one for your stored backup.',
+    );
   if (!all) return drills;
 
   const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
   if (restorable.length === 0)
     throw usage('no drill restores a stored backup by itself', '`swarm-drill init` writes such a drill.');
   for (const drill of drills.filter((one) => !restorable.includes(one)))
-    console.log(
-      `skipped ${drill.name}: it ${readOf(drill)?.runbook ? 'rehearses a runbook, which you have to follow yourself' : 'restores no stored backup of a project'}`,
-    );
+    console.log(`skipped ${drill.name}: it ${whySkipped(drill)}`);
   return restorable;
+}
+
+const TESTS_JOB = 'tests a backup job with fixtures, and its backup exists only inside the lab';
+
+function whySkipped(drill: Drill): string {
+  if (isJobPlan(drill.plan)) return TESTS_JOB;
+  return readOf(drill)?.runbook
+    ? 'rehearses a runbook, which you have to follow yourself'
+    : 'restores no stored backup of a project';
 }

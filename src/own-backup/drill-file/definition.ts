@@ -276,7 +276,7 @@ const Fields = z.strictObject({
     .optional(),
 });
 export const BackupDrill = Fields.superRefine(
-  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup }, context) => {
+  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup, env }, context) => {
     const refuse = (field: string, message: string): void =>
       context.addIssue({ code: 'custom', path: [field], message, input: {} });
     if (stack === undefined && compose === undefined && runbook === undefined)
@@ -288,6 +288,15 @@ export const BackupDrill = Fields.superRefine(
     if (backup !== undefined && stack === undefined && compose === undefined)
       refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');
     const written = composeFilesOf({ stack, compose });
+    // Every command that reads such a file would open `from` outside the lab.
+    if (
+      backup !== undefined &&
+      [...written, env].flat().some((one) => typeof one === 'string' && isInBackup(one))
+    )
+      refuse(
+        'backup',
+        'expected files of the project instead of backup:/…: no backup exists before the job has run',
+      );
     if (runbook !== undefined && written.some(isInBackup))
       refuse('runbook', 'a `runbook` brings its compose files itself: name those of this machine, or none');
     if (folder !== undefined && !written.some(isInBackup))

@@ -14,7 +14,7 @@ export async function countLinesOfDrill(given: string, project: string): Promise
     const drill = await readFields(file).catch((error: unknown) => {
       if (file === given) throw error;
     });
-    if (!drill || drill.runbook) continue;
+    if (!drill || drill.runbook || drill.backup) continue;
     const named = composeFilesOf(drill).map((path) => resolvePath(dirname(file), path));
     if (
       file !== given &&

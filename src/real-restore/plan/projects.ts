@@ -100,7 +100,8 @@ async function readAllStacks(): Promise<StackFacts[]> {
       );
       const fetches =
         sourcesOf(fields).some((one) => 'fetch' in one) && paths.some((one) => isInBackup(String(one)));
-      return fetches ? [] : (await readStacks(fields, dirname(file))).stacks;
+      // A backup job drill has test values.
+      return fetches || fields.backup ? [] : (await readStacks(fields, dirname(file))).stacks;
     });
   return (await Promise.all(reading.map((one) => one.catch(() => [])))).flat();
 }

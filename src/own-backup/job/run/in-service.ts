@@ -1,6 +1,9 @@
 // Runs a step of a backup job in a service: in its running containers, or else in new ones.
+import type { ServiceTask } from '../../../containers/task.ts';
 import { retryUnstarted } from '../../../lab/engine/process.ts';
 import { sendInput } from '../../../lab/engine/start-process.ts';
+import { minutes } from '../../../support/clock.ts';
+import { waitUntil } from '../../../support/poll.ts';
 import { asSettings, type TypedCommand } from '../../../support/program/typed-command.ts';
 import { listOfService } from '../../../swarm/service/containers.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
@@ -15,15 +18,8 @@ export async function runInService(
   command: TypedCommand | undefined,
   output: JobOutput,
 ): Promise<void> {
-  const onNodes = session.swarm.nodes.map(async (node) => {
-    const running = (await listOfService(node.engine, service.fullName)).find(
-      ({ State }) => State === 'running',
-    );
-    return running ? [{ node, id: running.Id }] : [];
-  });
-  const tasks = (await Promise.all(onNodes)).flat();
-  if (!command || tasks.length === 0 || service.mode.endsWith('job'))
-    return runOneShot(session, service, command, output);
+  const tasks = isOneShot(service) ? [] : await awaitTasks(session, service);
+  if (!command || tasks.length === 0) return runOneShot(session, service, command, output);
   // In turn: pruning needs an exclusive lock on the repository.
   for (const { node, id } of service.mode === 'global' ? tasks : tasks.slice(0, 1))
     await retryUnstarted(async () => {
@@ -33,4 +29,45 @@ export async function runInService(
       const [exitCode] = await Promise.all([output.follow(node.name, running), sendInput(running)]);
       output.requireSuccess(exitCode);
     });
+}
+
+export const isOneShot = ({ replicas, mode }: ServiceFacts): boolean =>
+  replicas === 0 || mode.endsWith('job');
+
+const STARTING = ['new', 'pending', 'assigned', 'accepted', 'preparing', 'ready', 'starting'];
+
+/**
+ * Returns a running container for each node that has one; none if the service has exited.
+ * It need not be healthy: a sidecar's healthcheck may fail until the first backup.
+ */
+function awaitTasks({ swarm }: Session, { name, fullName, inProject }: ServiceFacts): Promise<ServiceTask[]> {
+  return waitUntil<ServiceTask[]>(
+    `${name} to start`,
+    async () => {
+      const planned = inProject
+        ? undefined
+        : await (await swarm.manager()).engine.tasks.list({ service: [fullName] });
+      const onNodes = await Promise.all(
+        swarm.nodes.map(async (node) => ({ node, containers: await listOfService(node.engine, fullName) })),
+      );
+      const started = onNodes
+        .flatMap(({ containers }) => containers)
+        .filter(({ State }) => State !== 'created');
+      const pending = planned?.find(
+        ({ ID, DesiredState, Status }) =>
+          DesiredState === 'running' &&
+          STARTING.includes(Status.State) &&
+          !started.some(({ Names }) => Names.some((one) => one.endsWith(ID))),
+      );
+      if (pending || planned?.length === 0)
+        return { notYet: pending?.Status.Err ?? 'a task has no container yet' };
+      return {
+        done: onNodes.flatMap(({ node, containers }) => {
+          const running = containers.find(({ State }) => State === 'running');
+          return running ? { node, id: running.Id, service: fullName } : [];
+        }),
+      };
+    },
+    { limit: minutes(3) },
+  );
 }

@@ -15,7 +15,7 @@ import type { BackupDrill } from '../../drill-file/definition.ts';
 import { jobServicesOf } from '../../drill-file/job-fields.ts';
 import { findService } from '../../places/lookup.ts';
 import { locateSources, nodePathsOf } from '../storage/locations.ts';
-import { runInService } from './in-service.ts';
+import { isOneShot, runInService } from './in-service.ts';
 import { JobOutput } from './output.ts';
 import { planScript, runScript, type ScriptContext } from './script.ts';
 import { registerSecrets, registerStackSecrets } from './secrets.ts';
@@ -61,7 +61,7 @@ export async function planJob(
     } else {
       const service = findJobService(fields.in, written, stacks);
       const command = fields.command === undefined ? undefined : typedCommand(fields.command);
-      if (!command && service.replicas > 0 && !service.mode.endsWith('job'))
+      if (!command && !isOneShot(service))
         throw usage(
           `backup.command: expected a command, because ${service.name} is no one-shot service`,
           'Add the command that its scheduler runs.',
@@ -79,7 +79,7 @@ export async function planJob(
   return { images, steps, services: [...new Set(services)] };
 }
 
-/** Call it when the services run. @throws DrillError `backup-job-failed`, a finding with the job's output */
+/** Call it when the services are released. @throws DrillError `backup-job-failed`, a finding with the job's output */
 export async function runJob(session: Session, { steps }: PlannedJob): Promise<void> {
   await registerSecrets((await Promise.all((session.ofProject ?? []).map(listFiles))).flat(), []);
   for (const { title, timeout, run } of steps)

@@ -1,5 +1,6 @@
 // The credentials of a backup job drill come from the files that it names, never from this machine's environment.
 import { basename, dirname, join } from 'node:path';
+import type { Collected } from '../../../store/collected.ts';
 import { resolvePath } from '../../../store/tool.ts';
 import { parseEnvFile } from '../../../support/env-file.ts';
 import { usage } from '../../../support/errors.ts';
@@ -50,7 +51,7 @@ export async function readPassword(
   { source, field, where }: LocatedSource,
   stacks: readonly StackFacts[],
   base: string,
-): Promise<Variables> {
+): Promise<Pick<Collected, 'env' | 'files'>> {
   const file = 'env' in source && source.env !== undefined ? resolvePath(base, source.env) : undefined;
   const values = file === undefined ? {} : await readOwnValues(file);
   const missing = (variable: string): Error =>
@@ -61,15 +62,15 @@ export async function readPassword(
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;
     if (BORG_PASSPHRASE === undefined && BORG_PASSCOMMAND) throw missing('BORG_PASSPHRASE');
-    return BORG_PASSPHRASE ? { BORG_PASSPHRASE } : {};
+    return { env: BORG_PASSPHRASE ? { BORG_PASSPHRASE } : {}, files: [] };
   }
-  if (field !== 'restic') return {};
+  if (field !== 'restic') return { env: {}, files: [] };
   const named = values['RESTIC_PASSWORD_FILE'];
   const passwordFile = file && named && findPasswordFile(named, dirname(file), stacks);
   const password = passwordFile ? (await readText(passwordFile)).trim() : values['RESTIC_PASSWORD'];
   if (!password) throw missing('RESTIC_PASSWORD');
   knowSecrets([password]);
-  return { RESTIC_PASSWORD: password };
+  return { env: { RESTIC_PASSWORD: password }, files: passwordFile ? [passwordFile] : [] };
 }
 
 /** The job may share the env file. Its absolute paths are then those of production, where this machine may have the real password. */

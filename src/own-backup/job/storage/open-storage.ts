@@ -1,6 +1,5 @@
 // Provides the storage that a backup job writes to, under production's addresses and inside the lab.
 import { posix } from 'node:path';
-import { step } from '../../../support/trace.ts';
 import type { Node } from '../../../swarm/node/node.ts';
 import type { Reach } from '../../deploy/reach.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
@@ -64,15 +63,10 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
         ? `${address}: is assumed to survive the loss of all nodes`
         : `${address}: is a server of the lab that accepts any key: production's credentials are not tested`,
     ),
-    collect: (directory) =>
-      step(
-        'copy the backup out of the lab',
-        async () => {
-          for (const collect of collectors) await collect(directory);
-          await Promise.all(servers.map(({ server }) => server.engine.containers.remove(server.container)));
-        },
-        { harness: true },
-      ),
+    async collect(directory) {
+      for (const collect of collectors) await collect(directory);
+      await Promise.all(servers.map(({ server }) => server.engine.containers.remove(server.container)));
+    },
   };
 }
 

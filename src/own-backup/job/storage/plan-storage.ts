@@ -6,7 +6,6 @@ import { asCollected, type Collected, type Ownership } from '../../../store/coll
 import { usage } from '../../../support/errors.ts';
 import { readStacks } from '../../deploy/session.ts';
 import type { BackupDrill, Source } from '../../drill-file/definition.ts';
-import { composeFilesOf, isInBackup } from '../../drill-file/in-backup.ts';
 import { withOneVolume } from '../../places/data.ts';
 import type { ProjectPath } from '../../places/project.ts';
 import { readPassword, requireOwnValues } from './credentials.ts';
@@ -52,17 +51,17 @@ export async function planStorage(written: BackupDrill, base: string): Promise<S
   for (const one of sources) {
     const { source, where, field, pattern, location } = one;
     const key = JSON.stringify([field, location]);
-    const env = await readPassword(one, stacks, base);
+    const password = await readPassword(one, stacks, base);
     const store: PlannedStore = stores.get(key) ?? {
       ...one,
-      env,
+      ...password,
       copy: `${stores.size + 1}-${field}`,
       nodePath: nodePathsOf([one])[0],
       owners: new Map(),
     };
     stores.set(key, store);
     copies.set(where, (directory) =>
-      asCollected({ ...source, [field]: join(directory, store.copy, pattern) }, { ...store, env }),
+      asCollected({ ...source, [field]: join(directory, store.copy, pattern) }, { ...store, ...password }),
     );
   }
   const steps = [written.backup ?? []].flat();
@@ -96,9 +95,4 @@ function requireInLab(drill: BackupDrill): void {
       `${fetched.where}.fetch: a backup job drill fetches nothing from outside the lab`,
       'Remove `fetch`, and name the address that the job writes to.',
     );
-  const stored = [...composeFilesOf(drill), ...[drill.env].flat()]
-    .filter((one) => typeof one === 'string')
-    .find(isInBackup);
-  if (stored !== undefined)
-    throw usage(`${stored}: there is no backup before the job has run`, "Name the project's own file.");
 }

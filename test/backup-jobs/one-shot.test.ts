@@ -1,0 +1,62 @@
+// Backup jobs in a swarm that are no ordinary sidecar: a service that a scheduler starts, and a global one.
+import { beforeAll, expect, test } from 'vitest';
+import type { Report } from '../../src/report/schema.ts';
+import { runDrills } from '../own-backup/support/drills.ts';
+import { createJobProject } from '../support/job-project.ts';
+
+const { write } = await createJobProject();
+const TOKEN = 'orchid-upload-token';
+const idle = { image: 'python:3.13-slim', command: 'sleep infinity', init: true };
+let reports: Readonly<Record<'good' | 'hangs', Report>>;
+
+beforeAll(async () => {
+  await write('token', TOKEN);
+  await write('shop.yml', {
+    services: {
+      web: { ...idle, volumes: ['data:/data'] },
+      backup: {
+        ...idle,
+        command: 'cp -a /data /backups/monday',
+        secrets: ['token'],
+        volumes: ['data:/data:ro', 'backups:/backups'],
+        deploy: { replicas: 0 },
+      },
+      'backup-agent': { ...idle, volumes: ['backups:/backups'], deploy: { mode: 'global' } },
+    },
+    volumes: { data: {}, backups: {} },
+    secrets: { token: { file: './token' } },
+  });
+  const common = {
+    stack: { shop: '../shop.yml' },
+    seed: [{ in: 'web', command: 'install -o 33 -m 600 /etc/passwd /data/order' }],
+    from: { directory: 'backups' },
+    restore: { data: { files: '/latest' } },
+  };
+  // `latest` resolves only if both nodes run it.
+  const link = 'cd /backups; if [ -d monday ]; then ln -s /backups/monday first; else ln -s first latest; fi';
+  reports = await runDrills({
+    good: await write('drills/good.drill.yml', {
+      ...common,
+      nodes: { workers: 1 },
+      backup: [{ in: 'backup' }, { in: 'backup-agent', command: link }],
+    }),
+    hangs: await write('drills/hangs.drill.yml', {
+      ...common,
+      backup: {
+        in: 'backup',
+        command: 'echo "waiting with $(cat /run/secrets/token)"; sleep 1d',
+        timeout: '20s',
+      },
+    }),
+  });
+});
+
+test('runs a service without replicas once, and a global service on each node', () => {
+  expect(reports.good.verdict, reports.good.reason).toBe('recovered');
+});
+
+test('a job that hangs is not recovered, with its output and without its secret', () => {
+  expect(reports.hangs.verdict, reports.hangs.reason).toBe('not-recovered');
+  expect(reports.hangs.reason).toContain('timed out after 20 s: waiting with …');
+  expect(JSON.stringify(reports.hangs)).not.toContain(TOKEN);
+});
