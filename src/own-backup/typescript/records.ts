@@ -25,7 +25,7 @@ export interface RecordCommands {
 }
 
 /** Unlike `app.run`, it records no step: a drill writes many records. @throws DrillError `command-failed`, `no-task` */
-function runIn(
+export function runIn(
   { swarm, stacks }: Session,
   { in: name, command }: ServiceCommand,
   options?: ExecOptions,
