@@ -7,7 +7,7 @@ import type { ServiceFacts } from '../../compose/facts.ts';
 import type { Session, Stacks } from '../../deploy/session.ts';
 import type { SeedStep } from '../../drill-file/job-fields.ts';
 import { findService } from '../../places/lookup.ts';
-import { runIn } from '../../typescript/records.ts';
+import { RunningApp } from '../../typescript/running-app.ts';
 import { planFiles } from './seed-files.ts';
 import { planSql } from './seed-sql.ts';
 
@@ -32,7 +32,11 @@ function planStep(
     return { name: `copy ${one.files} into ${one.into}`, load };
   }
   const service = findRunning(one.in, where, stacks);
-  if ('command' in one) return { name: `run ${where} in ${one.in}`, load: (session) => runIn(session, one) };
+  if ('command' in one)
+    return {
+      name: `run ${where} in ${one.in}`,
+      load: (session) => new RunningApp(session).run(one.in, one.command),
+    };
   const load = planSql(findFixture(one.sql, where, base), service, one.database);
   return { name: `load ${one.sql} into ${one.in}`, load };
 }
