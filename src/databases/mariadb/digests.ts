@@ -27,7 +27,7 @@ export async function openMariadbDigests(service: MariadbService): Promise<Diges
   const server = await findServer(service);
   return {
     defaultDatabase: server.database,
-    listDatabases: async () => (await query(server, DATABASES)).map(unescapePrinted),
+    listDatabases: async () => (await query(server, DATABASES)).map(unescapePrinted).sort(),
     async writeMarker(database, id) {
       const table = `${quoteName(database)}.${MARKER_TABLE}`;
       const create = `CREATE TABLE IF NOT EXISTS ${table} (id varchar(100) PRIMARY KEY);`;
