@@ -31,7 +31,9 @@ export async function restoreJob(
   const beforeStart = async (session: Session): Promise<void> => {
     // A server that was restored as files, or not at all, does not run yet.
     const servers = servicesToStart(session).filter(({ database }) => database !== undefined);
-    await startServers(session, servers, patientLimit(read.drill.rto));
+    const loaded = read.targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.services : []));
+    const stopped = servers.filter(({ fullName }) => !loaded.includes(fullName));
+    await startServers(session, stopped, patientLimit(read.drill.rto));
     queried = servers.map(({ fullName }) => fullName);
     snapshot = await readRestored(session);
   };
