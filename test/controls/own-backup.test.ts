@@ -68,6 +68,21 @@ async function damaged(): Promise<string> {
   });
 }
 
+async function incompleteJob(): Promise<string> {
+  await shop.write('seed.sql', `${CUSTOMERS}\nCREATE TABLE orders AS SELECT generate_series(1, 100) AS id;`);
+  const services = {
+    db: { ...db, volumes: [...db.volumes, '/mnt/backups:/backups'] },
+    web: { ...idle, volumes: ['uploads:/uploads'] },
+  };
+  return drillOf('job', services, {
+    seed: [{ in: 'db', sql: '../seed.sql' }],
+    backup: { in: 'db', command: 'pg_dump -U shop --exclude-table-data=orders -f /backups/shop.sql' },
+    from: { directory: '/mnt/backups' },
+    restore: { db: { postgres: '/shop.sql' } },
+    expect: [],
+  });
+}
+
 /** Has next to nothing, and that is old. */
 async function hollow(): Promise<string> {
   const sql = dumpOfShop().replace(/^COPY [^]*?^\\\.$/m, 'SET of_a_later_version = 0;');
@@ -270,6 +285,8 @@ type Control = readonly [
 
 /** `unproven` is what a check says that may only doubt, as those of services do on a first night. */
 const CONTROLS: readonly Control[] = [
+  ['baseline-rows', 'job', 'the backup job excludes the rows of a table', 'fail', /orders/],
+  ['baseline-files', 'job', 'the backup job does not know a new, empty volume', 'fail', /uploads/],
   ['files-whole', 'damaged', 'the pictures have only zeros', 'fail', /zeros/],
   ['rows-find-files', 'damaged', 'the files are a month older than their rows', 'fail', /photos\.path/],
   [
@@ -402,6 +419,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
       corrupt: await corrupt(),
       growing: await growing(),
       pruned: await pruned(),
+      job: await incompleteJob(),
     };
     const job = setInterval(grow, 1000);
     reports = await runDrills(drills).finally(() => clearInterval(job));

@@ -23,8 +23,8 @@ export function coverageOfStack(
     .filter(({ result }) => result !== 'unproven')
     .map(({ name, kind, subject = '' }) => {
       const question = kind === 'expectation' ? questions.find((one) => one.name === subject) : undefined;
-      // `db/wiki` is a database of the service `db`.
-      const about = question?.about ?? subject.split(/(?<=^[\w.-]+)\//, 1);
+      // `db/wiki` is a database of the service `db`, and `uploads on worker-1` is one copy of a volume.
+      const about = question?.about ?? subject.split(/(?<=^[\w.-]+)(?:\/| on )/, 1);
       return { name, about: all.filter((one) => about.includes(one.name) || about.includes(one.fullName)) };
     });
   // What several stacks share is one thing.

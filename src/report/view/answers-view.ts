@@ -81,7 +81,7 @@ function describeMissing({ checks, actual, verdict, stored, job, failure }: Repo
     return {
       value: 'No loss was found',
       tone: '',
-      note: `Compared with the fixtures. ${pluralize(lostWrites ?? 0, 'test write')} made after the backup, on purpose, measured the RPA.`,
+      note: 'Compared with the fixtures. The lost writes were made after the backup, on purpose.',
     };
   if (lostWrites)
     return {

@@ -4,7 +4,7 @@ import { isUnresolved, rankOf } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
 import { buildAnswers } from '../answers-view.ts';
-import { capitalize, formatInteger, phaseLabel, pluralize } from '../format.ts';
+import { capitalize, formatInteger, formatTime, phaseLabel, pluralize } from '../format.ts';
 import { signOfCheck, VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { buildAttachments } from './attachments-view.ts';
@@ -21,8 +21,8 @@ import { buildWaterfall } from './timeline-view.ts';
 import type { CheckResult } from '../../../model/check.ts';
 
 export function buildDrillView(report: Report) {
-  const { environment, topologies, topology } = report;
-  const isProject = (report.stored ?? report.job)?.isProject === true;
+  const { environment, topologies, topology, job } = report;
+  const isProject = (report.stored ?? job)?.isProject === true;
   return {
     ...report,
     verdict: VERDICT_SIGNS[report.verdict],
@@ -40,10 +40,12 @@ export function buildDrillView(report: Report) {
       open: listOpen(report),
       changes: buildChanges(report),
     },
+    job: job && { ...job, paused: job.pausedSeconds > 0 && formatTime(job.pausedSeconds) },
     recovery: buildRecovery(report),
     rehearsals: (report.runbooks ?? []).map((runbook, index) => buildRehearsal(runbook, index + 1)),
     restore: buildRestore(report),
-    runbook: report.stored?.restoreCommand === undefined ? buildRunbook(report) : null,
+    // The steps of a drill file load the data through the engine's API, so their commands would be incomplete.
+    runbook: !job && report.stored?.restoreCommand === undefined ? buildRunbook(report) : null,
     runbookTitle: report.runbooks ? "The drill's commands" : 'Runbook',
     availability: buildAvailability(report),
     timeline: buildWaterfall(report),
