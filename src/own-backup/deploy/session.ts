@@ -47,6 +47,8 @@ export interface Session extends Stacks {
   readonly newAccounts?: Set<string> | undefined;
   /** Volumes and bind mounts that a TypeScript drill declares `empty`, as it names them, each with the reason. */
   readonly disposable?: ReadonlyMap<string, string>;
+  /** Full names or host paths of the mounts that `restoreInto` has filled from a backup. */
+  readonly restoredMounts?: readonly string[];
   /** Single files that are mounted, and restored by the drill. */
   readonly restoredFiles?: readonly string[];
   /** Set on a real machine, and in a TypeScript drill. Default: that of a drill file. */

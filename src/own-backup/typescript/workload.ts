@@ -173,7 +173,11 @@ export class StackWorkload {
     const isDeployed = await holdExisting(plain);
     if (!isDeployed) this.#noteDeployment(swarm);
     await Promise.all(replaced.mounts.map(emptyMount));
-    const session = { ...plain, deployment: scenarioDeployment(plain, { isDeployed }) };
+    const session = {
+      ...plain,
+      deployment: scenarioDeployment(plain, { isDeployed }),
+      restoredMounts: replaced.mounts.map(({ name }) => name),
+    };
     const found = { stored, externals: isDeployed ? [] : await this.#readExternals(), swarm: undefined };
     const data = await restoreData(session, found, { onArtifact, artifacts, limit: START_LIMIT });
     await this.#addChecks(stored, { session, data, replaced, seconds: monotonic() - began });

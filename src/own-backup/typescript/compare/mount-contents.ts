@@ -101,7 +101,7 @@ export function mountChecks(session: Session, baseline: MountContents, loses: re
         { leaveOut, loses },
       );
       checks.push(...own);
-      if (own.length === 0) uncompared.set(mount, explainEmpty(mount, files, leaveOut));
+      if (own.length === 0) uncompared.set(mount, explainEmpty(session, mount, files, leaveOut));
     } else if (server && data && sizeOf(data) > 0) {
       const read = (): Promise<ServerData> => readServerData(session, server, leaveOut);
       const check = serverDataMatches(nameOf(server, session.stacks), data, read);

@@ -82,7 +82,8 @@ async function firstCopy(session: Session, mount: DataMount): Promise<VolumeLoca
 
 /** Explains why a mount without files has no check. */
 export function explainEmpty(
-  { isWritable }: DataMount,
+  session: Session,
+  mount: DataMount,
   { excluded }: FileManifest,
   leaveOut: readonly string[],
 ): Uncompared {
@@ -90,9 +91,12 @@ export function explainEmpty(
   // The checks of acknowledged writes fail if this volume is not restored.
   if (paths.includes(RECORDS_DIRECTORY))
     return { reason: 'had only the records of the drill to compare', isAccepted: true };
-  if (!isWritable) return { reason: 'is read-only and had no files to compare', isAccepted: true };
+  if (!mount.isWritable) return { reason: 'is read-only and had no files to compare', isAccepted: true };
   const isLeftOut = paths.some((path) => leaveOut.includes(path));
   return {
     reason: `${isLeftOut ? 'had only excluded files' : 'was empty before the backup'} (fill it in \`seed\`)`,
+    wasFilledLater: async () =>
+      session.restoredMounts?.includes(mount.source) === true &&
+      hasFiles(await readManifest(await firstCopy(session, mount), excludedIn(mount, leaveOut))),
   };
 }

@@ -7,22 +7,34 @@ export interface Uncompared {
   readonly reason: string;
   /** Set if it does not change the verdict. */
   readonly isAccepted?: true;
+  /** Whether the restored mount shows that it was written to after the baseline, such as by a backup job. */
+  readonly wasFilledLater?: () => Promise<boolean>;
 }
 
 const adviceFor = (mounts: readonly DataMount[]): string =>
   `If this data needs no backup, add ${disposableLine(...mounts)} to the options of \`${mounts[0]?.place.service.inProject ? 'composeProject' : 'stack'}\``;
 
-export function otherData(uncompared: ReadonlyMap<DataMount, Uncompared>): Check {
-  const open = [...uncompared].flatMap(([mount, { isAccepted }]) => (isAccepted ? [] : mount));
-  const text = `not compared: ${[...uncompared].map(([{ name }, { reason }]) => `${name} ${reason}`).join('; ')}`;
-  return {
-    name: 'other data',
-    required: open.length > 0,
-    covers: [],
-    doesNotProve: '',
-    observe: async () => (open.length > 0 ? { unproven: `${text}. ${adviceFor(open)}` } : notChecked(text)),
-  };
-}
+const FILLED_LATER: Uncompared = {
+  reason: 'was filled after the baseline was read, and restored from its backup',
+  isAccepted: true,
+};
+
+export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check => ({
+  name: 'other data',
+  required: [...uncompared.values()].some(({ isAccepted }) => !isAccepted),
+  covers: [],
+  doesNotProve: '',
+  async observe() {
+    const all = await Promise.all(
+      [...uncompared].map(
+        async ([mount, why]) => [mount, (await why.wasFilledLater?.()) ? FILLED_LATER : why] as const,
+      ),
+    );
+    const open = all.flatMap(([mount, { isAccepted }]) => (isAccepted ? [] : mount));
+    const text = `not compared: ${all.map(([{ name }, { reason }]) => `${name} ${reason}`).join('; ')}`;
+    return open.length > 0 ? { unproven: `${text}. ${adviceFor(open)}` } : notChecked(text);
+  },
+});
 
 /** Adds the advice to a failure in which nothing was restored, as with a cache. */
 export const withDisposableHint = (mounts: readonly DataMount[], check: Check): Check => ({
