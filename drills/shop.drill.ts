@@ -4,8 +4,6 @@ import { disasters, drill, methods, minutes, stack } from 'swarm-drill';
 const shop = await stack({ shop: '../fixtures/shop/shop.yml' });
 
 export default drill('the shop comes back after its only node is lost', {
-  topology: shop.topology,
-  images: shop.images,
   objectives: { rto: minutes(5), rpo: minutes(5) },
 
   async seed({ swarm }) {

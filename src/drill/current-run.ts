@@ -1,6 +1,7 @@
 // Gives the functions that a drill's own code calls, such as `attach` and `app.url`, access to the running drill.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { usage } from '../support/errors.ts';
+import { showsFixtures } from '../support/redaction/fixtures.ts';
 import { Scope } from '../support/scope.ts';
 import type { RunContext } from './runtime.ts';
 
@@ -34,5 +35,7 @@ export function requireRun(caller: string): CurrentRun {
 /** Whether the lab may contain production data, which must stay out of reports. */
 export function hasStoredData(): boolean {
   const run = currentRun();
-  return run !== undefined && ('find' in run.drill.plan || run.journal.storedBackupsRead > 0);
+  return (
+    run !== undefined && !showsFixtures() && ('find' in run.drill.plan || run.journal.storedBackupsRead > 0)
+  );
 }
