@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { runSidecar } from '../../../containers/sidecar.ts';
 import { toShellExports } from '../../../method/stack/git-stack/dotenv.ts';
 import { step } from '../../../support/trace.ts';
+import type { Node } from '../../../swarm/node/node.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import { requireSuccess } from './directories.ts';
 import type { PlannedStore } from './plan-storage.ts';
@@ -27,6 +28,6 @@ export async function createEmptyRepository(
     input: toShellExports(env),
   };
   return step(`initialise a ${field} repository`, async () =>
-    requireSuccess(await runSidecar(await swarm.manager(), spec, buffer)),
+    requireSuccess(await runSidecar(swarm.nodes[0] as Node, spec, buffer)),
   );
 }
