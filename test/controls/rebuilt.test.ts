@@ -114,6 +114,8 @@ const damage = (app) => ({
   },
 });
 const prefixed = (prefix, checks) => checks.map((check) => ({ ...check, name: prefix + check.name }));
+const ofProject = (app, baseline) =>
+  app.checks(baseline, { isRebuilt: false }).filter(({ name }) => baseline.projects && name === 'inventory matches');
 
 export default drill('${name}', {
   topology: shop.topology,
@@ -144,7 +146,9 @@ export default drill('${name}', {
   },
   verify: ({ restored, baseline }) => [
     ...restored.checks(baseline),
+    ...prefixed('not rebuilt: ', ofProject(restored, baseline)),
     damage(restored),
+    ...prefixed('damaged, not rebuilt: ', ofProject(restored, baseline)),
     ...prefixed('damaged: ', restored.checks(baseline)),
     ...prefixed('damaged, with loses: ', restored.checks(baseline, { loses: ['published ports', 'mtime'] })),
   ],
@@ -199,6 +203,11 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
     expect(report.coverage.find(({ object }) => object === 'cluster identity')?.checkedBy).toEqual([]);
     expect(JSON.stringify(report)).not.toContain(PASSWORD);
   });
+
+  if (name === 'compose-runbook')
+    test('compares the containers also with `isRebuilt: false`', () => {
+      expect(differencesOf('damaged, not rebuilt: inventory matches')).toContain('.Env: ');
+    });
 
   test.for(['damaged: ', 'damaged, with loses: '])('%sfinds each fault', (prefix) => {
     const faults = {

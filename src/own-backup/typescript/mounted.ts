@@ -10,12 +10,17 @@ import { isWithin, type ProjectPath } from '../places/project.ts';
 /** Services rarely start without what is mounted there. Elsewhere they begin with an empty folder, as on their first day. */
 const SETTINGS = /^\/(?:usr\/local\/)?etc\/|\/(?:conf|config)(?:\.d)?(?:\/|$)/;
 
+interface MountedProjectPath extends ProjectPath {
+  /** Whether the option `mounts` names it as `project`. */
+  readonly isDeclared?: boolean;
+}
+
 /** @throws DrillError `usage` for what services need and a fresh clone lacks */
 export async function findMounted(
   { stacks, leftOut }: Stacks,
   mounts: Readonly<Record<string, RestoreEntry>> = {},
   field: 'mounts' | 'restore' = 'mounts',
-): Promise<readonly ProjectPath[]> {
+): Promise<readonly MountedProjectPath[]> {
   // `uploads/media` is a directory in a volume, which only the checks of a stored backup look at.
   const whole = Object.entries(mounts).filter(([name]) => !/^\w[^:]*\//.test(name));
   const { restore } = withFullPaths({ restore: Object.fromEntries(whole), expect: [] }, stacks);
@@ -50,7 +55,7 @@ export async function findMounted(
 }
 
 /** Whether `mounts` says that this result of `findMounted` comes with the project, and so needs no backup. */
-export const isDeclaredProject = (path: ProjectPath): boolean => 'isDeclared' in path;
+export const isDeclaredProject = ({ isDeclared = false }: MountedProjectPath): boolean => isDeclared;
 
 const isSettings = ({ place, mounted, isNeeded, mend }: PlaceWithoutEntry): boolean =>
   isNeeded &&

@@ -14,13 +14,18 @@ interface TestedPassword {
   readonly accepts: Readonly<Record<string, boolean>>;
 }
 
-export async function testPasswords(
-  session: Session,
-  hashes: ReadonlyMap<string, PasswordHash>,
-): Promise<Passwords> {
-  if (hashes.size === 0) return {};
+/** Possible passwords with their origins. Never print them. */
+export type ConfiguredPasswords = readonly (readonly [origin: string, value: string])[];
+
+export async function readConfiguredPasswords(session: Session): Promise<ConfiguredPasswords> {
   const containers = (await inspectContainers(session)).filter(isRunning);
-  const configured = (await Promise.all(containers.map(readConfigured))).flat();
+  return (await Promise.all(containers.map(readConfigured))).flat();
+}
+
+export function testPasswords(
+  configured: ConfiguredPasswords,
+  hashes: ReadonlyMap<string, PasswordHash>,
+): Passwords {
   const values = [...new Set(configured.map(([, value]) => value))];
   return Object.fromEntries(
     [...hashes].map(([account, { digest, matches }]) => {
@@ -31,7 +36,7 @@ export async function testPasswords(
   );
 }
 
-/** Returns possible passwords with their origins: variables, connection URLs and secrets. Never print them. */
+/** Reads variables, connection URLs and secrets. */
 async function readConfigured({ node, service, inspection }: StackContainer): Promise<[string, string][]> {
   const found = new Map<string, string>();
   const files = new Set(service.secrets.map((name) => `/run/secrets/${name}`));

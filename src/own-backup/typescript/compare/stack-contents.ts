@@ -18,7 +18,7 @@ import { readProjectSecrets } from './project-secrets.ts';
 import { rebuiltInventoryMatches } from './rebuilt-inventory.ts';
 import { describeProjects, describeSwarm, type ObjectsByKind } from './rebuilt-objects.ts';
 import { inspectContainers, isRunning } from './service-containers.ts';
-import { databaseChecks, readDatabase, sqlOf, type StackDatabase } from './stack-database.ts';
+import { databaseChecks, databaseReader, sqlOf, type StackDatabase } from './stack-database.ts';
 
 export type { LeaveOut };
 
@@ -52,12 +52,11 @@ const readSecrets = (session: Session): Promise<Objects> =>
   orchestratorOf(session).storesSecrets ? readMountedFiles(session.swarm) : readProjectSecrets(session);
 
 export async function readStackContents(session: Session, leaveOut: LeaveOut): Promise<StackContents> {
+  const readDatabase = databaseReader(session);
   const [mounts, databases, mounted, containers] = await Promise.all([
     readMountContents(session, leaveOut),
     Promise.all(
-      sqlServersOf(session).map(
-        async ([name, service]) => [name, await readDatabase(session, service)] as const,
-      ),
+      sqlServersOf(session).map(async ([name, service]) => [name, await readDatabase(service)] as const),
     ),
     readSecrets(session),
     orchestratorOf(session).creates === 'containers' ? inspectContainers(session) : undefined,
@@ -73,6 +72,7 @@ export function stackChecks(
   { loses = [], isRebuilt = !orchestratorOf(session).hasNodes }: ChecksOptions,
 ): Check[] {
   const { databases, mounted } = baseline;
+  const readDatabase = databaseReader(session);
   const checks: Check[] = [
     orchestratorOf(session).creates === 'containers'
       ? containersRunning(session)
@@ -81,7 +81,7 @@ export function stackChecks(
     ...(Object.keys(mounted).length > 0 ? [secretsMatch(session, mounted)] : []),
     ...sqlServersOf(session).flatMap(([name, service]) => {
       const before = databases[name];
-      const read = once(() => readDatabase(session, service));
+      const read = once(() => readDatabase(service));
       const hasNewAccounts = session.newAccounts?.has(service.fullName);
       return before ? databaseChecks(name, sqlOf(service), before, read, { hasNewAccounts, isRebuilt }) : [];
     }),
@@ -96,7 +96,8 @@ function inventoryCheck(
   { loses, isRebuilt }: Required<ChecksOptions>,
 ): Check {
   const { swarm } = session;
-  if (!isRebuilt) return inventoryMatches(swarm, inventory, { loses });
+  // The inventory of a swarm does not include the containers of a Compose project.
+  if (!isRebuilt && !projects) return inventoryMatches(swarm, inventory, { loses });
   const read = async (): Promise<ObjectsByKind> =>
     projects
       ? describeProjects(await inspectContainers(session))

@@ -11,11 +11,12 @@ import type { Check, Exclusion, Observation } from '../../../model/check.ts';
 import { OWN_SCHEMA } from '../../../model/own-writes.ts';
 import { count } from '../../../support/count.ts';
 import { usage } from '../../../support/errors.ts';
+import { once } from '../../../support/once.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { runsSql, sqlServerOf } from '../../../databases/recognise.ts';
 import type { Session } from '../../deploy/session.ts';
-import { comparePasswords, type Passwords, testPasswords } from './passwords.ts';
+import { comparePasswords, type Passwords, readConfiguredPasswords, testPasswords } from './passwords.ts';
 
 /** A service with the user and the database that its image created, as `methods.postgresDump()` and `methods.mariadbDump()` take it. */
 export type DatabaseTarget = SqlAccount;
@@ -41,12 +42,17 @@ export interface StackDatabase extends DatabaseContents {
   readonly passwords?: Passwords;
 }
 
-export async function readDatabase(session: Session, service: ServiceFacts): Promise<StackDatabase> {
-  const server = sqlOf(service);
-  const account = await databaseTarget(session.swarm, service);
-  const contents = await server.readContents(account);
-  if (!contents.objects) return contents;
-  return { ...contents, passwords: await testPasswords(session, await server.readPasswords(account)) };
+/** Returns a function that reads a database. It reads the services' passwords only once, so use a new one after they may have changed. */
+export function databaseReader(session: Session): (service: ServiceFacts) => Promise<StackDatabase> {
+  const configured = once(() => readConfiguredPasswords(session));
+  return async (service) => {
+    const server = sqlOf(service);
+    const account = await databaseTarget(session.swarm, service);
+    const contents = await server.readContents(account);
+    if (!contents.objects) return contents;
+    const hashes = await server.readPasswords(account);
+    return { ...contents, passwords: hashes.size === 0 ? {} : testPasswords(await configured(), hashes) };
+  };
 }
 
 const ofUser = <T>(objects: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
