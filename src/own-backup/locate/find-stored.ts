@@ -88,7 +88,10 @@ export const findItem = async (
   });
 
 /** @throws DrillError as `findItem` */
-export async function findTarget(target: StoredKind, options: FindOptions): Promise<StoredTarget> {
+export const findTarget = async (target: StoredKind, options: FindOptions): Promise<StoredTarget> =>
+  dateInCopy(await findAlone(target, options), [], options);
+
+async function findAlone(target: StoredKind, options: FindOptions): Promise<StoredTarget> {
   const { from, path } = target;
   // Other files stay as they are while nobody writes to them, such as a mounted one, or a database that is a file.
   const isWrittenEachTime =
@@ -97,14 +100,13 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
       : target.kind === 'load' || target.file === undefined;
   const database =
     target.kind === 'dump' ? (target.databaseName ?? ownDatabaseOf(target.service)) : undefined;
-  const picked = await findItem(from, path, {
+  const item = await findItem(from, path, {
     ...options,
     database,
     isWrittenEachTime,
     live: liveFileOf(target, options.bindMounts),
     withNear: database === undefined ? COUNTS : 'folder',
   });
-  const item = target.kind === 'files' ? await dateInCopy(target, picked, options) : picked;
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, and no dump`,
@@ -123,17 +125,22 @@ export async function findTarget(target: StoredKind, options: FindOptions): Prom
   return { target, item, roles, mounted, store, part };
 }
 
+/** @param found all targets that were looked up with it */
 async function dateInCopy(
-  { from, path }: FilesTarget,
-  item: StoredItem,
-  { open, at, restored = [] }: FindOptions,
-): Promise<StoredItem> {
-  return dateByOtherDirectories(item, {
-    store: await open(from),
-    pattern: path,
-    restored: restored.filter((one) => isDeepStrictEqual(one.from, from)).map((one) => one.path),
+  one: StoredTarget,
+  found: readonly StoredTarget[],
+  { at, restored = [] }: FindOptions,
+): Promise<StoredTarget> {
+  const { target, store } = one;
+  if (target.kind !== 'files') return one;
+  const item = await dateByOtherDirectories(one.item, {
+    store,
+    pattern: target.path,
+    restored: restored.filter(({ from }) => isDeepStrictEqual(from, target.from)).map(({ path }) => path),
+    found: found.flatMap((other) => (other.store === store ? other.item : [])),
     until: parseMoment(at ?? '') ?? Infinity,
   });
+  return { ...one, item };
 }
 
 /** Whether a service or a runbook gets the zip as it is. */
@@ -141,15 +148,17 @@ const isZipItself = ({ path, source, forRunbook }: FilesTarget): boolean =>
   isCalledZip(path) && (forRunbook !== undefined || isCalledZip(source));
 
 /** @throws DrillError as `findItem`; for what the store does not have, with the target's name */
-export const findStored = (targets: readonly Target[], options: FindOptions): Promise<StoredTarget[]> =>
-  Promise.all(
+export async function findStored(targets: readonly Target[], options: FindOptions): Promise<StoredTarget[]> {
+  const found = await Promise.all(
     targets.filter(isFromBackup).map((target) =>
-      findTarget(target, options).catch((error: unknown) => {
+      findAlone(target, options).catch((error: unknown) => {
         if (!(error instanceof DrillError) || error.code !== 'not-in-store') throw error;
         throw reworded(error, `${target.name}: ${error.message}`);
       }),
     ),
   );
+  return Promise.all(found.map((one) => dateInCopy(one, found, options)));
+}
 
 /** Records for the report what was read. */
 export type OnArtifact = (artifact: ArtifactFact) => void;

@@ -15,6 +15,8 @@ interface CopyOptions {
   readonly pattern: string;
   /** The patterns of all files and directories that are restored from this store. */
   readonly restored: readonly string[];
+  /** The items of this store that were found already. Their listings are reused. */
+  readonly found: readonly StoredItem[];
   /** The latest date that counts, in ms. */
   readonly until: number;
 }
@@ -22,7 +24,7 @@ interface CopyOptions {
 /** Returns the item unchanged if its backup has a date, or if its own copy job may have died. */
 export async function dateByOtherDirectories(
   item: StoredItem,
-  { store, pattern, restored, until }: CopyOptions,
+  { store, pattern, restored, found, until }: CopyOptions,
 ): Promise<StoredItem> {
   if (item.datedBy !== NEWEST_FILE || item.isSlow) return item;
   // A wildcard chooses between several copies.
@@ -30,7 +32,7 @@ export async function dateByOtherDirectories(
   if (others.length === 0 || !startOf(pattern).isNamed || shouldChange(item)) return item;
   let dated = item;
   for (const path of others) {
-    const at = await lastCopiedIn(store, path);
+    const at = await lastCopiedIn(store, path, found);
     if (at > Number(dated.changedAt) && at <= until)
       dated = { ...item, changedAt: new Date(at), datedIn: path };
   }
@@ -56,22 +58,26 @@ function shouldChange({ kind, path, inParts, changedAt }: StoredItem): boolean {
 const known = new WeakMap<Store, Map<string, Promise<number>>>();
 
 /** Lists each directory once. If that fails, its own restore target reports the error. */
-function lastCopiedIn(store: Store, path: string): Promise<number> {
+function lastCopiedIn(store: Store, path: string, found: readonly StoredItem[]): Promise<number> {
   const times = known.get(store) ?? new Map<string, Promise<number>>();
-  const time = times.get(path) ?? findNewestCopy(store, path).catch(() => 0);
+  const time = times.get(path) ?? findNewestCopy(store, path, found).catch(() => 0);
   known.set(store, times.set(path, time));
   return time;
 }
 
 /** Returns 0 if there is none. Exports and logs don't count: they stay new when the copy job is dead. */
-async function findNewestCopy(store: Store, path: string): Promise<number> {
+async function findNewestCopy(store: Store, path: string, found: readonly StoredItem[]): Promise<number> {
   const [point] = await store.points();
   const [directory] = point?.evidence.length === 0 ? await findIn(point, path) : [];
   if (!point || directory?.type !== 'directory' || mayBeExport(path)) return 0;
   const now = Date.now();
+  const listed = found.find((one) => one.path === directory.path && one.pointName === point.name)?.inParts
+    ?.files;
   let newest = 0;
-  for (const { type, path: file, changedAt } of await point.listAll(directory.path))
-    if (type === 'file' && changedAt > newest && changedAt <= now && !ABOUT.test(file) && !mayBeExport(file))
-      newest = changedAt;
+  for (const { type, path: name, changedAt } of listed ?? (await point.listAll(directory.path))) {
+    if (type !== 'file' || changedAt <= newest || changedAt > now) continue;
+    const file = listed ? `${directory.path}/${name}` : name;
+    if (!ABOUT.test(file) && !mayBeExport(file)) newest = changedAt;
+  }
   return newest;
 }

@@ -1,7 +1,7 @@
 // A file is as old as the backup that contains it, and an export keeps its own age, in every kind of store.
 import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { BackupPlan } from '../../../src/drill/plan.ts';
 import { loadDrillFile } from '../../../src/own-backup/backup-drill.ts';
@@ -197,6 +197,29 @@ describe('a directory copy without a date', () => {
   beforeEach(async () => {
     await write('bk/keys/id', 200);
     await write('bk/conf/app.yml', 90);
+  });
+
+  test('is dated without listing its directories again', async () => {
+    await write('bk/uploads/1.txt', 0);
+    const options = optionsOf({});
+    const store = await options.open(DIRECTORY);
+    const points = await store.points();
+    vi.spyOn(store, 'points').mockResolvedValue(points);
+    const [listAll] = points.map((point) => vi.spyOn(point, 'listAll'));
+    const targets = ['keys', 'uploads'].map((name): FilesTarget => ({
+      kind: 'files',
+      name,
+      source: name,
+      path: `/${name}`,
+      from: DIRECTORY,
+      services: [],
+    }));
+    expect((await findStored(targets, options)).map(daysOf)).toEqual([200, 0]);
+    const needed = listAll?.mock.calls.length ?? 0;
+    expect(needed).toBeGreaterThan(0);
+    listAll?.mockClear();
+    expect((await findStored(targets, { ...options, restored })).map(daysOf)).toEqual([0, 0]);
+    expect(listAll).toHaveBeenCalledTimes(needed);
   });
 
   test('is as old as the newest directory that the drill restores from it', async () => {
