@@ -106,7 +106,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
   throw new DrillError(`${retest.path}: expected a later run in which ${drill} recovered, got: ${got}`, {
     code: 'no-retest',
     blame: 'finding',
-    hint: 'Correct the cause, run the drill again with the same objectives and size, and name that run with --retest. A check that failed has to pass there: unproven is not enough.',
+    hint: 'Correct the cause, run the drill again with the same objectives and size, and name that run with --retest. A check that failed has to pass there: unproven or not checked is not enough. If the check no longer applies, explain that with --as exception and --until.',
   });
 }
 

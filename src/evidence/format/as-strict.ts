@@ -42,7 +42,10 @@ export const listExpected = (checks: readonly MadeCheck[]): string[] =>
 export const listFailed = (checks: readonly MadeCheck[] = []): string[] =>
   namesOf(checks.filter((check) => check.result === 'fail' || isOfKind(check, 'expectation')));
 
-/** Returns the checks that show that a finding is gone. One that compared nothing, e.g. without IPVS, does not. */
+/**
+ * Returns the checks that show that a finding is gone. One that compared nothing does not, even if it is only "not checked": that is also
+ * the result after the history was deleted, or when so many files are lost that no row matches any.
+ */
 export const listPassed = (checks: readonly MadeCheck[]): string[] =>
   namesOf(checks.filter(({ result }) => result === 'pass'));
 

@@ -1,5 +1,6 @@
 // The negative tests of a drill: where it ran its own checks against missing or different data, to see whether they notice.
 import type { CheckResult } from '../../model/check.ts';
+import { EMPTY_VOLUMES_STEP } from '../../model/empty-volumes-step.ts';
 import { isMustDiffer } from '../../model/must-differ.ts';
 import { isOfKind } from '../../model/released-words.ts';
 import type { Report } from '../../report/schema.ts';
@@ -7,9 +8,6 @@ import type { NegativeTest } from '../format/predicate.ts';
 
 export const SELF_TESTS =
   'swarm-drill’s own test suite tries its built-in kinds of check on damaged sample data; those tests were not part of this run, and used neither its backups nor its expectations';
-
-/** A journal has this step only if the drill did not reuse the result in its proof.json. Released journals have the same name. */
-export const EMPTY_VOLUMES_STEP = 'ask the same of empty volumes';
 
 export const listNegativeTests = ({ checks, steps }: Report): NegativeTest[] =>
   checks.flatMap((check) => {

@@ -2,6 +2,7 @@
 // must not meet the expectations.
 import { isShownAs } from '../../drill/shown-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
+import { EMPTY_VOLUMES_STEP } from '../../model/empty-volumes-step.ts';
 import { minutes, seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { step } from '../../support/trace.ts';
@@ -140,7 +141,7 @@ async function findWorthless(
 async function askWithoutData(emptied: RestoredStacks, longest: number): Promise<readonly string[]> {
   // Longer than with its data: it has to set up what is missing.
   const limit = seconds(PATIENCE.silence + 30 + 2 * longest);
-  return step('ask the same of empty volumes', async () => {
+  return step(EMPTY_VOLUMES_STEP, async () => {
     const { startedAt: since } = await startEmpty(emptied);
     const asked = emptied.questions.map((one) => ({
       ...one,

@@ -1,6 +1,4 @@
 // Evidence says what was tried and by whom, and what was not checked.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { mustDiffer } from '../../../../src/check/must-differ.ts';
 import type { JournalEvent } from '../../../../src/drill/events.ts';
@@ -9,12 +7,11 @@ import { exportCycloneDx } from '../../../../src/evidence/export/cyclonedx.ts';
 import { exportOscal } from '../../../../src/evidence/export/oscal.ts';
 import { renderRunPage } from '../../../../src/evidence/export/run-page.ts';
 import { readRunView, type RunView } from '../../../../src/evidence/export/view.ts';
-import { EMPTY_VOLUMES_STEP, SELF_TESTS } from '../../../../src/evidence/statement/negative-tests.ts';
+import { SELF_TESTS } from '../../../../src/evidence/statement/negative-tests.ts';
 import type { Check } from '../../../../src/model/check.ts';
 import { AssessmentResults } from '../../../support/evidence/oscal-model.ts';
 import { SampleReports } from '../../../support/evidence/signed-run.ts';
 import { pin, problemsOf } from '../../../support/evidence/verified.ts';
-import { ROOT } from '../../../support/program.ts';
 import { openReleasedProject } from '../../../support/released.ts';
 import { NO_WEB_SERVER, storedSample, storedSampleWith } from '../../../support/report/stored.ts';
 
@@ -38,6 +35,9 @@ test('does not repeat the faults that a released statement credits to its checks
     expect(text.split(SELF_TESTS)).toHaveLength(2);
     for (const { fault } of faults) expect(text).not.toContain(fault);
   }
+  // Consumers still find the observation, without the untrue property.
+  expect(exportOscal(view)).toContain('"Whether the checks can fail"');
+  expect(exportOscal(view)).not.toContain('fault-found');
 });
 
 test.for([
@@ -46,7 +46,7 @@ test.for([
 ] as const)('says whether this run asked the empty volumes: %s', async ([inThisRun, expected]) => {
   const view = await viewOf(
     storedSample().map((event) =>
-      inThisRun && event.event === 'step' ? { ...event, name: EMPTY_VOLUMES_STEP } : event,
+      inThisRun && event.event === 'step' ? { ...event, name: 'ask the same of empty volumes' } : event,
     ),
   );
   expect(view.predicate.results.drills[0]?.negativeTests).toMatchObject([{ inThisRun, detected: true }]);
@@ -55,11 +55,6 @@ test.for([
     expect(text).toContain('holds without any data');
   }
   AssessmentResults.parse(JSON.parse(exportOscal(view)));
-});
-
-test('looks for the step that the drill records', () => {
-  const source = readFileSync(join(ROOT, 'src/own-backup/checks/without-data.ts'), 'utf8');
-  expect(source).toContain(`step('${EMPTY_VOLUMES_STEP}'`);
 });
 
 test.for([

@@ -133,6 +133,7 @@ test('a list of what is not compared may go, since everything is compared then',
 test.for([
   ['without the check that failed', []],
   ['in which that check compared nothing', [{ result: 'unproven', required: false }]],
+  ['in which that check was not checked', [{ result: 'unproven', required: false, notChecked: true }]],
 ] as const)('a finding is not closed by a run %s', async ([, made]) => {
   await using reports = await SampleReports.create();
   const red = await reports.addRun({ drills: [notRecoveredSample()] });
