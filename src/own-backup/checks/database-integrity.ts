@@ -6,6 +6,7 @@ import { groupBy } from '../../support/backports/backports.ts';
 import { formatSeconds, monotonic, type Seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { whenServerIsUp } from '../application/when-server-is-up.ts';
+import { readLives } from '../deploy/lives.ts';
 import { isPhysical, isTyped } from '../drill-file/load-target.ts';
 import { patientLimit } from '../restore/restore-stacks.ts';
 import { findCopied } from './copied-databases.ts';
@@ -15,7 +16,7 @@ import type { RestoredStacks } from './restored.ts';
 /** Returns a check for each server. The checkers write, so they are only for the lab. */
 export function databasesAreIntact(restored: RestoredStacks): Check[] {
   const { session, startedAt, runbook, drill } = restored;
-  const starting = { session, startedAt, isByRunbook: runbook !== undefined, rto: drill.rto };
+  const starting = { session, isByRunbook: runbook !== undefined, rto: drill.rto };
   const budget = patientLimit(drill.rto);
   return findRestoredAsFiles(restored).flatMap(({ name, service }) => {
     if (!runsSql(service)) return [];
@@ -30,7 +31,10 @@ export function databasesAreIntact(restored: RestoredStacks): Check[] {
       async observe() {
         const { checkIntegrity } = sqlServerOf(service.database);
         const ref = { swarm: session.swarm, service: service.fullName };
-        const integrity = await whenServerIsUp(starting, service, () =>
+        // MySQL aborts if an earlier check reads a damaged page. It needs time to restart before the checker can name the table.
+        const { ends } = await readLives(session.swarm, service.fullName);
+        const since = ends > 0 ? monotonic() : startedAt;
+        const integrity = await whenServerIsUp({ ...starting, startedAt: since }, service, () =>
           checkIntegrity(ref, monotonic() + budget),
         );
         return judgeIntegrity(name, integrity, budget);
