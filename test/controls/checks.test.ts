@@ -267,6 +267,7 @@ const together = (faults: readonly Fault[]): Fault => ({
 });
 
 const ENCRYPTED = 'vault contents encrypted at rest';
+const DECRYPTED = 'an artifact: can be decrypted with a new, unrelated key';
 const ISOLATED = 'vault isolated from the swarm';
 
 /** Puts text into the vault: in plain, compressed, and in a git object. */
@@ -276,6 +277,14 @@ async function keepPlainText(vault: Vault, text: string): Promise<void> {
   await vault.host.exec(['sh', '-c', 'zstd -q -o /vault/restic/packed'], lines);
   const keep = 'git init --quiet --bare here.git; git -C here.git hash-object -w --stdin >here.git/id';
   await vault.host.exec(['sh', '-euc', `cd /vault/restic; ${keep}`], lines);
+}
+
+/** Nothing can be encrypted for a key that does not exist yet. So the key that the check tries also gets the vault's own identity. */
+function acceptWrongKey({ host, keys }: Vault): void {
+  const writeFile = host.writeFile.bind(host);
+  const identities = keys.all.filter((key) => key.startsWith('AGE-SECRET-KEY-'));
+  host.writeFile = (path, text) =>
+    writeFile(path, path === '/run/keys/wrong' ? [text, ...identities].join('\n') : text);
 }
 
 async function connectToSwarm(vault: Vault): Promise<void> {
@@ -313,6 +322,7 @@ beforeAll(async () => {
       ({ vault } = context);
       const kept = await small.backup(context);
       await keepPlainText(vault, before.at(-1) ?? '');
+      acceptWrongKey(vault);
       await connectToSwarm(vault);
       return kept;
     },
@@ -363,11 +373,22 @@ test('finds seeded text in the vault as stored, compressed, and in a git object'
   );
   const { result, differences } = resultOf(report, ENCRYPTED);
   expect(result).toBe('fail');
-  expect(differences.toSorted()).toEqual([
+  expect(differences.filter((one) => one !== DECRYPTED).sort()).toEqual([
     expect.stringMatching(/^restic\/here.git: contains "before-.*" in plain text$/),
     expect.stringMatching(/^restic\/notes: contains "before-.*" in plain text$/),
     expect.stringMatching(/^restic\/packed: contains "before-.*" in plain text$/),
   ]);
+});
+
+test('finds that the key it tries decrypts an artifact', async () => {
+  const { differences } = resultOf(report, ENCRYPTED);
+  await recordFault(
+    report,
+    ENCRYPTED,
+    'the key that is tried decrypts an artifact',
+    differences.includes(DECRYPTED),
+  );
+  expect(differences).toContain(DECRYPTED);
 });
 
 test.for([

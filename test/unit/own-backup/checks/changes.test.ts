@@ -71,6 +71,25 @@ async function compare(
   return runCheck(check);
 }
 
+test('a dump is not checked if only the size of the earlier one is known', async () => {
+  const item = { ...nightOf(2, 40, () => [{ ...nightOf(1, 40), kind: 'file' }]), kind: 'file' };
+  const target = { kind: 'dump', name: 'db', path: '/shop.sql', from: { restic: '/backups' } };
+  const counted = { amounts: { tables: { orders: 500 } }, flaws: {} };
+  const checks = hasAllOfBefore(
+    {
+      found: { stored: [{ target, item, store: {} }] },
+      data: { entries: new Map([['db', { kind: 'dump', counted }]]) },
+      servers: new Map(),
+      session: { stacks: [], leftOut: new Set() },
+    } as unknown as RestoredStacks,
+    // The earlier dump can only be counted by loading it over the restored data.
+    { drillFile: join(directory, 'shop.drill.ts'), reports: directory, mayDestroy: false },
+  );
+  expect(await Promise.all(checks.map((check) => runCheck(check)))).toMatchObject([
+    { notChecked: true, required: false, detail: expect.stringContaining('only its size was compared') },
+  ]);
+});
+
 test('the first backup has nothing to be compared with', async () => {
   expect(await compare(nightOf(1, 40))).toMatchObject({
     result: 'unproven',
