@@ -11,15 +11,17 @@ import { asWritten } from '../compose/names.ts';
 import { mountedBy } from '../drill-file/early-services.ts';
 import { emptyMount } from '../deploy/empty-mount.ts';
 import { type Session, volumeOf } from '../deploy/session.ts';
-import type { FilesTarget } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { findService } from '../places/lookup.ts';
 import type { Artifacts } from '../restore/restored-data.ts';
 import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
-import { isStoredPart, type StoredPart } from './stored-part.ts';
+import { type RestoredPart, withDistinctNames } from './stored-names.ts';
+import { isStoredPart, type RestoreSession, type StoredPart } from './stored-part.ts';
+import { WrappedParts } from './stored-wrapped.ts';
 
 export interface RestoresInto<Target> {
-  restoreInto(target: Target): Promise<unknown>;
+  /** @param session for a wrapper to pass on to the part of a stored backup */
+  restoreInto(target: Target, session?: RestoreSession): Promise<unknown>;
 }
 
 /** Artifacts of any method to restore, by the names of the compose files. */
@@ -32,7 +34,7 @@ export interface StackData {
 
 interface Resolved {
   readonly stored: readonly StoredTarget[];
-  readonly artifacts: Artifacts;
+  readonly artifactsFor: (restoring: RestoreSession) => Artifacts;
   /** Its mounts have to be emptied first. */
   readonly replaced: NonNullable<Filled['replaced']>;
 }
@@ -66,7 +68,7 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
       mounts: [...new Map(replaced.map((volume) => [volume.name, volume])).values()],
       servers: servers.map(({ service }) => service),
     },
-    artifacts: {
+    artifactsFor: (restoring) => ({
       volumes: volumes
         .filter(({ from }) => !isStoredPart(from))
         .map(({ volume, from }) => ({
@@ -74,7 +76,7 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
           async restore() {
             // The deployment has copied the committed files there.
             if (isBindMount(volume)) await emptyMount(volume);
-            await from.restoreInto(volume);
+            await from.restoreInto(volume, restoring);
           },
         })),
       servers: servers
@@ -82,9 +84,9 @@ export async function resolveData(session: Session, data: StackData): Promise<Re
         .map(({ name, service, from }) => ({
           name,
           service,
-          restore: async () => from.restoreInto(await databaseTarget(swarm, service)),
+          restore: async () => from.restoreInto(await databaseTarget(swarm, service), restoring),
         })),
-    },
+    }),
   };
 }
 
@@ -99,15 +101,6 @@ function dataMountsOf(service: ServiceFacts, stacks: readonly StackFacts[]): str
   );
 }
 
-/** Results are kept by name, and a volume may be called like a service. */
-const withDistinctNames = (stored: readonly StoredTarget[]): StoredTarget[] =>
-  stored.map((one) =>
-    one.target.kind === 'files' &&
-    stored.some((other) => other !== one && other.target.name === one.target.name)
-      ? { ...one, target: { ...one.target, name: one.target.source } }
-      : one,
-  );
-
 const STAGING_VOLUME = 'drill-backup';
 
 /** Returns the part as a directory of the first manager, where a runbook expects it. A tar is unpacked, as for a volume. */
@@ -116,23 +109,30 @@ export async function findForRunbook(
   path: string,
   part: StoredPart<unknown>,
 ): Promise<StoredTarget> {
-  const found = (await part.findFor(STAGING_VOLUME, stacks)) as StoredTarget<FilesTarget>;
+  return placedAt(path, await part.findFor(STAGING_VOLUME, stacks));
+}
+
+function placedAt<T extends StoredTarget>(path: string, found: T): T {
   const forRunbook = { address: { kind: 'manager', path }, isRepository: false } as const;
   return { ...found, target: { ...found.target, name: path, source: path, forRunbook } };
 }
 
-/** Restores the artifact of a volume to a directory of the first manager. */
+/** Restores the artifact of a volume to a directory of the first manager. @returns the stored parts that it wraps */
 export async function putOnManager(
-  { swarm }: Session,
+  session: Session,
   path: string,
   artifact: RestoresInto<Volume>,
-): Promise<void> {
+  drillFile: string,
+): Promise<RestoredPart[]> {
+  const { swarm } = session;
+  const wrapped = new WrappedParts(session, drillFile);
   const [node] = swarm.nodes as readonly [Node];
   const volume = { swarm, node, name: STAGING_VOLUME };
   await step(`put the backup into ${path}`, async () => {
-    await artifact.restoreInto(volume);
+    await artifact.restoreInto(volume, wrapped);
     const { Mountpoint } = await node.engine.volumes.inspect(volume.name);
     await node.exec(['sh', '-euc', 'mkdir -p "$1" && cp -a "$0/." "$1"', Mountpoint, path]);
     await removeVolume(volume);
   });
+  return wrapped.restored.map((one) => placedAt(path, one));
 }

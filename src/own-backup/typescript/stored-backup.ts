@@ -8,7 +8,7 @@ import { usage } from '../../support/errors.ts';
 import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
-import { dumpTarget, filesTarget, type StoredPart } from './stored-part.ts';
+import { dumpTarget, filesTarget, newStoredPart, type StoredPart } from './stored-part.ts';
 import type { DatabaseTarget } from './compare/stack-database.ts';
 import { askedBackup } from '../../store/asked.ts';
 
@@ -66,23 +66,19 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   return {
     files(path, options = {}) {
       restored.push({ from, path });
-      return {
-        name: path,
-        restoreInto: () => Promise.reject(misplaced(`files('${path}')`, 'volume')),
-        async findFor(volume, stacks) {
-          if (typeof volume !== 'string') throw misplaced(`files('${path}')`, 'volume');
-          return find(filesTarget(volume, { ...options, path, from }, stacks));
-        },
-      };
+      const refusal = (): Error => misplaced(`files('${path}')`, 'volume');
+      return newStoredPart(path, refusal, async (volume, stacks) => {
+        if (typeof volume !== 'string') throw refusal();
+        return find(filesTarget(volume, { ...options, path, from }, stacks));
+      });
     },
-    dump: (path, options = {}) => ({
-      name: path,
-      restoreInto: () => Promise.reject(misplaced(`dump('${path}')`, 'database')),
-      async findFor(service, stacks) {
-        if (typeof service === 'string') throw misplaced(`dump('${path}')`, 'database');
+    dump(path, options = {}) {
+      const refusal = (): Error => misplaced(`dump('${path}')`, 'database');
+      return newStoredPart(path, refusal, async (service, stacks) => {
+        if (typeof service === 'string') throw refusal();
         return find(dumpTarget(service, { ...options, path, from }, stacks));
-      },
-    }),
+      });
+    },
   };
 }
 

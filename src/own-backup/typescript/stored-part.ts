@@ -1,5 +1,6 @@
 // A part of a stored backup in a TypeScript drill. It becomes the same restore target as an entry of `restore` in a drill file.
 import { text } from 'node:stream/consumers';
+import type { Volume } from '../../containers/volume.ts';
 import { DUMPS } from '../../databases/all.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import type { StoreSource } from '../../store/kinds.ts';
@@ -10,22 +11,46 @@ import type { DumpTarget, FilesTarget } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { usersOf } from '../places/lookup.ts';
 import { openStoredDump } from '../restore/load-dumps.ts';
-import { noSqlServer } from './compare/stack-database.ts';
+import { type DatabaseTarget, noSqlServer } from './compare/stack-database.ts';
 
 /** The full name of a volume, the path of a bind mount, or a database service. */
 export type Destination = string | ServiceFacts;
+
+export type FindPart = (destination: Destination, stacks: readonly StackFacts[]) => Promise<StoredTarget>;
+
+/** The restore of a stack that is in progress. */
+export interface RestoreSession {
+  /** @internal */
+  restorePart(find: FindPart, target: Volume | DatabaseTarget): Promise<void>;
+}
 
 /** Something of a stored backup, which `restoreInto` of a stack takes like an artifact that the drill kept. */
 export interface StoredPart<Target> {
   /** Its path in the backup. */
   readonly name: string;
-  /** @internal Always rejects: only a stack can restore it. */
-  restoreInto(target: Target): Promise<void>;
+  /** For an object that wraps this part: pass on both arguments that the stack gives to the wrapper's `restoreInto`. */
+  restoreInto(target: Target, session?: RestoreSession): Promise<void>;
   /** @internal Looks it up in the backup. @throws DrillError `usage` for the wrong kind of destination */
-  findFor(destination: Destination, stacks: readonly StackFacts[]): Promise<StoredTarget>;
+  readonly findFor: FindPart;
 }
 
-export const isStoredPart = (one: object): one is StoredPart<unknown> => 'findFor' in one;
+const unwrapped = new WeakSet<object>();
+
+/** @param misplaced returns the error for a restore without a stack */
+export function newStoredPart<Target extends Volume | DatabaseTarget>(
+  name: string,
+  misplaced: () => Error,
+  findFor: FindPart,
+): StoredPart<Target> {
+  const restoreInto = (target: Target, session?: RestoreSession): Promise<void> =>
+    session ? session.restorePart(findFor, target) : Promise.reject(misplaced());
+  unwrapped.add(restoreInto);
+  return { name, restoreInto, findFor };
+}
+
+/** False for a wrapper, also for `{ ...part, restoreInto }`: its own function has to run. */
+export const isStoredPart = (one: { readonly restoreInto: object }): one is StoredPart<unknown> =>
+  'findFor' in one && unwrapped.has(one.restoreInto);
 
 interface Part {
   readonly path: string;

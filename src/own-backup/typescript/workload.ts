@@ -10,7 +10,7 @@ import { askedBackup } from '../../store/asked.ts';
 import { monotonic } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { readText } from '../../support/read-text.ts';
-import { reportFact, step } from '../../support/trace.ts';
+import { step } from '../../support/trace.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { type Filled, newRestored } from '../checks/restored.ts';
@@ -19,7 +19,7 @@ import { readExternalValues, type ReadValue } from '../deploy/externals.ts';
 import { orchestratorOf } from '../deploy/orchestrator.ts';
 import { imagesOf, readStacks, type Session, type Stacks } from '../deploy/session.ts';
 import { type BackupDrillInput, parseRunbook } from '../drill-file/definition.ts';
-import type { OnArtifact, StoredTarget } from '../locate/find-stored.ts';
+import type { StoredTarget } from '../locate/find-stored.ts';
 import { findPath } from '../places/lookup.ts';
 import type { ProjectPath } from '../places/project.ts';
 import { restoreData, startOthers } from '../restore/restore-stacks.ts';
@@ -42,8 +42,11 @@ import {
   type RestoresInto,
   type StackData,
 } from './stack-data.ts';
+import { recordArtifacts, reportArtifact } from './stored-artifacts.ts';
 import { addStoredChecks } from './stored-checks.ts';
+import { joinParts, type RestoredPart, type RestoredParts } from './stored-names.ts';
 import { findNewAccounts, isStoredPart } from './stored-part.ts';
+import { WrappedParts } from './stored-wrapped.ts';
 
 /** The fields of a drill file about the stacks, and commands that write and read the drill's own records. */
 export type StackOptions = Pick<
@@ -71,8 +74,6 @@ export interface RunbookOptions extends Omit<RunbookFields, 'place'> {
   /** By path on the manager: what a drill file can place there, or the artifact of a volume, which becomes a folder. */
   readonly place?: Readonly<Record<string, PlaceField | RestoresInto<Volume>>>;
 }
-
-const onArtifact: OnArtifact = (artifact) => reportFact({ event: 'artifact', artifact });
 
 /**
  * Reads the compose files of one or several stacks, by the names that they are deployed under.
@@ -168,7 +169,7 @@ export class StackWorkload {
    */
   async restoreInto(swarm: Swarm, what: StackData): Promise<DeployedStacks> {
     const began = monotonic();
-    const { stored, artifacts, replaced } = await resolveData(this.#sessionOn(swarm), what);
+    const { stored, artifactsFor, replaced } = await resolveData(this.#sessionOn(swarm), what);
     const plain = { ...this.#sessionOn(swarm, stored), newAccounts: await findNewAccounts(stored) };
     const isDeployed = await holdExisting(plain);
     if (!isDeployed) this.#noteDeployment(swarm);
@@ -179,8 +180,12 @@ export class StackWorkload {
       restoredMounts: replaced.mounts.map(({ name }) => name),
     };
     const found = { stored, externals: isDeployed ? [] : await this.#readExternals(), swarm: undefined };
-    const data = await restoreData(session, found, { onArtifact, artifacts, limit: START_LIMIT });
-    await this.#addChecks(stored, { session, data, replaced, seconds: monotonic() - began });
+    const wrapped = new WrappedParts(session, this.#file);
+    const data = await recordArtifacts(stored, (onArtifact) =>
+      restoreData(session, found, { onArtifact, artifacts: artifactsFor(wrapped), limit: START_LIMIT }),
+    );
+    const parts = joinParts({ stored, data }, wrapped.restored);
+    await this.#addChecks(parts, { session, replaced, seconds: monotonic() - began });
     await startOthers(session, START_LIMIT);
     await settle(session, START_LIMIT);
     return awaitAnswer(this.#appOf(session));
@@ -197,10 +202,11 @@ export class StackWorkload {
     const { stacks } = session;
     const others: Record<string, PlaceField> = {};
     const stored: StoredTarget[] = [];
+    const wrapped: RestoredPart[] = [];
     for (const [path, one] of Object.entries(place))
       if (typeof one !== 'object' || !('restoreInto' in one)) others[path] = one;
       else if (isStoredPart(one)) stored.push(await findForRunbook(session, path, one));
-      else await putOnManager(session, path, one);
+      else wrapped.push(...(await putOnManager(session, path, one, this.#file)));
     const runbook = await planRunbook(parseRunbook({ ...fields, place: others }), this.#base);
     const broughtAlong = await readBroughtAlong(runbook.fields, { base: this.#base, stacks });
     const followed = await followRunbook(
@@ -209,7 +215,7 @@ export class StackWorkload {
       {
         runbook,
         limit: undefined,
-        onArtifact,
+        onArtifact: reportArtifact,
         broughtAlong,
         starts: await commandToStart(runbook.fields, { base: this.#base, stacks, env: session.env }),
         startsAfter: await commandToStart(
@@ -223,7 +229,7 @@ export class StackWorkload {
     const { trouble, data } = followed;
     if (trouble.length > 0) throw stoppedError(trouble);
     const seconds = monotonic() - began;
-    await this.#addChecks(stored, { session, data, seconds, runbook: followed });
+    await this.#addChecks(joinParts({ stored, data }, wrapped), { session, seconds, runbook: followed });
     return awaitAnswer(new DeployedStacks(session, this.#records, { isRebuilt: true }));
   }
 
@@ -263,8 +269,8 @@ export class StackWorkload {
 
   /** Describes the restore as the table of checks needs it. @throws as `addStoredChecks` */
   async #addChecks(
-    stored: readonly StoredTarget[],
-    filled: Pick<Filled, 'session' | 'data' | 'seconds' | 'runbook' | 'replaced'>,
+    { stored, data }: RestoredParts,
+    filled: Pick<Filled, 'session' | 'seconds' | 'runbook' | 'replaced'>,
   ): Promise<void> {
     const { disposable = [], stacks } = filled.session;
     const empty = [...disposable].map(([name, reason]) => ({
@@ -276,6 +282,7 @@ export class StackWorkload {
     const restore = Object.fromEntries(empty.map(({ name, reason }) => [name, { empty: reason }]));
     const restored = newRestored({
       ...filled,
+      data,
       drill: { restore, unused: this.#options.unused },
       targets: [...stored.map(({ target }) => target), ...empty],
       found: { stored, externals: [], swarm: undefined, at: askedBackup() },

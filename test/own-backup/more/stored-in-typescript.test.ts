@@ -27,6 +27,58 @@ const LOSE_VOLUME = `
   disaster: ({ swarm }) => disasters.removeVolumes(swarm, 'worker-1', 'shop_uploads'),
   restore: ({ survivors }) => shop.restoreInto(survivors, { volumes: { uploads: night.files('DATA/uploads') } }),`;
 
+/** The first wrapper falls back to another dump. The second one copies the properties of a part that it does not restore. */
+const WRAP_PARTS = `
+  disaster: ({ swarm }) => disasters.destroyNodes(swarm, 'worker-1'),
+  async restore({ survivors }) {
+    await recoveries.replaceLostNodes(survivors);
+    const { volumes, databases } = stored('DATA/dumps/shop-*.sql', 'DATA/uploads');
+    const db = {
+      restoreInto: (target, session) =>
+        night.dump('DATA/gone.sql').restoreInto(target, session).catch(() => databases.db.restoreInto(target, session)),
+    };
+    const uploads = {
+      ...night.files('DATA/fewer'),
+      restoreInto: (target, session) => volumes.uploads.restoreInto(target, session),
+    };
+    return shop.restoreInto(survivors, { volumes: { uploads }, databases: { db } });
+  },`;
+
+/** Fails with the restored uploads, and also without its settings. */
+const FRAGILE_SERVER = `import os, socket
+server = socket.create_server(('', 8080))
+while True:
+    with server.accept()[0] as client:
+        works = os.path.exists('/settings/roles.sql') and not os.path.exists('/uploads/2026')
+        if client.recv(65536):
+            client.sendall(b'HTTP/1.0 %d Status\\r\\nContent-Length: 0\\r\\n\\r\\n' % (200 if works else 500))
+`;
+
+/** Its settings survive. A runbook has copied them from a wrapped part. */
+const SURVIVING = `
+import { disasters, drill, stack, storedBackup } from 'swarm-drill';
+
+const shop = await stack({ shop: '../deploy/fragile.yml' }, { images: '../images.tar' });
+const night = storedBackup({ restic: '../backup', env: '../ops/backup.env' });
+const settings = { restoreInto: (target, session) => night.files('DATA/roles').restoreInto(target, session) };
+
+export default drill('surviving', {
+  topology: shop.topology,
+  images: shop.images,
+  objectives: {},
+  async seed({ swarm }) {
+    const app = await shop.restoreInto(swarm, { volumes: { uploads: night.files('DATA/uploads') } });
+    await shop.runbook(swarm, { run: '../ops/settings.sh', place: { '/srv/settings': settings } });
+    return app;
+  },
+  baseline: ({ seeded }) => seeded.contents(),
+  backup: async () => ({}),
+  drift: ({ write }) => write(1),
+  ${LOSE_VOLUME.replace('worker-1', 'manager-1')}
+  verify: ({ restored, baseline }) => restored.checks(baseline),
+});
+`;
+
 const drillOf = (title: string, phases: string): string => `
 import { disasters, drill, minutes, recoveries, stack, storedBackup } from 'swarm-drill';
 
@@ -52,16 +104,22 @@ export default drill('${title}', {
 
 const CUSTOMERS =
   'CREATE TABLE public.customers (name text);\nCOPY public.customers (name) FROM stdin;\nAnna Hunter\n\\.\n';
+const UNKNOWN_SETTING = 'SET future_timeout = 0;\n';
 
 describe("last night's backup, after the loss of a part", needs('restic'), () => {
   const undo = new AsyncDisposableStack();
   /** Files of the run with a name of production's files or customers. */
   let naming = 'not looked for';
-  let reports: Readonly<Record<'complete' | 'lacking' | 'empty' | 'volume', Report>>;
+  let reports: Readonly<
+    Record<'complete' | 'lacking' | 'empty' | 'volume' | 'wrapped' | 'surviving', Report>
+  >;
 
   beforeAll(async () => {
     const shop = undo.use(await Shop.open());
-    await shop.write('srv/dumps/shop-1.sql', dumpOfShop().replace(dumpEnd, CUSTOMERS + dumpEnd));
+    await shop.write(
+      'srv/dumps/shop-1.sql',
+      dumpOfShop().replace(dumpEnd, CUSTOMERS + UNKNOWN_SETTING + dumpEnd),
+    );
     // Without passwords, as managed databases write it.
     await shop.write('srv/roles/roles.sql', 'CREATE ROLE shop;\nALTER ROLE shop WITH SUPERUSER LOGIN;\n');
     await shop.write('srv/lacking/shop-1.sql', dumpOfShop());
@@ -77,6 +135,21 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
       web: { image, entrypoint: ['sleep', 'infinity'], init: true, volumes: ['uploads:/srv/uploads'] },
     };
     await shop.write('deploy/shop.yml', stringify({ ...COMPOSE, services }));
+    const web = {
+      ...services.web,
+      entrypoint: ['python3', '-c', FRAGILE_SERVER],
+      ports: ['8080:8080'],
+      volumes: ['settings:/settings', 'uploads:/uploads'],
+    };
+    await shop.write(
+      'deploy/fragile.yml',
+      stringify({ services: { web }, volumes: { settings: {}, uploads: {} } }),
+    );
+    await shop.write(
+      'ops/settings.sh',
+      'docker cp /srv/settings/. "$(docker ps -q -f name=shop_web)":/settings\n',
+    );
+    await shop.write('drills/surviving.drill.ts', SURVIVING.replaceAll('DATA', shop.data));
     const write = async (name: string, phases: string): Promise<string> => {
       await shop.write(`drills/${name}.drill.ts`, drillOf(name, phases).replaceAll('DATA', shop.data));
       return join(shop.path, `drills/${name}.drill.ts`);
@@ -86,6 +159,8 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
       lacking: await write('lacking', loseWorker('lacking', 'fewer')),
       empty: await write('empty', loseWorker('dumps', 'empty')),
       volume: await write('volume', LOSE_VOLUME),
+      wrapped: await write('wrapped', WRAP_PARTS),
+      surviving: join(shop.path, 'drills/surviving.drill.ts'),
     };
     reports = await runDrills(files, async (directory) => {
       const grep = await execa('grep', ['-rliE', 'hunter|tulip', directory], { reject: false });
@@ -94,8 +169,8 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
   });
   afterAll(() => undo.disposeAsync());
 
-  test('all of it comes back, and the RPA is its age', () => {
-    const { verdict, reason, actual, checks } = reports.complete;
+  test.for(['complete', 'wrapped'] as const)('%s: all is restored, and the RPA is its age', (drill) => {
+    const { verdict, reason, actual, checks } = reports[drill];
     expect(verdict, reason).toBe('recovered');
     expect(actual.rpaSeconds).toBeGreaterThan(3600);
     expect(checks.map(({ name }) => name)).toEqual(
@@ -105,6 +180,19 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
         'db: the dump is loaded',
         'uploads: all that the backup lists has arrived',
       ]),
+    );
+  });
+
+  test.for(['complete', 'wrapped'] as const)('%s: the artifact has the warnings of the load', (drill) => {
+    const dump = reports[drill].artifacts.findLast(({ name }) => name.startsWith('db: '));
+    expect(dump?.warnings).toContainEqual(expect.stringContaining('unrecognized configuration parameter'));
+  });
+
+  test('the run on empty volumes keeps the data that has survived', () => {
+    const { checks, reason } = reports.surviving;
+    const answers = checks.find(({ kind }) => kind === 'application-answers');
+    expect(answers?.detail ?? reason).toContain(
+      'it answers on empty volumes, and not with the restored data',
     );
   });
 
