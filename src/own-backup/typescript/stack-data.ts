@@ -16,7 +16,7 @@ import { findService } from '../places/lookup.ts';
 import type { Artifacts } from '../restore/restored-data.ts';
 import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
 import { type RestoredPart, withDistinctNames } from './stored-names.ts';
-import { isStoredPart, type RestoreSession, type StoredPart } from './stored-part.ts';
+import { isStoredPart, type RestoreSession, type UnwrappedPart } from './stored-part.ts';
 import { WrappedParts } from './stored-wrapped.ts';
 
 export interface RestoresInto<Target> {
@@ -107,7 +107,7 @@ const STAGING_VOLUME = 'drill-backup';
 export async function findForRunbook(
   { stacks }: Session,
   path: string,
-  part: StoredPart<unknown>,
+  part: UnwrappedPart<unknown>,
 ): Promise<StoredTarget> {
   return placedAt(path, await part.findFor(STAGING_VOLUME, stacks));
 }

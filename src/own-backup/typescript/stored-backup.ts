@@ -8,7 +8,7 @@ import { usage } from '../../support/errors.ts';
 import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
-import { dumpTarget, filesTarget, newStoredPart, type StoredPart } from './stored-part.ts';
+import { dumpTarget, filesTarget, newStoredPart, type UnwrappedPart } from './stored-part.ts';
 import type { DatabaseTarget } from './compare/stack-database.ts';
 import { askedBackup } from '../../store/asked.ts';
 
@@ -30,9 +30,9 @@ export interface DumpOptions {
 /** What production's own backup job has stored. Nothing in the store is changed. */
 export interface StoredBackup {
   /** Returns a folder, or a tar of one, for a volume. @param path as the store has it; `*` and `?` match within one part of it */
-  files(path: string, options?: FilesOptions): StoredPart<Volume>;
+  files(path: string, options?: FilesOptions): UnwrappedPart<Volume>;
   /** Returns the newest match, for the Postgres, MariaDB or MySQL server that it is restored into. */
-  dump(path: string, options?: DumpOptions): StoredPart<DatabaseTarget>;
+  dump(path: string, options?: DumpOptions): UnwrappedPart<DatabaseTarget>;
 }
 
 /**

@@ -30,6 +30,10 @@ export interface StoredPart<Target> {
   readonly name: string;
   /** For an object that wraps this part: pass on both arguments that the stack gives to the wrapper's `restoreInto`. */
   restoreInto(target: Target, session?: RestoreSession): Promise<void>;
+}
+
+/** A part as `storedBackup` returns it. */
+export interface UnwrappedPart<Target> extends StoredPart<Target> {
   /** @internal Looks it up in the backup. @throws DrillError `usage` for the wrong kind of destination */
   readonly findFor: FindPart;
 }
@@ -41,7 +45,7 @@ export function newStoredPart<Target extends Volume | DatabaseTarget>(
   name: string,
   misplaced: () => Error,
   findFor: FindPart,
-): StoredPart<Target> {
+): UnwrappedPart<Target> {
   const restoreInto = (target: Target, session?: RestoreSession): Promise<void> =>
     session ? session.restorePart(findFor, target) : Promise.reject(misplaced());
   unwrapped.add(restoreInto);
@@ -49,7 +53,7 @@ export function newStoredPart<Target extends Volume | DatabaseTarget>(
 }
 
 /** False for a wrapper, also for `{ ...part, restoreInto }`: its own function has to run. */
-export const isStoredPart = (one: { readonly restoreInto: object }): one is StoredPart<unknown> =>
+export const isStoredPart = (one: { readonly restoreInto: object }): one is UnwrappedPart<unknown> =>
   'findFor' in one && unwrapped.has(one.restoreInto);
 
 interface Part {
