@@ -4,6 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { DrillError, reworded } from '../support/errors.ts';
 import { sha256 } from '../support/sha256.ts';
 import { salvageYaml, yamlLine } from '../support/yaml.ts';
+import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
+import { isJobPlan } from './job-plan.ts';
 import type { Drill } from './plan.ts';
 import { escapeRegExp } from '../support/escape-reg-exp.ts';
 
@@ -68,8 +70,13 @@ export function withoutTyped(error: unknown, text: string, kind: keyof typeof SH
  * the digest of the file: a change of what is left out shows, too.
  */
 export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'plan'>): Promise<string> {
-  return recordedText(file, await readFile(file, 'utf8'), 'find' in plan);
+  const text = await readFile(file, 'utf8');
+  return recordedText(file, text, 'find' in plan || (isJobPlan(plan) && hasSecret(text)));
 }
+
+/** The source of a backup job drill shows its checks, unless a field or a command may contain a password. */
+const hasSecret = (text: string): boolean =>
+  /\b(?:env|headers|place)\b/.test(text) || isSecret(text) || redactPasswords(text) !== text;
 
 /** `secrets: { token: { value: '…' } }` in TypeScript. */
 const LITERAL_SECRET = /\b(?:secrets|configs)\b[^;]*?:\s*\{\s*['"]?value\b/;

@@ -71,13 +71,13 @@ async function damaged(): Promise<string> {
 async function incompleteJob(): Promise<string> {
   await shop.write('seed.sql', `${CUSTOMERS}\nCREATE TABLE orders AS SELECT generate_series(1, 100) AS id;`);
   const services = {
-    db: { ...db, volumes: [...db.volumes, '/mnt/backups:/backups'] },
+    db: { ...db, volumes: [...db.volumes, 'cache:/backups'] },
     web: { ...idle, volumes: ['uploads:/uploads'] },
   };
   return drillOf('job', services, {
     seed: [{ in: 'db', sql: '../seed.sql' }],
     backup: { in: 'db', command: 'pg_dump -U shop --exclude-table-data=orders -f /backups/shop.sql' },
-    from: { directory: '/mnt/backups' },
+    from: { directory: 'cache' },
     restore: { db: { postgres: '/shop.sql' } },
     expect: [],
   });

@@ -92,11 +92,18 @@ describe('the baseline of a mount', needs('python3', 'sqlite3'), () => {
     expect((await drill(one)).problems).toEqual([]);
   });
 
+  test('does not take what a started application has created for restored data', async () => {
+    const { problems } = await drill({ job: 'mkdir new; cp -a a/* new', hasStarted: true });
+    expect(problems).toMatchObject([{ result: 'unproven', required: true }]);
+  });
+
   test.for<[string, Case]>([
     ['volume data on a was not restored. Add it', { seed: '', job: '', hasTarget: false }],
     ['volume data on a was not restored. Add it to', { job: 'mkdir new; cp -a a/* new', hasTarget: false }],
     ['volume data on b was not restored (files: y)', { seed: 'touch a/x b/y', job: COPY, nodes: ['a', 'b'] }],
     ['directory img of volume data was not restored', { job: `${COPY}; rm -r new/img`, hasStarted: true }],
+    ['directory img of volume data was not', { job: `rm -r a/img; ${COPY}` }],
+    ['volume data lacks 1 file: x', { seed: 'touch a/x', job: `find a -type f -delete; ${COPY}` }],
     ['lacks 1 file: 01.log', { job: `${COPY}; echo 3 >> a/01.log; rm new/01.log` }],
     ['different content in 01.log', { job: `${COPY}; echo 3 > new/01.log` }],
     [

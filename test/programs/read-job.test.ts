@@ -10,6 +10,7 @@ import { stringify } from 'yaml';
 import { listFiles, tarOfFiles } from '../../src/own-backup/deploy/host-files.ts';
 import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
 import { readJobDrill } from '../../src/own-backup/job/read-job.ts';
+import { JobOutput } from '../../src/own-backup/job/run/output.ts';
 import { openSql } from '../../src/own-backup/job/seed/seed-sql.ts';
 
 let root: string;
@@ -29,7 +30,11 @@ const git = (...args: string[]) =>
   execa('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', ...args], { cwd: root });
 
 async function read(fields: object, mounts: string[] = []) {
-  const web = { image: 'shop:1', volumes: ['uploads:/uploads', `${root}/backups:/backups`, ...mounts] };
+  const web = {
+    image: 'shop:1',
+    environment: { RESTIC_REPOSITORY: '/backups' },
+    volumes: ['uploads:/uploads', `${root}/backups:/backups`, ...mounts],
+  };
   await write({ 'deploy/shop.yml': stringify({ services: { web }, volumes: { uploads: {} } }) });
   const drill = BackupDrill.parse({
     stack: { shop: '../deploy/shop.yml' },
@@ -72,6 +77,21 @@ test.for([
   [{ command: 'true', in: 'wbe' }, 'no stack has a service wbe'],
 ] as const)('refuses the seed step %j', async ([step, message]) => {
   await expect(read({ seed: [step] })).rejects.toThrow(message);
+});
+
+test('does not take an application with a backup variable for a sidecar', async () => {
+  expect((await read({})).read.stacks[0]?.services).toMatchObject([{ name: 'web', backsUp: undefined }]);
+});
+
+test('hides the passwords that a failing job traces', () => {
+  const output = new JobOutput('the job');
+  output.set(
+    'manager-1',
+    "+ PGPASSWORD=s3cret AWS_SECRET_ACCESS_KEY='/a b' dump --password=x1 --table=orders",
+  );
+  expect(output.failure('failed').output).toBe(
+    '+ PGPASSWORD=… AWS_SECRET_ACCESS_KEY=… dump --password=… --table=orders',
+  );
 });
 
 const SQL = "INSERT INTO cities VALUES ('Köln');\r\n";

@@ -1,8 +1,8 @@
 // Recognises what a service is: a database, one that makes backups, or a scheduler that starts others.
 import { programsOfAll } from '../../databases/all.ts';
 import { shortNameOf } from '../../lab/named/name.ts';
-import { kindOfImage } from '../../databases/recognise.ts';
-import type { ServiceFacts } from './facts.ts';
+import { kindOfImage, kindOfService } from '../../databases/recognise.ts';
+import type { ServiceFacts, StackFacts } from './facts.ts';
 
 const TOOLS = new RegExp(
   String.raw`\b(${programsOfAll('dumpers', 'copiers')}|restic|borg(?:matic)?|rclone|duplicity|kopia|rdiff-backup)\b`,
@@ -25,6 +25,20 @@ export function backupReason(
   if (variable) return `has ${variable}`;
   const isNamed = /(?:^|[-_.])(?:backups?|dumps?)(?:[-_.]|$)/i.test(name);
   return isNamed && (kindOfImage(image) === undefined || run.trim()) ? 'its name says so' : undefined;
+}
+
+/**
+ * A shared env file gives RESTIC_REPOSITORY to every service. A drill of the backup job does not compare the volumes of a sidecar, so there a
+ * variable alone must not make one.
+ */
+export function withoutSidecarsByVariable(stack: StackFacts): StackFacts {
+  const kinds = stack.services.flatMap(({ image }) => kindOfImage(image) ?? []);
+  const services = stack.services.map((service) =>
+    service.backsUp === undefined || backupReason(service.name, { ...service, environment: {} })
+      ? service
+      : { ...service, backsUp: undefined, database: kindOfService(service, kinds) },
+  );
+  return { ...stack, services };
 }
 
 export const schedulerReason = ({ image }: Pick<ServiceFacts, 'image'>): string | undefined =>

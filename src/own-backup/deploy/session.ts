@@ -8,6 +8,7 @@ import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { type Swarm, TASK_ANSWER_LIMIT } from '../../swarm/swarm.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
+import { withoutSidecarsByVariable } from '../compose/roles.ts';
 import { readStack } from '../compose/read-stack.ts';
 import { type BackupDrillInput, namesStacks, type Source } from '../drill-file/definition.ts';
 import type { AddedVolumes } from '../drill-file/targets.ts';
@@ -105,7 +106,7 @@ export async function readStacks(
   const backup = { base, at, from: fields.from, folder: fields.folder, open };
   const env = await readVariables(fields.env, backup);
   const isBackedUp = (files: string | readonly string[]): boolean => [files].flat().some(isInBackup);
-  const stacks = await Promise.all([
+  const read = await Promise.all([
     ...Object.entries(fields.stack ?? {}).map(([name, files]) =>
       isBackedUp(files)
         ? readBackedUp({ kind: 'stack', name, files }, env, backup)
@@ -122,6 +123,7 @@ export async function readStacks(
           ),
     ),
   ]);
+  const stacks = fields.backup ? read.map(withoutSidecarsByVariable) : read;
   const notRun = Object.keys(fields['leave-out'] ?? {});
   // Without a stack, nobody knows the names before a runbook has started the services.
   const fullNameOf = (name: string): string =>

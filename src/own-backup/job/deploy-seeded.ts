@@ -16,6 +16,7 @@ import { addedVolumes, type Target } from '../drill-file/targets.ts';
 import { START_LIMIT } from '../typescript/running-app.ts';
 import { type DataSet, findDataSet } from './baseline/data-set.ts';
 import type { JobDrill } from './read-job.ts';
+import { registerSecrets } from './run/secrets.ts';
 import { awaitApplication } from './services.ts';
 import { type OpenStorage, openStorage } from './storage/open-storage.ts';
 
@@ -45,16 +46,30 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   await step('start the stack', () => start(drill, session)).catch(asMistake(NOT_STARTED, START_HINT));
   await drill.seed(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
   const data = await step('list the volumes and databases', () =>
-    findDataSet(session, { targets: dataTargets(drill), storagePaths: drill.storage.paths }),
+    findDataSet(session, { targets: dataTargets(drill), storagePaths: storagePathsOf(drill) }),
   );
   return { session, storage, data, directory: folder.path };
 }
+
+/** Returns the mounts and subdirectories that hold the backup, with the full names of volumes. */
+const storagePathsOf = ({ storage }: JobDrill): string[] => [
+  ...storage.paths.filter((path) => path.startsWith('/')),
+  ...storage.stores.flatMap(({ location }) => {
+    if (location.kind === 'volume') return location.volume + location.path.replace(/\/$/, '');
+    return location.kind === 'path' ? location.path : [];
+  }),
+];
 
 async function start({ read: { drill, base } }: JobDrill, session: Session): Promise<void> {
   const { swarm, stacks, nodes } = session;
   for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
   const deployment = deploymentOf(session);
-  await deployment.deploy(await readExternalValues(stacks, { ...drill, base }));
+  const externals = await readExternalValues(stacks, { ...drill, base });
+  await registerSecrets(
+    [],
+    externals.flatMap(({ kind, value }) => (kind === 'secret' ? [value] : [])),
+  );
+  await deployment.deploy(externals);
   await deployment.release(START_LIMIT);
   const reason = await awaitApplication(session);
   if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, START_HINT);

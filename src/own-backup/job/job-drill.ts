@@ -5,6 +5,7 @@ import type { CheckedNeed, Drill } from '../../drill/plan.ts';
 import { count } from '../../support/count.ts';
 import { describeConditions } from '../conditions.ts';
 import { readExternalValues } from '../deploy/externals.ts';
+import { orchestratorOf } from '../deploy/orchestrator.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { checkNumbers } from '../drill-file/unclear-numbers.ts';
@@ -44,7 +45,7 @@ export async function declareJobDrill(
   const plan: JobPlan<Seeded, TakenBackup, RestoredJob> = {
     ...conditions,
     failure: 'loss of every node after the backup job',
-    images: [...job.images, ...conditions.images, ...storage.images],
+    images: [...new Set([...job.images, ...conditions.images, ...orchestratorOf(read).images])],
     scope: scopeOf(written),
     inOwnWords: (message) => conditions.inOwnWords(storage.reword(message, copy)),
 

@@ -11,6 +11,13 @@ export const redactPasswords = (text: string): string =>
 export const isSecret = (name: PropertyKey): boolean =>
   /PASS|SECRET|TOKEN|KEY/i.test(String(name)) && !/_FILE$/i.test(String(name));
 
+/** Hides the value in `PGPASSWORD=…` and `--password=…`, as a shell prints them with `set -x`. */
+export const redactAssignments = (text: string): string =>
+  text.replaceAll(
+    /\b((?:\w{0,60}(?:PASS|SECRET|TOKEN|KEY)\w{0,60}(?<!_FILE)|\w{1,60}_PWD?)=)(?:'[^'\n]*'|"[^"\n]*"|\S+)/gi,
+    '$1…',
+  );
+
 /** Returns the values of variables that are secrets, and the passwords in addresses. */
 export const secretsIn = (variables: Readonly<Record<string, string>>): string[] =>
   Object.entries(variables).flatMap(([name, value]) =>

@@ -7,6 +7,7 @@ import { isKnownName, withoutSecrets } from './names.ts';
 import { shownPath, shownUrl } from './path.ts';
 import { isProgram } from './programs.ts';
 import { KNOWN_WORDS } from './words.ts';
+import { redactAssignments } from './passwords.ts';
 import { showsFixtures } from './fixtures.ts';
 import { forTerminal, noteGaps } from './left-out.ts';
 
@@ -164,7 +165,7 @@ function messageIn(line: string): string {
  * @param said what somebody else's program has printed
  */
 export function harmless(said: string): string {
-  if (showsFixtures()) return forTerminal(said).trim().slice(0, LONGEST_LINE);
+  if (showsFixtures()) return redactAssignments(forTerminal(said)).trim().slice(0, LONGEST_LINE);
   const line = sentenceIn(said);
   const shown = redact(line);
   if (shown !== said) noteInFull(said);

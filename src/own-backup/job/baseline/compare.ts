@@ -36,10 +36,12 @@ export async function compare(
 ): Promise<Group[]> {
   const groups = new Map<string, Group>();
   const isRotated = hasStarted ? await findRotations(versions) : () => false;
+  const wasRemoved = await findRemoved(versions);
   await forEachItem(versions, (before, after, restored) => {
     const item = before ?? after;
     if (!item) return;
     let outcome = before && after ? judge(before, after, restored) : 'volatile';
+    if (!after && !restored && wasRemoved(item)) outcome = 'missing';
     if (outcome === 'missing' && isRotated(item)) outcome = 'rewritten';
     if (outcome === 'different' && hasStarted && mayBeRewritten(item, restored)) outcome = 'rewritten';
     record(groups, item, outcome);
@@ -97,6 +99,15 @@ function keepsAccess(original: Access | undefined, restored: Access | undefined)
 
 const mayBeRewritten = ({ kind, version }: Item, restored: Item | undefined): boolean =>
   kind === 'row' || (kind === 'file' && version !== restored?.version);
+
+/** Single rows and files come and go. A whole table or directory that vanishes during the job, and is not in the backup, is lost. */
+async function findRemoved(versions: Versions): Promise<(item: Item) => boolean> {
+  const removed = new Set<string>();
+  await forEachItem({ ...versions, restored: undefined }, (before, after) => {
+    if (!after && (before?.kind === 'table' || before?.kind === 'directory')) removed.add(before.name);
+  });
+  return ({ kind, name }) => removed.has(kind === 'file' ? posix.dirname(name) : name);
+}
 
 /** A starting application replaces numbered files, such as `000012.log`. Each new file accounts for one missing file of its pattern. */
 async function findRotations(versions: Versions): Promise<(missing: Item) => boolean> {

@@ -21,15 +21,23 @@ export interface Subject {
 }
 
 export async function observe(subject: Subject): Promise<Observation> {
-  const { before, after, restored, hasStarted } = subject;
+  const { before, restored, hasStarted, isMarker } = subject;
   if (!before) return notChecked('it did not exist before the backup job');
-  if (!after) return notChecked('it was removed during the backup job');
-  const error = before.error ?? after.error;
+  // What the job has wiped, with its marker, must all be in the backup.
+  const isWiped = before.markers.some(isMarker) && !subject.after?.markers.some(isMarker);
+  const after = isWiped ? before : (subject.after ?? before);
+  const error = before.error ?? subject.after?.error;
   if (error !== undefined) return { unproven: `the baseline could not be read: ${error}` };
   const results: Result[] = [];
   for (const copy of restored.length > 0 ? restored : [undefined])
     results.push(judge(subject, copy, await compare({ before, after, restored: copy }, { hasStarted })));
   const best = results.reduce((a, b) => (b.mismatched < a.mismatched ? b : a));
+  const lacksMarker = before.markers.some(isMarker) && !restored.some(({ markers }) => markers.length > 0);
+  if (hasStarted && lacksMarker && best.mismatched === 0)
+    return {
+      unproven:
+        "the drill's marker was not restored, so the application may have created this data again. Let the job and the runbook cover all of it, including hidden files, or declare it `empty` in `restore`",
+    };
   return best.compared > 0 ? best : notChecked('it has no data that stayed the same during the backup job');
 }
 

@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { ContainerProcess } from '../../../lab/engine/start-process.ts';
 import { type DrillError, finding } from '../../../support/errors.ts';
 import { withoutAnySecret } from '../../../support/redaction/names.ts';
-import { redactPasswords } from '../../../support/redaction/passwords.ts';
+import { redactAssignments, redactPasswords } from '../../../support/redaction/passwords.ts';
 
 /** In characters. An error shows less, so a secret that is truncated here is not shown. */
 const KEPT = 64_000;
@@ -45,7 +45,7 @@ export class JobOutput {
   /** @param what continues the title */
   failure(what: string, hint?: string): DrillError {
     const printed = stripVTControlCharacters(`${this.#printed.trimEnd()}\n${this.#running?.stderr() ?? ''}`);
-    const output = redactPasswords(withoutAnySecret(printed)).trim();
+    const output = redactAssignments(redactPasswords(withoutAnySecret(printed))).trim();
     const lines = output.split(/[\r\n]+/);
     const reason = (lines.findLast((line) => COMPLAINT.test(line)) ?? lines.at(-1) ?? '')
       .trim()

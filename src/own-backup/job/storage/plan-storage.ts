@@ -1,7 +1,6 @@
 // Plans where a backup job writes inside the lab. Jobs prune, so the code that reads backups only ever gets a copy's address.
 import { join } from 'node:path';
 import type { MachineNeeds } from '../../../drill/plan.ts';
-import type { ImageRecipe } from '../../../lab/lab.ts';
 import { asCollected, type Collected, type Ownership } from '../../../store/collected.ts';
 import { usage } from '../../../support/errors.ts';
 import { readStacks } from '../../deploy/session.ts';
@@ -26,8 +25,6 @@ export interface StoragePlan {
   /** Whether the job initialises its repositories itself. */
   readonly createsRepository: boolean;
   readonly hasScript: boolean;
-  /** Images that the nodes need. The servers run beside the nodes, and get theirs when they start. */
-  readonly images: readonly ImageRecipe[];
   /** The volumes and bind mounts that hold the backup, as in `MountFacts.source`. */
   readonly paths: readonly string[];
   /** Returns the drill with every `from` below `directory`, which `collect` fills. */
@@ -69,7 +66,6 @@ export async function planStorage(written: BackupDrill, base: string): Promise<S
     stores: [...stores.values()],
     createsRepository: steps.some((step) => step['creates-repository']),
     hasScript: steps.some((step) => 'run' in step),
-    images: [],
     paths: [...new Set(sources.flatMap(({ location }) => storageMountsOf(location, stacks)))],
     localDrill: (directory) => mapSources(written, (_, where) => copies.get(where)?.(directory) as Source),
     reword: (message, directory) =>
