@@ -65,9 +65,10 @@ function judge(subject: Subject, restored: Spool | undefined, groups: readonly G
     failed > 0
       ? !restored || (lacksMarker && !(hasAnyData && (hasTarget || hasStarted)))
       : lacksMarker && !isFromBackup;
+  const losses = isLost ? [subject.describeLoss(groups)] : subject.describe(groups);
   const differences = (
     restored?.error === undefined
-      ? [...(isLost ? [subject.describeLoss(groups)] : []), ...subject.describe(groups)]
+      ? losses
       : [
           `the restored database is unreadable (${restored.error}). Back it up with its own tool, or stop the application while it is copied`,
         ]
