@@ -1,11 +1,12 @@
 // `tests` runs the team's suite once, after the comparisons and outside the RTA. Its output is redacted unless the data is a fixture.
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { Report } from '../../src/report/schema.ts';
-import { runDrills } from '../own-backup/support/drills.ts';
+import { MAIN } from '../support/program.ts';
 
 const CUSTOMER = 'Zofia.Wrzesniewska@mail.example';
 const TOKEN = 'literal-tulip-token';
@@ -35,14 +36,13 @@ const PRINT = 'echo "token $(cat /run/secrets/token)"; echo "error: no invoice f
 let project: string;
 let reports: Readonly<Record<'wipes' | 'flaky' | 'hangs' | 'mistyped', Report>>;
 
-async function write(name: string, text: string): Promise<string> {
+async function write(name: string, text: string): Promise<void> {
   const file = join(project, name);
   await mkdir(dirname(file), { recursive: true });
   await writeFile(file, text);
-  return file;
 }
 
-const writeDrill = (name: string, fields: object, tests: object): Promise<string> =>
+const writeDrill = (name: string, fields: object, tests: object): Promise<void> =>
   write(`drills/${name}.drill.yml`, stringify({ ...fields, tests: { in: 'web', ...tests } }));
 const suiteOf = ({ checks }: Report) => checks.find(({ kind }) => kind === 'own-tests');
 
@@ -51,12 +51,24 @@ beforeAll(async () => {
   await write('backup/data/customer', CUSTOMER);
   await write('stored.yml', stackWith('data:/data'));
   await write('job.yml', stackWith('data:/data', '/mnt/backups:/backups'));
-  reports = await runDrills({
-    wipes: await writeDrill('wipes', job, { command: 'rm /data/customer' }),
-    flaky: await writeDrill('flaky', stored, { command: `${PRINT}; ! mkdir /tmp/first-attempt` }),
-    hangs: await writeDrill('hangs', job, { command: `${PRINT}; sleep 1d`, timeout: '3s' }),
-    mistyped: await writeDrill('mistyped', stored, { command: ['no-such-runner'] }),
+  await writeDrill('wipes', job, { command: 'rm /data/customer' });
+  await writeDrill('flaky', stored, { command: `${PRINT}; ! mkdir /tmp/first-attempt` });
+  await writeDrill('hangs', job, { command: `${PRINT}; sleep 1d`, timeout: '3s' });
+  await writeDrill('mistyped', stored, { command: ['no-such-runner'] });
+  const { exitCode, all } = await execa(process.execPath, [MAIN, 'run', '--jobs', '2'], {
+    cwd: project,
+    all: true,
+    reject: false,
   });
+  expect(exitCode, all).toBe(1);
+  const read = async (name: string): Promise<Report> =>
+    JSON.parse(await readFile(join(project, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
+  reports = {
+    wipes: await read('wipes'),
+    flaky: await read('flaky'),
+    hangs: await read('hangs'),
+    mistyped: await read('mistyped'),
+  };
 });
 afterAll(() => rm(project, { recursive: true }));
 
