@@ -62,3 +62,9 @@ test('reports collections that have shrunk or vanished, but not those that have 
     differences: ['orders: expected at least 5, got 4', 'users: expected at least 2, got 0'],
   });
 });
+
+test.for([true, false])('accepts an empty mount only if it was filled later: %s', async (isFilled) => {
+  const why = { reason: 'was empty', wasFilledLater: async () => isFilled };
+  const result = await runCheck(otherData(new Map((await list()).map((mount) => [mount, why]))));
+  expect(result).toMatchObject({ result: 'unproven', required: !isFilled });
+});
