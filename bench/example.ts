@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { writeExample } from '../src/own-backup/init/example/write-example.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { PACKAGE } from '../src/support/project.ts';
+import { MAIN } from '../test/support/program.ts';
 import { against, id } from './measure.ts';
 import { DRILL_PROCESS, watchMemory } from './peak-memory.ts';
 
@@ -58,5 +59,5 @@ async function measureMemory(project: string, factor: number): Promise<number> {
 /** Each run starts without earlier reports, as in CI. @throws unless the drill recovered */
 async function runDrill(project: string, drill = 'drills/example.drill.yml', cwd = project): Promise<void> {
   const options = ['--no-check', '--reports', join(project, 'reports', id())];
-  await runProgram(process.execPath, [join(PACKAGE, 'src/cli/start.mjs'), 'run', drill, ...options], { cwd });
+  await runProgram(process.execPath, [MAIN, 'run', drill, ...options], { cwd });
 }
