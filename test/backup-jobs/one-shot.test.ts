@@ -1,10 +1,13 @@
 // Backup jobs in a swarm that are no ordinary sidecar: a service that a scheduler starts, and a global one.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../src/report/schema.ts';
-import { runDrills } from '../own-backup/support/drills.ts';
 import { createJobProject } from '../support/job-project.ts';
+import { MAIN } from '../support/program.ts';
 
-const { write } = await createJobProject();
+const { home, write } = await createJobProject();
 const TOKEN = 'orchid-upload-token';
 const idle = { image: 'python:3.13-slim', command: 'sleep infinity', init: true };
 let reports: Readonly<Record<'good' | 'hangs', Report>>;
@@ -34,21 +37,28 @@ beforeAll(async () => {
   };
   // `latest` resolves only if both nodes run it.
   const link = 'cd /backups; if [ -d monday ]; then ln -s /backups/monday first; else ln -s first latest; fi';
-  reports = await runDrills({
-    good: await write('drills/good.drill.yml', {
-      ...common,
-      nodes: { workers: 1 },
-      backup: [{ in: 'backup' }, { in: 'backup-agent', command: link }],
-    }),
-    hangs: await write('drills/hangs.drill.yml', {
-      ...common,
-      backup: {
-        in: 'backup',
-        command: 'echo "waiting with $(cat /run/secrets/token)"; sleep 1d',
-        timeout: '20s',
-      },
-    }),
+  await write('drills/good.drill.yml', {
+    ...common,
+    nodes: { workers: 1 },
+    backup: [{ in: 'backup' }, { in: 'backup-agent', command: link }],
   });
+  await write('drills/hangs.drill.yml', {
+    ...common,
+    backup: {
+      in: 'backup',
+      command: 'echo "waiting with $(cat /run/secrets/token)"; sleep 1d',
+      timeout: '20s',
+    },
+  });
+  const { all } = await execa(process.execPath, [MAIN, 'run', '--jobs', '2'], {
+    cwd: home,
+    reject: false,
+    all: true,
+  });
+  expect(all).toContain('report:');
+  const read = async (name: string): Promise<Report> =>
+    JSON.parse(await readFile(join(home, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
+  reports = { good: await read('good'), hangs: await read('hangs') };
 });
 
 test('runs a service without replicas once, and a global service on each node', () => {

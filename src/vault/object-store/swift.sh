@@ -18,11 +18,19 @@ default = yes
 max_file_size = 5497558138880
 CONFIG
 
+# In one process: swift-ring-builder would have to load Swift nine times.
+python3 - <<RINGS
+from swift.common.ring import RingBuilder
+for port, kind in enumerate(("account", "container", "object"), 6200):
+    builder = RingBuilder(1, 1, 0)
+    address = dict(ip="127.0.0.1", port=port, replication_ip="127.0.0.1", replication_port=port)
+    builder.add_dev(dict(address, region=1, zone=1, device="disk", weight=1))
+    builder.rebalance()
+    builder.get_ring().save(f"$conf/{kind}.ring.gz")
+RINGS
+
 port=6200
 for kind in account container object; do
-  swift-ring-builder $conf/$kind.builder create 1 1 0 >/dev/null
-  swift-ring-builder $conf/$kind.builder add "r1z1-127.0.0.1:$port/disk" 1 >/dev/null
-  swift-ring-builder $conf/$kind.builder rebalance >/dev/null
   cat >$conf/$kind.conf <<CONFIG
 [DEFAULT]
 devices = $here

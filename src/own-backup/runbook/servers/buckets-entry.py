@@ -40,6 +40,8 @@ def filter_factory(_settings, nodes, hosts, **_others):
         if bucket := buckets.get(environment.get("HTTP_HOST", "").partition(":")[0].lower()):
             environment["PATH_INFO"] = f"/{bucket}{environment['PATH_INFO']}"
         environment.update(QUERY_STRING=query.lstrip("&"), HTTP_AUTHORIZATION="AWS drill:any", HTTP_DATE=formatdate(usegmt=True))
+        # Swift starts a multipart upload only for an authenticated user.
+        environment["REMOTE_USER"] = "drill"
         return app(environment, start_response)
 
     return lambda app: lambda environment, start_response: enter(app, environment, start_response)
