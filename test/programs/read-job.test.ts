@@ -12,6 +12,7 @@ import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
 import { readJobDrill } from '../../src/own-backup/job/read-job.ts';
 import { JobOutput } from '../../src/own-backup/job/run/output.ts';
 import { openSql } from '../../src/own-backup/job/seed/seed-sql.ts';
+import { stack } from '../../src/own-backup/typescript/workload.ts';
 
 let root: string;
 beforeEach(async () => {
@@ -92,6 +93,18 @@ test('hides the passwords that a failing job traces', () => {
   expect(output.failure('failed').output).toBe(
     '+ PGPASSWORD=… AWS_SECRET_ACCESS_KEY=… dump --password=… --table=orders',
   );
+});
+
+test('a TypeScript drill separates pinned services only with `nodes`', async () => {
+  const on = (host: string) => ({
+    image: 'postgres:17',
+    deploy: { placement: { constraints: [`node.hostname == ${host}`] } },
+  });
+  await write({ 'shop.yml': stringify({ services: { one: on('a'), two: on('b') } }) });
+  const files = { shop: join(root, 'shop.yml') };
+  expect((await stack(files)).topology).toEqual({ managers: 1, workers: 0 });
+  const spread = await stack(files, { nodes: { managers: 1, workers: 0 } });
+  expect(spread.topology).toEqual({ managers: 1, workers: 1 });
 });
 
 const SQL = "INSERT INTO cities VALUES ('Köln');\r\n";

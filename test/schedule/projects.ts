@@ -132,7 +132,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   // What docs/reference/swarm-facts.md states, on each engine version.
   facts: { when: 'thursday', files: ['facts/**/*'], workers: 2, lab: 'open-versions-lab' },
   // Real restores: of Gitea, of a swarm, over ssh, onto data, and with kills and full disks.
-  'restore-more': { when: ['wednesday', 'thursday'], files: ['restore/more/*'], workers: 1 },
+  'restore-more': { when: ['wednesday', 'thursday', 'friday'], files: ['restore/more/*'], workers: 1 },
   // Four real backup jobs, as they are and with each kind of gap.
   'backup-jobs-real': { when: 'tuesday', files: ['backup-jobs/real/*'], workers: 1 },
   // What else can be wrong with the shop's backup, a drill for each.

@@ -83,9 +83,13 @@ const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =
     .filter((check) => check.result === 'fail')
     .map((check) =>
       stored && check.differences[0] !== undefined
-        ? red(check.differences[0].replace(/\n.*/s, ''), check.mismatched)
+        ? red(check.differences[0].replace(/\n.*/s, ''), countFindings(check))
         : red(`check "${check.name}" failed: ${check.detail}`),
     );
+
+/** A comparison with a baseline counts rows and files, and sums up many of them in one sentence. */
+const countFindings = ({ kind, differences, mismatched }: CheckResult): number =>
+  kind?.startsWith('baseline-') ? differences.length : mismatched;
 
 function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
   for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts))

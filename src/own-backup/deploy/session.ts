@@ -89,6 +89,8 @@ type StackFields = Pick<BackupDrillInput, 'stack' | 'compose' | 'env' | 'leave-o
   readonly from?: Source | undefined;
   readonly nodes?: Topology | undefined;
   readonly dataOn?: PlannedNode['role'] | undefined;
+  /** Separates the services as their constraints say. `backup` implies it. */
+  readonly spreads?: true | undefined;
 };
 
 /**
@@ -133,7 +135,12 @@ export async function readStacks(
     stacks,
     env,
     leftOut,
-    nodes: planNodes(servicesOf({ stacks, leftOut }), fields.nodes, fields.dataOn, fields.backup && stacks),
+    nodes: planNodes(
+      servicesOf({ stacks, leftOut }),
+      fields.nodes,
+      fields.dataOn,
+      (fields.backup ?? fields.spreads) && stacks,
+    ),
   };
 }
 

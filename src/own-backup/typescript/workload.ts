@@ -59,6 +59,8 @@ export type StackOptions = Pick<
      * Default `manager`.
      */
     readonly dataOn?: 'manager' | 'worker';
+    /** Spreads the services over this many nodes, as their constraints say. Default: as few nodes as possible. */
+    readonly nodes?: Topology;
     /**
      * Says of mounted paths whether the lab gets them: `{ './conf': { project: 'settings' }, './cache': { empty: 'rebuilt at start' } }`. Default:
      * what services can only read, and what a fresh clone has. `empty` also declares a volume disposable, so that it is not compared.
@@ -94,7 +96,7 @@ export async function stack(
  */
 export async function composeProject(
   files: NonNullable<BackupDrillInput['compose']>,
-  options: Omit<StackOptions, 'dataOn'> = {},
+  options: Omit<StackOptions, 'dataOn' | 'nodes'> = {},
 ): Promise<StackWorkload> {
   return readWorkload(callingFile(), { compose: files }, options);
 }
@@ -105,7 +107,7 @@ async function readWorkload(
   options: StackOptions,
 ): Promise<StackWorkload> {
   const base = dirname(file);
-  const stacks = await readStacks({ ...options, ...files }, base);
+  const stacks = await readStacks({ ...options, ...files, spreads: options.nodes && true }, base);
   const workload = new StackWorkload(stacks, options, file, {
     ofProject: await findMounted(stacks, options.mounts),
     images: imagesForRunbook(await readText(file)),
