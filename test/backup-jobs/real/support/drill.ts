@@ -8,9 +8,13 @@ import type { Report } from '../../../../src/report/schema.ts';
 import { MAIN } from '../../../support/program.ts';
 import type { Project } from './write-project.ts';
 
-interface Drilled {
+export interface Run {
   readonly exitCode: number | undefined;
   readonly output: string;
+  readonly readReport: (drill: string) => Promise<Report>;
+}
+
+interface Drilled extends Omit<Run, 'readReport'> {
   readonly report: Report;
 }
 
@@ -22,16 +26,21 @@ export async function projectsDirectory(): Promise<string> {
 }
 
 /** Runs in the project, so each run sees the history of the earlier ones. */
-export async function drill({ name, path }: Project): Promise<Drilled> {
-  const { exitCode, all } = await execa(process.execPath, [MAIN, 'run'], {
-    cwd: path,
-    reject: false,
-    all: true,
-  });
-  const text = await readFile(join(path, 'reports/latest', name, 'report.json'), 'utf8').catch(
-    (cause: unknown) => {
-      throw new Error(`the drill has no report:\n${all}`, { cause });
-    },
-  );
-  return { exitCode, output: all, report: JSON.parse(text) as Report };
+export async function drill(project: Project): Promise<Drilled> {
+  const { exitCode, output, readReport } = await drillAll(project.path, [project]);
+  return { exitCode, output, report: await readReport(project.name) };
+}
+
+/** Runs the drills of several projects in one lab. @param cwd a directory that contains them all */
+export async function drillAll(cwd: string, projects: readonly Project[]): Promise<Run> {
+  const args = [MAIN, 'run', ...projects.map(({ drillFile }) => drillFile)];
+  const { exitCode, all: output } = await execa(process.execPath, args, { cwd, reject: false, all: true });
+  const readReport = async (name: string): Promise<Report> => {
+    const file = join(cwd, 'reports/latest', name, 'report.json');
+    const text = await readFile(file, 'utf8').catch((cause: unknown) => {
+      throw new Error(`${name} has no report:\n${output}`, { cause });
+    });
+    return JSON.parse(text) as Report;
+  };
+  return { exitCode, output, readReport };
 }
