@@ -1,5 +1,5 @@
 // Runs the drills of fixture projects with the real command.
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -22,6 +22,8 @@ interface Drilled extends Omit<Run, 'readReport'> {
 export async function projectsDirectory(): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), 'swarm-drill-backup-jobs-'));
   afterAll(() => rm(path, { recursive: true, force: true }));
+  // With this, it counts as a project, and one command can run all drills below it.
+  await mkdir(join(path, 'drills'));
   return path;
 }
 
