@@ -12,7 +12,6 @@ import { VitestProject } from '../support/vitest-project.ts';
 const TWIN = `import { launch } from 'puppeteer-core';
 import { attach, backupDrill, check } from 'swarm-drill';
 import { expect } from 'vitest';
-
 export default backupDrill({
   stack: { shop: '../example/stack.yml' },
   async seed(app) {
@@ -27,10 +26,11 @@ export default backupDrill({
       const [url, db] = [await app.url('web'), await app.postgres('db')];
       expect((await db.query('SELECT id FROM orders')).rows).toHaveLength(100);
       expect(await (await fetch(url + '/invoice.txt')).text()).toContain('tulips');
-      await using browser = await launch({ executablePath: '${findChromium()}', args: ['--no-sandbox'] });
+      const browser = await launch({ executablePath: '${findChromium()}', args: ['--no-sandbox'] });
       const page = await browser.newPage();
       await page.goto(url);
       await attach('home page', await page.screenshot());
+      await browser.close();
     }),
   ],
 });`;
