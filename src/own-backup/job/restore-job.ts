@@ -1,5 +1,6 @@
 // Restores the job's backup with the code of the nightly drill, and reads the result before the application can change it.
 import type { RestoreRecorder } from '../../drill/job-plan.ts';
+import { DrillError, reworded } from '../../support/errors.ts';
 import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { RestoredStacks } from '../checks/restored.ts';
@@ -7,7 +8,7 @@ import { servicesToStart, type Session } from '../deploy/session.ts';
 import { prepareSwarm, restoreBackup } from '../restore-backup.ts';
 import { startServers } from '../restore/fill-servers.ts';
 import { patientLimit } from '../restore/restore-stacks.ts';
-import { restorerOf } from '../restorer.ts';
+import { type FoundBackup, restorerOf } from '../restorer.ts';
 import type { Snapshot } from './baseline/snapshot.ts';
 import { type TakenBackup, takeSnapshot } from './take-backup.ts';
 
@@ -38,9 +39,20 @@ export async function restoreJob(
     snapshot = await readRestored(session);
   };
   await pause('prepare the empty nodes', () => prepareSwarm(read, restorer, { swarm, found }));
-  const stacks = await restoreBackup(read, restorer, { swarm, found, onArtifact, beforeStart });
+  const stacks = await restoreBackup(read, restorer, { swarm, found, onArtifact, beforeStart }).catch(
+    (error: unknown) => {
+      throw nameLostData(error, found);
+    },
+  );
   reportFact({ event: 'adapted', differences: stacks.data.differences });
   // A runbook starts the application itself.
   snapshot ??= await readRestored(stacks.session);
   return { backup, stacks: { ...stacks, queried }, snapshot };
+}
+
+/** An error about an empty or damaged file begins with its path in the backup, which need not say whose data it held. */
+function nameLostData(error: unknown, { stored }: FoundBackup): unknown {
+  if (!(error instanceof DrillError) || error.blame !== 'finding') return error;
+  const lost = stored.find(({ item }) => error.message.startsWith(`${item.path}: `));
+  return lost ? reworded(error, `the data of ${lost.target.name} was not restored: ${error.message}`) : error;
 }

@@ -26,7 +26,9 @@ for (const job of JOBS)
       const { exitCode, output, report } = await drill(project);
       expect(exitCode, output).toBe(0);
       expect(report.verdict).toBe('recovered');
-      expect(report.topologies.before).toHaveLength(job.nodes);
+      expect(report.topology).toEqual({ managers: 1, workers: job.nodes - 1 });
+      for (const name of job.changing ?? [])
+        expect(JSON.stringify(report)).toContain(`changed during the backup job: ${name}`);
     });
   });
 

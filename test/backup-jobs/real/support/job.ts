@@ -23,6 +23,8 @@ export interface Job {
   readonly needs: readonly Need[];
   /** The images that no registry has. */
   readonly images: readonly StandInImage[];
+  /** The data that the application keeps changing, which the report must list as not compared. */
+  readonly changing?: readonly string[];
   readonly gaps: Readonly<Record<string, Gap>>;
   /** Other changes, each with a test of its own. */
   readonly variants?: Readonly<Record<string, readonly Edit[]>>;

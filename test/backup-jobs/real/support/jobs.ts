@@ -57,6 +57,7 @@ export const SHOP: Job = {
   name: 'shop',
   needs: ['restic'],
   nodes: 3,
+  changing: ['log/access.log', 'rows of sessions'],
   images: [TEAM_IMAGES],
   gaps: {
     'excluded-table': {
