@@ -60,7 +60,7 @@ export class JobOutput {
         hint ??
         (isInit
           ? 'The lab has initialised the repository. If the job has to do that, add `creates-repository: true` to `backup`.'
-          : undefined),
+          : "Read the job's output in the report. The lab has no internet access, and serves only the address in `from`."),
     });
   }
 }
