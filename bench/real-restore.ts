@@ -23,6 +23,8 @@ const MIB = Number(process.env['GIB'] ?? 2) * 1024;
 /** Of 200 bytes each. */
 const ROWS = Math.round(((MIB / 4) * 2 ** 20) / 200);
 
+const PROGRAM = '/mnt/program/dist/cli/main.js';
+
 const WRITE = `head -c ${Math.round(MIB * 0.75)}M /dev/urandom | split -b 500k -a 5 - production/uploads/
 {
   printf '%s' "$HEAD"
@@ -61,7 +63,7 @@ export async function realRestore(): Promise<void> {
     );
   }
   // Not during the turns: watching takes processor time, of which the script leaves more.
-  using memory = watchMemory('/mnt/program/dist/cli/main.js');
+  using memory = watchMemory(PROGRAM);
   for (const shell of [machine.root, machine.ann]) await time(machine, shell, `${RESTORE} --yes`);
   console.log(
     `${MIB} MiB, with plan and checks: ${median(ratios.root).toFixed(2)} times the script as root, ${median(ratios.ann).toFixed(2)} as a user; ${memory.peak.toFixed(0)} MiB of memory`,
@@ -87,7 +89,11 @@ async function compareWith(other: string, hoster: Hoster, machine: NewMachine): 
     ratios.push(seconds.program / seconds.other);
     console.log(`turn ${turn}: ${seconds.program.toFixed(1)} s against ${seconds.other.toFixed(1)} s`);
   }
-  console.log(`${MIB} MiB, as root: ${median(ratios).toFixed(2)} times the other commit`);
+  using memory = watchMemory(PROGRAM);
+  await restoreWith('program');
+  console.log(
+    `${MIB} MiB, as root: ${median(ratios).toFixed(2)} times the other commit; ${memory.peak.toFixed(0)} MiB of memory`,
+  );
 }
 
 async function writeLargeShop(hoster: Hoster): Promise<void> {
