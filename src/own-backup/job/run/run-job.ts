@@ -12,7 +12,6 @@ import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { listFiles } from '../../deploy/host-files.ts';
 import type { Session } from '../../deploy/session.ts';
 import type { BackupDrill } from '../../drill-file/definition.ts';
-import { jobServicesOf } from '../../drill-file/job-fields.ts';
 import { findService } from '../../places/lookup.ts';
 import { locateSources, nodePathsOf } from '../storage/locations.ts';
 import { isOneShot, runInService } from './in-service.ts';
@@ -23,8 +22,6 @@ import { registerSecrets, registerStackSecrets } from './secrets.ts';
 export interface PlannedJob {
   /** What the job needs besides the images of the services. */
   readonly images: readonly (ImageRecipe | NamedImage)[];
-  /** Full names of the services that it runs in. */
-  readonly services: readonly string[];
   readonly steps: readonly PlannedStep[];
 }
 
@@ -73,10 +70,7 @@ export async function planJob(
       });
     }
   }
-  const services = jobServicesOf(written.backup).map(
-    (name) => findJobService(name, written, stacks).fullName,
-  );
-  return { images, steps, services: [...new Set(services)] };
+  return { images, steps };
 }
 
 /** Call it when the services are released. @throws DrillError `backup-job-failed`, a finding with the job's output */
