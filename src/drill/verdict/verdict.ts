@@ -77,13 +77,16 @@ const ofFailures = ({ failures, stored = false }: VerdictFacts): Objection[] =>
     return unclear(phase === 'plan' || stored ? reason : `the harness stopped in ${phase}: ${reason}`);
   });
 
-/** A difference may have a program's output below its first line. */
+/** A test suite has its output below the first line. Other reasons stay whole: `verify` derives those of earlier releases again. */
 const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =>
   checks
     .filter((check) => check.result === 'fail')
     .map((check) =>
       stored && check.differences[0] !== undefined
-        ? red(check.differences[0].replace(/\n.*/s, ''), countFindings(check))
+        ? red(
+            check.kind === 'own-tests' ? check.differences[0].replace(/\n.*/s, '') : check.differences[0],
+            countFindings(check),
+          )
         : red(`check "${check.name}" failed: ${check.detail}`),
     );
 
