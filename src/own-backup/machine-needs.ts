@@ -34,7 +34,9 @@ async function findNamed(drill: BackupDrill, base: string, stacks: readonly Stac
   const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
   const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
   const values = [
-    ...[drill.secrets, drill.configs, drill.runbook?.place].flatMap((one) => Object.values(one ?? {})),
+    ...Object.values(drill.secrets ?? {}),
+    ...Object.values(drill.configs ?? {}),
+    ...Object.values(drill.runbook?.place ?? {}),
     ...Object.values(drill.copies ?? {}),
     ...headersOf(drill.expect),
   ].filter((one) => typeof one === 'object');
