@@ -18,6 +18,7 @@ const OWN_BACKUP_ROOMS = [
   'runbook',
   'expect',
   'application',
+  'production',
   'checks',
   'init',
   'typescript',
@@ -34,6 +35,7 @@ const BELOW_OWN_BACKUP = [
   'check',
   'store',
   'contents',
+  'manifest',
   'swarmBackup',
   'drill',
 ];
@@ -101,6 +103,7 @@ const LAYERS = {
   check: { at: 'src/check', may: ['support', 'lab', 'swarm', 'model', 'vault'] },
   store: { at: 'src/store', may: ['support'] },
   contents: { at: 'src/contents', may: ['support', 'model'] },
+  manifest: { at: 'src/manifest', may: ['support', 'lab', 'swarm', 'model', 'containers', 'databases'] },
   ...Object.fromEntries(
     OWN_BACKUP_ROOMS.map((room, index) => [
       room,
