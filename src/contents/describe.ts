@@ -88,7 +88,7 @@ export function describeChange(
   const had = before === null ? 'none' : now === null ? withUnit(before) : format(before);
   const has = now === null ? 'gone' : withUnit(now);
   return since === takenAt
-    ? `${thing}: ${has}, production had ${had}`
+    ? `${thing}: ${has}, production had ${had}${reason}`
     : `${thing}: ${has} on ${today}, ${had} on ${then}${reason}`;
 }
 

@@ -1,10 +1,10 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
 import { notChecked, type Observation } from '../model/check.ts';
-import type { AmountKind, Change, Contents, Counted, Numbers } from '../model/contents.ts';
+import type { Change, Counted } from '../model/contents.ts';
 import { count } from '../support/count.ts';
-import { type Compared, compareContents, largestFirst, partMissing } from './compare.ts';
-import { ALL, total } from './count-files.ts';
+import { type Compared, compareContents, partMissing } from './compare.ts';
 import { describeChanges, isSentence } from './describe.ts';
+import { compareWithProduction } from './production.ts';
 
 /** @param accept returns the command that accepts a loss of this name @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
 export function observeChanges(
@@ -75,7 +75,7 @@ export function listChanges({ of, now, before, accepted, production }: Compared)
   const isLeftOut = (change: Change): boolean =>
     own.some((one) => one.ofProduction && has([one], change) && partMissing(change) <= partMissing(one) * 2);
   const missing = production
-    ? compareWithProduction(production, now, before).filter((one) => !isLeftOut(one))
+    ? compareWithProduction(production, now, before).filter((one) => one.isLoss && !isLeftOut(one))
     : [];
   const isAsInProduction = ({ kind, name }: Change): boolean =>
     kind !== 'flaws' && kind !== 'definitions' && production?.amounts[kind]?.[name] !== undefined;
@@ -93,66 +93,4 @@ export function listChanges({ of, now, before, accepted, production }: Compared)
     .map((one) => ({ ...one, since: now.takenAt, isLoss: true }));
   const all = [...missing, ...faults, ...since];
   return [...all.filter(({ isLoss }) => isLoss), ...all.filter(({ isLoss }) => !isLoss)];
-}
-
-/**
- * Returns what production had, and the backup has not: the largest loss first. All of it is a loss, except for what can be written between
- * the count and the dump. @param before the backups before, which show how much that can be
- */
-export function compareWithProduction(
-  production: Counted,
-  now: Contents,
-  before: readonly Contents[] = [],
-): readonly Change[] {
-  const changes: Change[] = [];
-  for (const [kind, had] of Object.entries(production.amounts) as [AmountKind, Record<string, number>][]) {
-    const restored = kind === 'objects' ? countPrograms(now) : now.amounts[kind];
-    if (restored === undefined) continue;
-    // Of many folders, only the sum is known.
-    const counted = ALL in restored ? { [ALL]: total(had) } : had;
-    for (const [name, number] of Object.entries(counted)) {
-      const missing = number - (restored[name] ?? 0);
-      const isGone = kind === 'tables' && !(name in restored);
-      if (!isGone && missing <= (kind === 'objects' ? 0 : writtenInAMinute(kind, name, number, before)))
-        continue;
-      changes.push({
-        kind,
-        name,
-        before: number,
-        now: restored[name] ?? null,
-        since: now.takenAt,
-        isLoss: true,
-        ofProduction: true,
-      });
-    }
-  }
-  return changes.sort(largestFirst);
-}
-
-/** The only objects that a backup job counts. Only their definitions are kept of a backup. */
-function countPrograms({ definitions }: Contents): Numbers | undefined {
-  const countOf = (kind: RegExp): number =>
-    Object.keys(definitions ?? {}).filter((name) => kind.test(name)).length;
-  return (
-    definitions && {
-      routines: countOf(/^(?:procedure|function) /),
-      triggers: countOf(/^trigger /),
-      events: countOf(/^event /),
-    }
-  );
-}
-
-function writtenInAMinute(
-  kind: AmountKind,
-  name: string,
-  number: number,
-  before: readonly Contents[],
-): number {
-  const nights = before.flatMap(({ amounts }) => amounts[kind]?.[name] ?? []);
-  const empty = nights.filter((of) => of === 0).length;
-  // A queue may be empty a second later.
-  if (empty * 3 > nights.length) return Infinity;
-  const changes = nights.map((of, index) => Math.abs(of - (nights[index - 1] ?? of)));
-  // Of what changes from night to night, a part is written anew each minute.
-  return Math.max(3, number * 0.001, nights.length > 1 ? Math.max(...changes) * 0.02 : number * 0.01);
 }

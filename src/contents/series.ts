@@ -47,7 +47,7 @@ export function readSeries(kind: AmountKind, backups: readonly Known[]): Readonl
 const DAY = 86_400_000;
 const msBetween = (from: string, to: string): number => Date.parse(to) - Date.parse(from);
 /** Before this many backups, nobody knows whether something only ever grows. */
-const KNOWN_AFTER = 7;
+export const KNOWN_AFTER = 7;
 /** So many rows or files come and go anywhere. */
 export const FEW = 5;
 

@@ -59,6 +59,8 @@ export const Contents = z.object({
   ...Counted.shape,
   /** What the drill of it has found missing. */
   losses: z.array(Loss).optional(),
+  /** The tables or directories that had less than production, without an explanation. Undefined if production was not counted. */
+  belowProduction: z.array(z.string()).optional(),
   /** A later drill found only older backups in the store. */
   isGone: z.literal(true).optional(),
 });

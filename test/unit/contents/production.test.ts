@@ -1,6 +1,6 @@
 // A backup must have what production had, except for what was written in that minute.
 import { expect, test } from 'vitest';
-import { compareWithProduction } from '../../../src/contents/judge.ts';
+import { compareWithProduction } from '../../../src/contents/production.ts';
 import type { Contents, Counted, Numbers } from '../../../src/model/contents.ts';
 import { parseCounts } from '../../../src/contents/counts-file.ts';
 
@@ -15,7 +15,9 @@ const before = Array.from({ length: 10 }, (_, index) =>
   backup({ orders: 1000 + index, jobs: index % 5 ? 0 : 90 }, 10 + index),
 );
 const missing = (production: Numbers, restored: Numbers): string[] =>
-  compareWithProduction(counted(production), backup(restored), before).map(({ name }) => name);
+  compareWithProduction(counted(production), backup(restored), before)
+    .filter(({ isLoss }) => isLoss)
+    .map(({ name }) => name);
 
 test('rows that production had are a loss, also on the first night', () => {
   expect(missing({ orders: 1010 }, { orders: 990 })).toEqual(['orders']);

@@ -1,0 +1,65 @@
+// Compares a restored database or volume with production's own counts, from a manifest or a `*.counts` file.
+import type { AmountKind, Change, Contents, Counted, Numbers } from '../model/contents.ts';
+import { largestFirst } from './compare.ts';
+import { ALL, total } from './count-files.ts';
+import { explainShortfall, type TableFacts, type Timing } from './tolerance.ts';
+
+export interface Production extends Counted, Timing {
+  readonly tables?: Readonly<Record<string, TableFacts>>;
+}
+
+/**
+ * Returns what production had and the backup lacks, the largest loss first. A shortfall that writes between the count and the backup
+ * explain is returned too, with its reason.
+ * @param before earlier backups, oldest first; they show how fast each table changes
+ */
+export function compareWithProduction(
+  production: Production,
+  now: Contents,
+  before: readonly Contents[] = [],
+): readonly Change[] {
+  const changes: Change[] = [];
+  for (const [kind, numbers] of Object.entries(production.amounts) as [AmountKind, Numbers][]) {
+    const restored = kind === 'objects' ? countPrograms(now) : now.amounts[kind];
+    if (restored === undefined || kind === 'bytes') continue;
+    // A volume with very many directories has only a total.
+    const [counted, found] =
+      ALL in restored || ALL in numbers ? [summed(numbers), summed(restored)] : [numbers, restored];
+    for (const [name, had] of Object.entries(counted)) {
+      const has = Object.hasOwn(found, name) ? (found[name] ?? 0) : null;
+      const facts = kind === 'tables' ? production.tables?.[name] : undefined;
+      const isGone = kind === 'tables' && has === null;
+      if (!isGone && (facts?.isUnknown || (has ?? 0) >= had)) continue;
+      const because =
+        isGone || kind === 'objects'
+          ? undefined
+          : explainShortfall({ ...facts, kind, name, had, has: has ?? 0 }, production, before);
+      changes.push({
+        kind,
+        name,
+        before: had,
+        now: has,
+        since: now.takenAt,
+        isLoss: because === undefined,
+        ofProduction: true,
+        ...(because !== undefined && { because }),
+      });
+    }
+  }
+  return changes.sort(largestFirst);
+}
+
+const summed = (numbers: Numbers): Numbers => ({ [ALL]: total(numbers) });
+
+/** A `*.counts` file counts stored programs, while a backup's history keeps their definitions. */
+function countPrograms({ definitions }: Contents): Numbers | undefined {
+  const countOf = (kind: RegExp): number =>
+    Object.keys(definitions ?? {}).filter((name) => kind.test(name)).length;
+  return (
+    definitions && {
+      routines: countOf(/^(?:procedure|function) /),
+      triggers: countOf(/^trigger /),
+      events: countOf(/^event /),
+    }
+  );
+}
