@@ -25,6 +25,7 @@ import { declareJobDrill, type JobFunctions } from './job/job-drill.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
 import { readFields } from './drill-file/read-fields.ts';
 import { storesOf } from './locate/find-stored.ts';
+import { findManifests } from './locate/find-manifests.ts';
 
 /** The fields of a `<name>.drill.yml`. With `backup`, `seed` may be a function, and `verify` adds checks. */
 export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
@@ -84,7 +85,14 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       ...(await checkNumbers(file, drill)),
     ],
     listBackups: ({ at }) => listBackups(read, at),
-    find: (context) => findBackup(read, restorer, context),
+    async find(context) {
+      const found = await findBackup(read, restorer, context);
+      const history = { drillFile: file, reports: context.reports };
+      return {
+        ...found,
+        manifestSearch: findManifests(found.stored, { setting: drill.manifest, at: found.at, history }),
+      };
+    },
 
     // On an empty swarm.
     prepare: (empty) => prepareSwarm(read, restorer, empty),

@@ -43,7 +43,8 @@ export async function prepareSwarm(
   empty: OnEmptySwarm,
 ): Promise<readonly ProofRow[]> {
   const session = sessionOn(read, empty);
-  await putFoldersOnDisk(session);
+  // The search must not count as recovery time.
+  await Promise.all([putFoldersOnDisk(session), empty.found.manifestSearch]);
   return restorer.prepare(session, empty.found);
 }
 
@@ -69,7 +70,7 @@ export async function restoreBackup(
     session,
     drill,
     targets,
-    found,
+    found: { ...found, manifests: await found.manifestSearch },
     ...by,
     data: {
       ...data,

@@ -24,10 +24,13 @@ import { serveBackups, type Served } from './runbook/servers/serve.ts';
 import type { OnArtifact } from './locate/find-stored.ts';
 import { checkTyped } from './runbook/check-typed.ts';
 import { commandToStart } from './runbook/start-services.ts';
+import type { FoundManifests } from './locate/find-manifests.ts';
 
 export interface FoundBackup extends FoundInStores {
   /** What people bring to the manager before they follow the runbook: nothing without one. */
   readonly broughtAlong: BroughtAlong;
+  /** Runs while the nodes start. */
+  readonly manifestSearch?: Promise<FoundManifests>;
 }
 
 export interface Restorer {

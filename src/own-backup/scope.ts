@@ -26,6 +26,7 @@ export function scopeOf(drill: BackupDrill): NonNullable<Conditions['scope']> {
         ...('read-only' in entry && entry['read-only'] ? [`${name} need not be writable`] : []),
       ]),
       ...Object.keys(drill.unused ?? {}).map((pattern) => `${pattern} need not be restored`),
+      ...(drill.manifest === false ? ['the backup need not match a manifest'] : []),
       ...Object.entries(drill.copies ?? {}).flatMap(([name, copy]) =>
         typeof copy === 'string' ? `${name} need not be in the backup` : [],
       ),

@@ -12,6 +12,7 @@ import type { Question } from './expect/question.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
 import type { ReadDrill } from './read-drill.ts';
 import { startOthers } from './restore/restore-stacks.ts';
+import { findManifests } from './locate/find-manifests.ts';
 
 export { sessionOn } from './restore-backup.ts';
 export { putFiles } from './restore/bring-files.ts';
@@ -51,8 +52,10 @@ export async function startAndCheck(
   const answers = await step('ask the expectations', () =>
     askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, started.startedAt)),
   );
+  // The services already run, and a bad manifest is no fault of the restore.
+  const { usable } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
   const checks = selectChecks(
-    { ...started, releasedAt, questions, answers },
+    { ...started, found: { ...found, manifests: { usable, problems: [] } }, releasedAt, questions, answers },
     // A restore does not change the history of drills.
     { runner: 'restore', drillFile: read.file, reports: undefined, mayDestroy: false },
   );

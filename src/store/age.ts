@@ -6,6 +6,7 @@ import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
 import { isCalledZip } from './archives/zip.ts';
+import { isNamedAsManifest } from './manifest-name.ts';
 
 export type Age = NonNullable<ReturnType<typeof decideAge>>;
 
@@ -92,8 +93,8 @@ export async function evidenceOf(
   if (isDated && !point.isSlow && !isVague) return known;
   let [oldest, newest] = [Infinity, 0];
   let future: number | undefined;
-  for (const { type, changedAt } of await point.listAll(point.isSlow ? '/' : file.path)) {
-    if (type !== 'file') continue;
+  for (const { type, path, changedAt } of await point.listAll(point.isSlow ? '/' : file.path)) {
+    if (type !== 'file' || isNamedAsManifest(path)) continue;
     oldest = Math.min(oldest, changedAt);
     if (isPast(changedAt, now)) newest = Math.max(newest, changedAt);
     else future ??= changedAt;

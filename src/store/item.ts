@@ -63,8 +63,13 @@ export async function itemOf(
   // borg has files below a link if another path of its job went through it: it would write where that leads on this machine.
   const isSafe =
     isDirectory && (links.size === 0 || !iterate(below).some(({ path }) => links.has(posix.dirname(path))));
+  const previous = own.find(
+    ({ series, takenAt }) => series === point.series && Number(takenAt) < Number(point.takenAt),
+  );
+  let inside: Promise<Match | undefined> | undefined;
   const item: StoredItem = {
     pointName: point.name,
+    location: { point, file, tar, previous },
     path: pathOf(match),
     kind: isDirectory ? 'directory' : 'file',
     changedAt: age.at,
@@ -103,7 +108,7 @@ export async function itemOf(
     asFolder: isDirectory
       ? undefined
       : async () => {
-          const top = await matchInside(match, '/', { now });
+          const top = await (inside ??= matchInside(match, '/', { now }));
           if (!top) throw missing(`${pathOf(match)}: has no file in it`);
           return itemOf(top, own, `${pattern}/`, now);
         },

@@ -2,22 +2,30 @@
 import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
 import { FileList } from './file-list.ts';
-import type { RecoveryPoint, StoredFile } from './store.ts';
+import type { RecoveryPoint, StoredFile, Summary } from './store.ts';
+import { isNamedAsManifest } from './manifest-name.ts';
+
+type Listing = Readonly<{ files: FileList; summary: Summary }>;
 
 /** Keeps only the listing that was used last. */
 export function listedPoints() {
-  let last: { readonly id: string; readonly files: Promise<FileList> } | undefined;
+  let last: { readonly id: string; readonly listing: Promise<Listing> } | undefined;
   return (
     point: Omit<RecoveryPoint, 'list' | 'listAll'>,
     read: () => Promise<Iterable<StoredFile>>,
   ): RecoveryPoint => {
-    const select = async (isWanted: (path: string) => boolean): Promise<Iterable<StoredFile>> => {
-      if (last?.id !== point.id) last = { id: point.id, files: read().then(withParents) };
-      const files = await last.files;
-      return iterate(files).filter(({ path }) => isWanted(path));
+    let summary: Summary | undefined;
+    const load = async (): Promise<Listing> => {
+      if (last?.id !== point.id) last = { id: point.id, listing: read().then(withParents) };
+      const listing = await last.listing;
+      ({ summary } = listing);
+      return listing;
     };
+    const select = async (isWanted: (path: string) => boolean): Promise<Iterable<StoredFile>> =>
+      iterate((await load()).files).filter(({ path }) => isWanted(path));
     return {
       ...point,
+      summary: async () => summary ?? (await load()).summary,
       list(paths) {
         const wanted = new Set(paths);
         return select((path) => wanted.has(path) || wanted.has(posix.dirname(path)));
@@ -31,19 +39,22 @@ export function listedPoints() {
 }
 
 /** Not every tool lists the directories above the first file. */
-function withParents(files: Iterable<StoredFile>): FileList {
+function withParents(files: Iterable<StoredFile>): Listing {
+  const summary = { manifests: [] as StoredFile[], bytes: 0 };
   const all = new FileList();
   const known = new Set<string>();
   for (const file of files) {
     all.push(file);
     if (file.type !== 'file') known.add(file.path);
+    else if (isNamedAsManifest(file.path)) summary.manifests.push(file);
+    summary.bytes += file.bytes;
   }
   for (const file of files)
     for (let path = posix.dirname(file.path); !known.has(path); path = posix.dirname(path)) {
       known.add(path);
       all.push({ ...file, path, type: 'directory', bytes: 0, isImplied: true });
     }
-  return all;
+  return { files: all, summary };
 }
 
 const TYPES: Readonly<Record<string, StoredFile['type']>> = { d: 'directory', l: 'symlink' };

@@ -8,6 +8,7 @@ import { ageOfCopy, isNamedAs, type LiveFile } from './copied-file.ts';
 import { findIn, openPart } from './find.ts';
 import type { RecoveryPoint, StoredFile } from './store.ts';
 import { tellApart } from './of-database.ts';
+import { isNamedAsManifest, mentionsManifest } from './manifest-name.ts';
 
 export interface Match {
   readonly point: RecoveryPoint;
@@ -65,7 +66,9 @@ async function newestListed(
 ): Promise<Match | undefined> {
   const found = await findIn(point, pattern);
   const paths = new Set(found.map(({ path }) => path));
-  const files = found.filter(({ path }) => !ABOUT.test(path) || !paths.has(path.replace(ABOUT, '')));
+  const files = found
+    .filter(({ path }) => !ABOUT.test(path) || !paths.has(path.replace(ABOUT, '')))
+    .filter(({ path }) => !isNamedAsManifest(path) || mentionsManifest(pattern));
   const names = readNames(
     files.map(({ path, type, changedAt }) => ({
       name: openPart(pattern, path),

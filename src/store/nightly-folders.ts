@@ -4,6 +4,7 @@ import { findIn, openPart, partsOf, pathOf } from './find.ts';
 import type { Match } from './match.ts';
 import type { Run } from './same-job.ts';
 import type { StoredFile } from './store.ts';
+import { isNamedAsManifest } from './manifest-name.ts';
 
 /** A folder, as a backup whose series says whether it has a match. */
 export interface NightlyFolder extends Run {
@@ -21,7 +22,11 @@ export async function nightlyFolders({ point, file }: Match, pattern: string): P
   if (index < 0) return [];
   const topOf = (path: string): string => pathOf(partsOf(path).slice(0, index + 1));
   const folders = await findIn(point, topOf(pattern));
-  const having = new Set((await findIn(point, pattern)).map(({ path }) => topOf(path)));
+  const having = new Set(
+    (await findIn(point, pattern)).flatMap(({ path }) =>
+      isNamedAsManifest(path) && path !== file.path ? [] : topOf(path),
+    ),
+  );
   const names = readNames(folders.map(({ path }) => ({ name: openPart(topOf(pattern), path) })));
   const found = folders.map((folder, at) => {
     const { date, series = '' } = names[at] ?? {};

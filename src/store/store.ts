@@ -72,6 +72,8 @@ export interface RecoveryPoint {
   list(paths: readonly string[], areNamed?: boolean): Promise<Iterable<StoredFile>>;
   /** Lists everything below the directory. */
   listAll(directory: string): Promise<Iterable<StoredFile>>;
+  /** Set if it can only be listed in full. Returns what that listing showed, without reading it again. */
+  summary?(): Promise<Summary>;
   /** Streams the bytes of a file, or a tar that has the directory. Fails with the tool's own reason. Nothing is staged in memory or on disk. */
   open(file: StoredFile): Promise<Readable>;
   /** Returns where this machine has the file as it is. */
@@ -138,6 +140,22 @@ export interface StoredFile extends StoredEntry {
   readonly isImplied?: true;
 }
 
+export interface Summary {
+  /** The files that are named like production's manifest. */
+  readonly manifests: readonly StoredFile[];
+  /** The size of all files. */
+  readonly bytes: number;
+}
+
+export interface Location {
+  readonly point: RecoveryPoint;
+  readonly file: StoredFile;
+  /** The tar that contains the file. `point` is then the inside of that tar. */
+  readonly tar?: Location | undefined;
+  /** The previous recovery point of the same job. */
+  readonly previous?: RecoveryPoint | undefined;
+}
+
 export interface NearFile {
   readonly file: StoredFile;
   open(): Promise<Readable>;
@@ -147,6 +165,7 @@ export interface NearFile {
 export interface StoredItem {
   /** That of the recovery point, for messages. */
   readonly pointName: string;
+  readonly location?: Location;
   readonly path: string;
   readonly kind: 'file' | 'directory';
   /** When it was made: a nightly snapshot may hold a dump that is a month old. */

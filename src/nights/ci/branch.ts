@@ -10,6 +10,7 @@ import { type DrillError, labFailure, reasonOf, usage } from '../../support/erro
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { AsyncDisposableStack, globSync } from '../../support/backports/backports.ts';
+import { MANIFEST_NODES } from '../../contents/manifest-nodes.ts';
 
 /** Has what people signed about runs, and the pages that show it, in a folder for each run: its other files are with the CI job. */
 export const ATTESTED = 'attested';
@@ -23,7 +24,7 @@ export interface BranchOfOrigin {
   readonly repository: string;
 }
 
-const MEMORY_FILES = [CONTENTS, PARTS].map((folder) => `${folder}/*.json`);
+const MEMORY_FILES = [CONTENTS, PARTS, MANIFEST_NODES].map((folder) => `${folder}/*.json`);
 /** Returns the files with what drills remember. */
 export const memoriesIn = (directory: string): string[] => globSync(MEMORY_FILES, { cwd: directory });
 /** A ledger without signatures has no signed head. */

@@ -11,6 +11,7 @@ import type { SigningKey } from '../../evidence/format/keys.ts';
 import { describeError, DrillError, labFailure, reasonOf } from '../../support/errors.ts';
 import type { RunObserver } from '../observer.ts';
 import { type BranchOfOrigin, memoriesIn, filesIn, readBranch } from './branch.ts';
+import { MANIFEST_NODES, readManifestNodes, rememberManifestNodes } from '../../contents/manifest-nodes.ts';
 
 /** While no other machine writes the branch. */
 const MOST_PUSHES = 3;
@@ -96,6 +97,8 @@ async function mergeContents(
   for (const name of memoriesIn(directory))
     if (dirname(name) === PARTS)
       await rememberTurns(join(reports, name), await readTurns(join(directory, name)));
+    else if (dirname(name) === MANIFEST_NODES)
+      await rememberManifestNodes(join(reports, name), await readManifestNodes(join(directory, name)));
     else await rememberContents(join(reports, name), await readContents(join(directory, name)), options);
   const isStored = (name: string): boolean =>
     existsSync(join(directory, name)) &&

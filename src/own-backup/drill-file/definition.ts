@@ -184,6 +184,13 @@ export function parseRunbook(fields: z.input<typeof RunbookEntry>): z.infer<type
   throw usage(`runbook: ${z.prettifyError(error)}`, 'Correct the drill.');
 }
 
+export const ManifestSetting = z
+  .union([text, z.literal(false)])
+  .optional()
+  .describe(
+    "path pattern of production's manifest in the backup, or false to use none. Default: it is found by its name",
+  );
+
 const Fields = z.strictObject({
   title: text.optional(),
   formerly: text.optional().describe('earlier name of the drill, if its file was renamed: keeps its history'),
@@ -255,6 +262,7 @@ const Fields = z.strictObject({
     .record(text, text)
     .optional()
     .describe('patterns of what the backup has and no entry has to restore, each with the reason'),
+  manifest: ManifestSetting,
   runbook: RunbookEntry.optional().describe(
     'your own restore procedure: the drill follows it on the first manager of an empty swarm, and restores nothing itself',
   ),
@@ -276,7 +284,7 @@ const Fields = z.strictObject({
     .optional(),
 });
 export const BackupDrill = Fields.superRefine(
-  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup, env }, context) => {
+  ({ stack, compose, runbook, swarm, nodes, folder, seed, backup, env, manifest }, context) => {
     const refuse = (field: string, message: string): void =>
       context.addIssue({ code: 'custom', path: [field], message, input: {} });
     if (stack === undefined && compose === undefined && runbook === undefined)
@@ -287,6 +295,8 @@ export const BackupDrill = Fields.superRefine(
       refuse('seed', 'expected a job in `backup`: a stored backup contains no fixtures');
     if (backup !== undefined && stack === undefined && compose === undefined)
       refuse('backup', 'expected `stack` or `compose`: the job needs running services to back up');
+    if (backup !== undefined && typeof manifest === 'string')
+      refuse('manifest', 'a drill with `backup` compares with its fixtures: remove this');
     const written = composeFilesOf({ stack, compose });
     // Every command that reads such a file would open `from` outside the lab.
     if (

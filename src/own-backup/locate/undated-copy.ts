@@ -5,6 +5,7 @@ import { ABOUT, DAY, formatDate, NEWEST_FILE } from '../../store/age.ts';
 import { findIn, startOf } from '../../store/find.ts';
 import type { Store, StoredItem } from '../../store/store.ts';
 import { mayBeExport } from './exports.ts';
+import { isNamedAsManifest } from '../../store/manifest-name.ts';
 
 /** A directory that got files on this many days of its last week does not go quiet by itself. */
 const BUSY_DAYS = 4;
@@ -47,7 +48,7 @@ function shouldChange({ kind, path, inParts, changedAt }: StoredItem): boolean {
   if (mayBeExport(path)) return true;
   const days = new Set<number>();
   for (const file of inParts?.files ?? []) {
-    if (file.type !== 'file') continue;
+    if (file.type !== 'file' || isNamedAsManifest(file.path)) continue;
     if (Number(changedAt) - file.changedAt >= 7 * DAY) continue;
     days.add(Math.floor(file.changedAt / DAY));
     if (days.size >= BUSY_DAYS || mayBeExport(`${path}/${file.path}`)) return true;

@@ -14,6 +14,7 @@ import { type DumpTarget, type FilesTarget, isFromBackup, type Target } from '..
 import { groupBy } from '../../support/backports/backports.ts';
 import type { StoredTarget } from './find-stored.ts';
 import { databaseOfDump, dumpName, isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
+import { isNamedAsManifest } from '../../store/manifest-name.ts';
 
 export interface Unused {
   /** With `*` for its date. */
@@ -87,7 +88,9 @@ async function listDumpsNear(item: StoredItem): Promise<string[]> {
     (ending !== '' && path.endsWith(ending) && !/\.t(?:ar|gz)\b/.test(path));
   return files
     .filter(({ type, bytes }) => type === item.kind && (type === 'directory' || bytes > 0))
-    .filter(({ path, changedAt }) => changedAt > writtenAt - SAME_NIGHT && isDump(path))
+    .filter(
+      ({ path, changedAt }) => changedAt > writtenAt - SAME_NIGHT && isDump(path) && !isNamedAsManifest(path),
+    )
     .map(({ path }) => path);
 }
 

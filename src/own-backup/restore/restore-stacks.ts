@@ -28,6 +28,7 @@ import { isNeededEarly } from '../drill-file/early-services.ts';
 import { orAborted } from '../../support/abort.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
 import { inBackground } from '../../support/program/background.ts';
+import type { FoundManifests } from '../locate/find-manifests.ts';
 
 /** How long a recovery may take if the drill has no RTO. */
 export const DEFAULT_LIMIT = seconds(600);
@@ -48,6 +49,8 @@ export interface FoundInStores {
   readonly missingEntries: readonly MissingEntry[];
   /** What the backup has beside what is restored. */
   readonly unused?: readonly Unused[];
+  /** What production recorded before this backup. Set once the data is restored, and never in a job drill. */
+  readonly manifests?: FoundManifests | undefined;
   /** Looks for copies of the compose files and their secrets. Undefined with a runbook, which names what people bring. */
   readonly findCopies?: (() => Promise<readonly FileWithCopy[]>) | undefined;
   /** What comes with the project and may be another in a clone, one sentence each. */

@@ -7,6 +7,7 @@ import { isFromBackup } from '../drill-file/targets.ts';
 import { findUnused } from '../locate/unused.ts';
 import { IN_TYPESCRIPT, requireArrived } from './stored-arrival.ts';
 import { joinParts, listParts } from './stored-names.ts';
+import { findManifests } from '../locate/find-manifests.ts';
 
 const restoredFor = new WeakMap<StoredChecks, RestoredStacks>();
 
@@ -51,8 +52,9 @@ async function checksOfStored(
 ): Promise<Check[]> {
   const { session, drill, targets, found, runbook } = restored;
   const unused = runbook ? [] : await findUnused(found.stored, { drill, targets, stacks: session.stacks });
+  const manifests = await findManifests(found.stored, { at: found.at, history: context });
   return selectChecks(
-    { ...restored, drill: { ...drill, rpo, rto }, found: { ...found, unused } },
+    { ...restored, drill: { ...drill, rpo, rto }, found: { ...found, unused, manifests } },
     { ...context, ...IN_TYPESCRIPT },
   );
 }

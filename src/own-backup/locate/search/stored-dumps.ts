@@ -9,6 +9,7 @@ import { primariesOf } from './dump-jobs.ts';
 import { readDump, type ReadDump } from './read-dump.ts';
 import type { Stored } from './tars.ts';
 import { tellApart } from '../../../store/of-database.ts';
+import { isNamedAsManifest } from '../../../store/manifest-name.ts';
 
 export interface StoredDump extends Omit<ReadDump, 'family'> {
   /** Undefined if it is damaged. */
@@ -58,7 +59,7 @@ export async function findDumps(
   { name: stack, services }: StackFacts,
 ): Promise<StoredDump[]> {
   const found = [...files]
-    .filter(({ file }) => file.type === 'file' && file.bytes > 0)
+    .filter(({ file }) => file.type === 'file' && file.bytes > 0 && !isNamedAsManifest(file.path))
     .filter(({ file }) => isNamedAsDump(file.path) || mayBeDump(file.path, stack))
     .toSorted((a, b) => b.file.changedAt - a.file.changedAt || (a.file.path < b.file.path ? 1 : -1));
   const patterns = seriesOf(found.map(({ file }) => file.path));

@@ -1,0 +1,8 @@
+// Recognises production's manifest by its name. It describes a backup, so it is neither a dump nor evidence of the backup's age.
+
+const ENDING = /\.json\.gz(?:\.(?:gpg|asc|pgp|age))?$/i;
+
+export const mentionsManifest = (path: string): boolean =>
+  /manifest/i.test(path.slice(path.lastIndexOf('/') + 1));
+
+export const isNamedAsManifest = (path: string): boolean => ENDING.test(path) && mentionsManifest(path);
