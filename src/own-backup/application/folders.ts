@@ -68,7 +68,7 @@ export async function findMountedFolders(session: Session, copiedAt: Date): Prom
 const isDirectory = async (node: Node, path: string): Promise<boolean> =>
   (await node.exec(['sh', '-c', 'test -d "$0" && echo yes; true', path])).trim() === 'yes';
 
-async function listMounts(session: Session): Promise<Mount[]> {
+export async function listMounts(session: Session): Promise<Mount[]> {
   const ofServices = servicesOf(session).map(async (service) => {
     const { running, lastEnded } = await readLives(session.swarm, service.fullName);
     const container = running ?? lastEnded;

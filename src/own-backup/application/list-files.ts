@@ -19,7 +19,7 @@ const TYPES: Readonly<Record<string, ListedFile['type']>> = { f: 'file', d: 'dir
 
 /** @param restoredAt when the restore began, in ms since 1970 @throws DrillError `volume-unreadable` */
 export async function listFiles(
-  { volume, listed, except }: Folder,
+  { volume, listed, except }: Pick<Folder, 'volume' | 'listed' | 'except'>,
   restoredAt: number,
   take: (file: ListedFile) => void,
 ): Promise<void> {

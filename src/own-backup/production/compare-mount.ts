@@ -1,0 +1,73 @@
+// Compares one volume or bind mount of production with its restored counterpart.
+import { posix } from 'node:path';
+import type { Volume } from '../../containers/volume.ts';
+import { listMounts } from '../application/folders.ts';
+import type { Session } from '../deploy/session.ts';
+import type { Target } from '../drill-file/targets.ts';
+import { isWithin } from '../places/project.ts';
+import { type ComparedFiles, compareFiles } from './compare-files.ts';
+import { compareHashes } from './compare-hashes.ts';
+import type { MatchedMount } from './mounts.ts';
+import { copiedAtOf, listRestored } from './restored-files.ts';
+
+export interface ComparedMount extends MatchedMount, ComparedFiles {
+  readonly hashed: number;
+}
+
+interface Lab {
+  readonly session: Session;
+  readonly targets: readonly Target[];
+  /** When a runbook began, in ms since 1970. Earlier file times come from the backup. */
+  readonly runbookAt: number | undefined;
+}
+
+export async function compareMount(
+  matched: MatchedMount,
+  { session, targets, runbookAt = 0 }: Lab,
+): Promise<ComparedMount> {
+  const { manifest, mount } = matched;
+  const volume = await findVolume(matched, session);
+  const files = await compareFiles(
+    {
+      entries: () => manifest.entries(mount),
+      listedAt: Date.parse(mount.listedAt) / 1000,
+      copiedAt: copiedAtOf(matched),
+      hashes: new Map(mount.hashes as Iterable<[string, string]>),
+      isIgnored: ignoredIn(matched, targets),
+    },
+    await listRestored(matched, volume, runbookAt),
+  );
+  const { hashed, differences } = await compareHashes(volume, files.sample);
+  return { ...matched, ...files, hashed, differences: [...files.differences, ...differences] };
+}
+
+/** Returns what the restored services have mounted at the same path. */
+async function findVolume({ uses }: MatchedMount, session: Session): Promise<Volume | undefined> {
+  const found = (await listMounts(session)).find(({ service, target }) =>
+    uses.some((use) => use.service?.fullName === service.fullName && use.path === target),
+  );
+  return found && { swarm: session.swarm, node: found.node, name: found.source };
+}
+
+/** SQLite merges these into its database, which is compared by its tables. */
+const SQLITE_LOG = /-(?:wal|shm|journal)$/;
+
+function ignoredIn(
+  { manifest, mount, source, except }: MatchedMount,
+  targets: readonly Target[],
+): (path: string) => boolean {
+  const loaded = targets
+    .flatMap((one) => (one.kind === 'dump' && one.file ? posix.join(one.file.volume, one.file.path) : []))
+    .filter((path) => isWithin(path, source))
+    .map((path) => path.slice(source.length + 1));
+  const databases = new Set([
+    ...loaded,
+    ...manifest.sqlite.filter((one) => one.mount === mount.source).map(({ path }) => path),
+  ]);
+  const isCheckout = targets.some(({ kind, name }) => kind === 'project' && name === source);
+  const directories = isCheckout ? [...except, '.git'] : except;
+  return (path) =>
+    loaded.includes(path) ||
+    directories.some((directory) => isWithin(path, directory)) ||
+    (SQLITE_LOG.test(path) && databases.has(path.replace(SQLITE_LOG, '')));
+}

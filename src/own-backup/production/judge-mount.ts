@@ -1,0 +1,119 @@
+// Turns the differences of a mount into findings. Names below its top directories are shown only on a terminal and with `--in-full`.
+import { count } from '../../support/count.ts';
+import { noteInFull } from '../../support/redaction/in-full.ts';
+import { noteGaps } from '../../support/redaction/left-out.ts';
+import { sha256 } from '../../support/sha256.ts';
+import { formatSize } from '../../support/size.ts';
+import type { Finding, Judged, Past } from '../application/findings.ts';
+import type { ComparedMount } from './compare-mount.ts';
+import { type Difference, Differences, merge } from './differences.ts';
+
+/** More missing directories than these are one finding. */
+const MOST_DIRECTORIES = 20;
+/** So many presumably deleted files are looked for in the next manifest. */
+const MOST_WITNESSES = 200;
+
+export function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' | 'settle'>): Judged {
+  const {
+    name,
+    compared,
+    hashed,
+    deleted,
+    manifest: { startedAt },
+    mount: { unknown },
+  } = mount;
+  const missingSince = (witness: string): string => usual[witness] ?? startedAt;
+  const stillThere = deleted.filter(({ witness }) => missingSince(witness) < startedAt);
+  const lost = new Differences();
+  for (const one of [...mount.differences, ...stillThere]) lost.add(one);
+  const judge = (one: Difference): Finding => settle(toFinding(one, mount));
+  const isOpen = (one: Difference): boolean => settle({ ...identify(one, name), text: '' }).is === 'fault';
+  const between = sumFiles(deleted) - sumFiles(stillThere);
+  const remarks = [
+    ...(between > 0
+      ? [`${name}: ${count(between, 'file')} came or went between the manifest and the backup`]
+      : []),
+    ...(unknown === undefined ? [] : [`${name} is not fully compared with production: ${unknown}`]),
+  ];
+  const witnesses = [...stillThere, ...deleted.toSorted((a, b) => b.files - a.files)].slice(
+    0,
+    MOST_WITNESSES,
+  );
+  return {
+    findings: [
+      ...summarise(lost.list(), isOpen).map(judge),
+      ...remarks.map((text): Finding => ({ thing: name, text, is: 'remark', number: 0 })),
+    ],
+    usual: Object.fromEntries(witnesses.map(({ witness }) => [witness, missingSince(witness)])),
+    // That production had nothing is a fact, too.
+    compared: unknown === undefined ? Math.max(1, compared) : compared,
+    detail:
+      compared === 0
+        ? (unknown ?? 'production had no file in it')
+        : `compared ${count(compared, 'file')} with production, ${hashed} of them by hash`,
+    excluded: unknown === undefined ? [] : [{ what: unknown, count: 1 }],
+  };
+}
+
+const sumFiles = (all: readonly Difference[]): number => all.reduce((sum, { files }) => sum + files, 0);
+
+function summarise(all: readonly Difference[], isOpen: (one: Difference) => boolean): readonly Difference[] {
+  const directories = new Set(all.filter((one) => one.cause === 'directory' && isOpen(one)));
+  if (directories.size <= MOST_DIRECTORIES) return all;
+  const together = [...directories].reduce(merge);
+  return [{ ...together, cause: 'some', id: 'directories' }, ...all.filter((one) => !directories.has(one))];
+}
+
+/** An accepted exclusion may grow without limit. Any other accepted difference may double. */
+function identify({ cause, id, pattern, files }: Difference, mount: string): Omit<Finding, 'text'> {
+  const isExclusion = cause === 'directory' || cause === 'key' || cause === 'kind';
+  const hasPublicName = (cause === 'directory' || cause === 'key') && !pattern.includes('/');
+  return {
+    thing: hasPublicName ? inMount(mount, pattern) : `${mount}@${sha256(id).slice(0, 8)}`,
+    is: 'fault',
+    number: files,
+    coveredBy: isExclusion ? 1 : files / 2,
+  };
+}
+
+const inMount = (mount: string, path: string): string => (path === '' ? mount : `${mount}/${path}`);
+
+function toFinding(difference: Difference, mount: ComparedMount): Finding {
+  const { cause, pattern } = difference;
+  const path = pattern.replace(/(?:(?:^|\/)\*)+$/, '');
+  const isOneOfMany = path === pattern && cause !== 'directory' && cause !== 'key' && cause !== 'kind';
+  const shown = isOneOfMany && /^[^/]+$/.test(path) ? '…' : path.replace(/\/.*/s, '/…');
+  const text = describe(difference, inMount(mount.name, shown), mount);
+  const inFull = describe(difference, inMount(mount.name, path), mount);
+  noteGaps(inFull, text);
+  noteInFull(inFull);
+  return { ...identify(difference, mount.name), text };
+}
+
+function describe(
+  { cause, pattern, files, bytes }: Difference,
+  path: string,
+  { isDeclared, entries, mount }: ComparedMount,
+): string {
+  const amount = `${count(files, 'file')} (${formatSize(bytes)})`;
+  const subject = files === 1 ? `${path} is` : `${amount} in ${path} are`;
+  const kind = mount.kind === 'bind' ? 'bind mount' : 'volume';
+  switch (cause) {
+    case 'directory':
+      if (pattern !== '' || entries.length > 0)
+        return `the directory ${path} is missing: production had ${amount} in it`;
+      return `the ${kind} ${path} is not restored${isDeclared ? '' : ', and no compose file mentions it'}: production had ${amount} in it`;
+    case 'key':
+      return `the key or secret file ${path} is missing: production had it`;
+    case 'kind':
+    case 'some':
+      return `${subject} missing: production had ${files === 1 ? 'it' : 'them'}`;
+    case 'outdated':
+      return `${subject} missing or outdated: the backup has an older state than production had`;
+    case 'size':
+    case 'hash':
+      return `${subject} damaged: the ${cause} differs from production's, and the modification time is the same`;
+    case 'smaller':
+      return `${subject} smaller than in production`;
+  }
+}
