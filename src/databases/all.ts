@@ -13,6 +13,7 @@ import type { ByTool } from './physical-backup.ts';
 import { POSTGRES } from './postgres/postgres.ts';
 import { RABBITMQ } from './rabbitmq/rabbitmq.ts';
 import type { SqlServer } from './sql-server.ts';
+import { countCopy } from './sqlite/count-copy.ts';
 import { SQLITE } from './sqlite/sqlite.ts';
 import { UNTRIED } from './untried/untried.ts';
 import { REDIS, VALKEY } from './valkey/valkey.ts';
@@ -52,6 +53,8 @@ const KNOWN: readonly (Database | EmbeddedDatabase)[] = ALL;
 /** Those with a server. */
 export const DATABASES: readonly Database[] = KNOWN.filter((one) => 'images' in one);
 export const EMBEDDED_DATABASES: readonly EmbeddedDatabase[] = KNOWN.filter((one) => 'isFile' in one);
+/** Counts an embedded database in a private copy. A failure becomes the result's `unknown`. */
+export const countDatabaseFile = countCopy;
 /** Those whose backups a tool of their own restores. */
 export const DATA_STORES: readonly DataStore[] = DATABASES.filter(
   (one): one is DataStore => 'writtenBy' in one,

@@ -1,8 +1,10 @@
 // All that swarm-drill knows of one kind of database: what tells it, what its dumps are like, how to count its data.
+import type { Readable } from 'node:stream';
 import type { ServiceRef } from '../containers/task.ts';
 import type { Volume } from '../containers/volume.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
+import type { LiveTable } from './common/live-count.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Described, Variables } from './described.ts';
 import type { Dumps } from './dumps.ts';
@@ -69,6 +71,19 @@ export interface EmbeddedDatabase {
   openRows(volume: Volume, path: string): RowSource;
 }
 
+/** Read access to a database file and its logs. */
+export interface DatabaseFiles {
+  /** Returns undefined unless it is a regular file. */
+  stat(path: string): Promise<{ readonly bytes: number; readonly modified: string } | undefined>;
+  read(path: string): Readable | Promise<Readable>;
+}
+
+export interface CountedFile {
+  readonly tables: readonly LiveTable[];
+  readonly walBytes?: number;
+  readonly unknown?: string;
+}
+
 /** Its programs, as they stand in the command of a service. */
 export interface Programs {
   readonly servers?: RegExp;
@@ -110,6 +125,8 @@ export interface Count {
   readonly part?: string;
   /** Returns the number of each part. Default: each line has a number, then a name. */
   read?(printed: string): Numbers;
+  /** The same without entries that expire, which a restore may lack. */
+  readPersistent?(printed: string): Numbers;
 }
 
 /** For a store that prints one number. @param pattern finds it */

@@ -9,6 +9,7 @@ import type { Objects } from '../swarm/inventory.ts';
 import type { DatabaseContents } from './common/contents.ts';
 import type { DigestSource } from './common/digests.ts';
 import type { Integrity } from './common/integrity.ts';
+import type { LiveLimits, LiveServer } from './common/live-count.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Variables } from './described.ts';
 import type { Loaded } from './dumps.ts';
@@ -41,6 +42,10 @@ export interface SqlServer {
   /** Returns the values of the first rows of a user's statement, which may not write. @throws DrillError `query-failed`, `usage` */
   readonly query: (server: ServerRef, sql: string, limit: Seconds) => Promise<readonly (string | null)[]>;
   readonly count: (server: ServerRef) => Promise<Counted>;
+  /** Returns the name that `count` and `load` give a table of `countLive`. @param database undefined for the one that they connect to */
+  readonly countedName: (table: string, database: string | undefined) => string;
+  /** Counts the same tables in production, without blocking a writer. @throws DrillError `no-server`, `no-access` */
+  readonly countLive: (service: ServiceRef, limits: LiveLimits) => Promise<LiveServer>;
   /** Reads all tables with the server's own checker, which may write. @param deadline on the monotonic clock */
   readonly checkIntegrity: (service: ServiceRef, deadline: number) => Promise<Integrity>;
   /** Returns all its databases. */

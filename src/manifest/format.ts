@@ -73,6 +73,8 @@ const Table = z.object({
   estimated: z.string().optional(),
   /** About how many rows were ever deleted from it, if the database knows. */
   deleted: count.optional(),
+  /** Set if a crash empties it: only a dump contains its rows. */
+  isVolatile: z.literal(true).optional(),
 });
 export type Table = Fact<typeof Table>;
 
@@ -85,6 +87,9 @@ const ServerRecord = z.object({
   /** The name of the product, as in `databases/all.ts`. */
   product: z.string(),
   countedAt: time,
+  /** The database that its image created. */
+  defaultDatabase: z.string().optional(),
+  /** A data store without SQL has one, with an empty name. */
   databases: z.array(Database),
   unknown,
 });
@@ -97,6 +102,8 @@ const SqliteRecord = z.object({
   /** Relative to the mount. */
   path: z.string(),
   countedAt: time,
+  /** The size of its write-ahead log. */
+  walBytes: count.optional(),
   tables: z.array(Table),
   unknown,
 });

@@ -7,6 +7,11 @@ import { readCatalog, type Part } from './catalog.ts';
 import { findMissingCalls } from './missing-calls.ts';
 import { findServer, IF_IT_EXISTS, query, type MariadbServer, type MariadbService } from './server.ts';
 
+export const USER_TABLES = `information_schema.tables WHERE table_type = 'BASE TABLE' AND table_schema NOT IN (${SYSTEM_DATABASES.map(quoteText).join(', ')})`;
+
+export const countedName = (table: string, database: string | undefined): string =>
+  database === undefined ? table : `${database}.${table}`;
+
 /** Counts in all databases of a server. @throws DrillError `mariadb-failed`; as `findServer` */
 export async function countMariadb(service: MariadbService): Promise<Counted> {
   const server = await findServer(service);
@@ -15,11 +20,7 @@ export async function countMariadb(service: MariadbService): Promise<Counted> {
 
 /** Returns those that have tables, without the server's own. */
 export async function listDatabases(server: MariadbServer): Promise<string[]> {
-  const own = SYSTEM_DATABASES.map(quoteText).join(', ');
-  const listed = await query(
-    server,
-    `SELECT DISTINCT table_schema FROM information_schema.tables WHERE table_type = 'BASE TABLE' AND table_schema NOT IN (${own}) ORDER BY 1`,
-  );
+  const listed = await query(server, `SELECT DISTINCT table_schema FROM ${USER_TABLES} ORDER BY 1`);
   return listed.map(unescapePrinted);
 }
 
@@ -46,7 +47,7 @@ export async function countDatabases(
   if (databases.length === 0) return { amounts: { tables: {} }, flaws: {}, definitions: {} };
   const parts = await readCatalog(server, databases);
   const named = (database: string, name: string): string =>
-    database === own || database === '' ? name : `${database}.${name}`;
+    countedName(name, database === own || database === '' ? undefined : database);
   const tables = parts.filter(({ kind }) => kind === 'table');
   const qualified = ({ database, name }: Part): string => `${quoteName(database)}.${quoteName(name)}`;
   const rows = await countRows(server, databases);

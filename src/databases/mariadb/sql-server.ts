@@ -13,7 +13,8 @@ import type {
   SqlServer,
 } from '../sql-server.ts';
 import { checkMariadb } from './check-integrity.ts';
-import { countMariadb } from './counted.ts';
+import { countLiveMariadb } from './count-live.ts';
+import { countedName, countMariadb } from './counted.ts';
 import { openMariadbDigests } from './digests.ts';
 import { loadMariadbDump } from './load-dump.ts';
 import { readMariadb, readMariadbPasswords, withoutPasswords } from './objects.ts';
@@ -64,6 +65,8 @@ export const MARIADB_SERVER: SqlServer = {
   findAccount,
   query: queryMariadb,
   count: countMariadb,
+  countedName,
+  countLive: countLiveMariadb,
   checkIntegrity: checkMariadb,
   openRows: async (service) => [await openMariadbRows(service)],
   openDigests: openMariadbDigests,

@@ -31,9 +31,14 @@ export async function countDatabases(
   };
 }
 
+export const USER_DATABASES = 'pg_database WHERE datallowconn AND NOT datistemplate';
+
 export async function listDatabases(server: PostgresServer): Promise<string[]> {
-  const from = 'pg_database WHERE datallowconn AND NOT datistemplate';
-  const { names } = await selectRow(server, { names: 'json_agg(datname ORDER BY datname)' }, { from });
+  const { names } = await selectRow(
+    server,
+    { names: 'json_agg(datname ORDER BY datname)' },
+    { from: USER_DATABASES },
+  );
   return JSON.parse(names) as string[];
 }
 
@@ -61,7 +66,7 @@ export async function countDatabase(
   const { tables, largeObjects } = toContents(lists.filter(isCount));
   const named = Object.entries(tables).map(([table, number]) => {
     const name = withoutQuotes(table);
-    return [isOwn ? name.replace(/^public\./, '') : `${database}.${name}`, number] as const;
+    return [countedName(name, other), number] as const;
   });
   const rows = Object.fromEntries(named);
   return {
@@ -73,6 +78,9 @@ export async function countDatabase(
     definitions: Object.fromEntries(lists.filter(isDefinition)),
   };
 }
+
+export const countedName = (table: string, database: string | undefined): string =>
+  database === undefined ? table.replace(/^public\./, '') : `${database}.${table}`;
 
 type Definition = readonly [name: string, hash: string];
 const isDefinition = (line: Count | Definition): line is Definition => typeof line[1] === 'string';

@@ -12,7 +12,7 @@ export interface DumpContents {
 
 /** TimescaleDB keeps the rows of a table in chunks there, which come and go: they count as those of the table. */
 export const OF_CHUNKS = `'_timescaledb_internal'`;
-const HAS_CHUNKS = `EXISTS (SELECT FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_class k ON k.oid = i.inhrelid
+export const HAS_CHUNKS = `EXISTS (SELECT FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_class k ON k.oid = i.inhrelid
       JOIN pg_catalog.pg_namespace s ON s.oid = k.relnamespace WHERE i.inhparent = c.oid AND s.nspname = ${OF_CHUNKS})`;
 
 const NAME = `format('%I.%I', n.nspname, c.relname)`;
@@ -20,7 +20,7 @@ const NAME = `format('%I.%I', n.nspname, c.relname)`;
 const COUNT = `format('SELECT json_build_array(%L::text, count(*)) FROM %s %I.%I;', ${NAME},
       CASE WHEN ${HAS_CHUNKS} THEN '' ELSE 'ONLY' END, n.nspname, c.relname)`;
 /** Rows of extensions are not dumped, nor does a standby have those of unlogged tables. */
-const TABLES = `
+export const TABLES = `
     FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND n.nspname !~ '^pg_' AND n.nspname NOT IN ('information_schema', ${OF_CHUNKS})
       AND NOT (c.relpersistence = 'u' AND pg_catalog.pg_is_in_recovery())

@@ -5,7 +5,8 @@ import type { Loaded } from '../dumps.ts';
 import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
 import { readPostgres, withoutPasswords } from './compare/read-contents.ts';
-import { countPostgres } from './counted.ts';
+import { countLivePostgres } from './count-live.ts';
+import { countedName, countPostgres } from './counted.ts';
 import { openPostgresDigests } from './digests.ts';
 import { checkPostgres } from './integrity/check-integrity.ts';
 import { loadPostgresDump } from './load-dump.ts';
@@ -60,6 +61,8 @@ export const POSTGRES_SERVER: SqlServer = {
   findAccount: ({ swarm, service }) => withImageAccount({ swarm, service }),
   query: async (server, sql, limit) => queryPostgres(await signIn(server), sql, limit),
   count: async (server) => countPostgres(await signIn(server)),
+  countedName,
+  countLive: countLivePostgres,
   checkIntegrity: async (service, deadline) => checkPostgres(await withImageAccount(service), deadline),
   openRows: async (service) => openPostgresRows(await withImageAccount(service)),
   openDigests: async (service) => openPostgresDigests(await withImageAccount(service)),

@@ -10,7 +10,7 @@ import { openDump } from '../common/dump-format.ts';
 import { prepareVolume, runAsRoot, type ServiceVolume } from '../../containers/volume.ts';
 import { cannotAsk } from '../../support/own-question.ts';
 
-const PROGRAM = readFileSync(join(import.meta.dirname, 'load-sqlite.py'), 'utf8');
+const readProgram = (): string => readFileSync(join(import.meta.dirname, 'load-sqlite.py'), 'utf8');
 
 /** Its exit code if SQLite refuses the data. */
 const REFUSED = 3;
@@ -44,7 +44,7 @@ export async function loadSqlite(
     yield* stream as AsyncIterable<Buffer>;
   }
   const argv = [
-    ...['python3', '-c', PROGRAM, posix.join('/volume', target.path)],
+    ...['python3', '-c', readProgram(), posix.join('/volume', target.path)],
     ...[kind, kind === 'sqlite' ? String(before.length) : '0'],
   ];
   const input = Readable.from(both(), { objectMode: false });

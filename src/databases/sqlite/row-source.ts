@@ -6,7 +6,7 @@ import { type Dialect, LONGEST_VALUE, type Read, rowSource, type RowSource } fro
 import { outputOrThrow } from '../../containers/sidecar.ts';
 import { runAsRoot, type Volume } from '../../containers/volume.ts';
 
-const PROGRAM = readFileSync(join(import.meta.dirname, 'sqlite-rows.py'), 'utf8');
+const readProgram = (): string => readFileSync(join(import.meta.dirname, 'sqlite-rows.py'), 'utf8');
 
 const COLUMNS = `SELECT 'main', t.name, c.name, c.type FROM sqlite_master t, pragma_table_info(t.name) c
   WHERE t.type = 'table' AND t.rootpage > 0 AND t.name NOT LIKE 'sqlite%' ORDER BY t.name, c.cid`;
@@ -32,7 +32,7 @@ export function sqliteSource(
 ): RowSource {
   // The path is in no argument: each user of the machine could read it.
   const run = (selects: readonly string[], read: Read, mayFail: boolean): Promise<void> =>
-    execute(['python3', '-I', '-c', PROGRAM], JSON.stringify({ path, selects, mayFail }), read);
+    execute(['python3', '-I', '-c', readProgram()], JSON.stringify({ path, selects, mayFail }), read);
   return {
     ...rowSource(DIALECT, run, (_schema, table) => table),
     listColumns: (read) => run([COLUMNS], read, true),

@@ -22,6 +22,12 @@ case $said in '# Keyspace'*) echo "$said" ;; *) echo "$said" >&2; exit 1 ;; esac
         Number(keys),
       ]),
     ),
+  readPersistent: (printed) =>
+    Object.fromEntries(
+      [...printed.matchAll(/^(db\d+):keys=(\d+),expires=(\d+)/gm)]
+        .map(([, name, keys, expires]) => [`keys in ${name}`, Number(keys) - Number(expires)] as const)
+        .filter(([, keys]) => keys > 0),
+    ),
 };
 
 const FILES = called(/\.(?:rdb|aof)(?:\.(?:gz|zst|xz|bz2))?$/i);

@@ -1,7 +1,8 @@
 // Counts what a running database has, with its own client.
 import { PassThrough } from 'node:stream';
 import { countDatabase } from '../../../databases/query.ts';
-import type { Counted, Numbers } from '../../../model/contents.ts';
+import { parseCounts } from '../../../databases/store-client.ts';
+import type { Counted } from '../../../model/contents.ts';
 import { minutes } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { retryWhile } from '../../../support/poll.ts';
@@ -43,7 +44,7 @@ export async function countService(session: Session, service: ServiceFacts): Pro
   });
   const { kind, part, unit } = count;
   return {
-    amounts: { [kind]: count.read?.(printed) ?? readLines(printed) },
+    amounts: { [kind]: parseCounts(count, printed) },
     flaws: {},
     ...(part !== undefined && { words: { part, unit } }),
   };
@@ -56,12 +57,4 @@ export const countWhenReady = (session: Session, service: ServiceFacts): Promise
     () => countService(session, service),
     (error) => error instanceof DrillError && error.code === STARTING,
     { limit: minutes(2) },
-  );
-
-const readLines = (printed: string): Numbers =>
-  Object.fromEntries(
-    [...printed.matchAll(/^[ \t]*(\d+)[ \t]+(\S.*?)\s*$/gm)].map(([, number, name = '']) => [
-      name,
-      Number(number),
-    ]),
   );

@@ -1,8 +1,7 @@
 // What a drill reads in the running container of a data store: whether its server is the one that stays, and how to sign in.
-import { readImageSettings, readLine } from '../../../containers/server-process.ts';
 import { findTask } from '../../../containers/task.ts';
 import type { Variables } from '../../../databases/described.ts';
-import { knowSecrets } from '../../../support/redaction/names.ts';
+import { loginIn } from '../../../databases/store-client.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { databaseOf, dataStoreOf } from '../../../databases/recognise.ts';
 import type { Session } from '../../deploy/session.ts';
@@ -19,12 +18,5 @@ export async function isSetUp({ swarm }: Session, service: ServiceFacts): Promis
 export async function readLogin({ swarm }: Session, service: ServiceFacts): Promise<Variables> {
   const database = databaseOf(service);
   if (!database?.login) return {};
-  const task = await findTask({ swarm, service: service.fullName });
-  const container = {
-    setting: await readImageSettings(task),
-    read: (path: string) => readLine(task, path).catch(() => ''),
-  };
-  const variables = await database.login(container, service);
-  knowSecrets(Object.values(variables));
-  return variables;
+  return loginIn(await findTask({ swarm, service: service.fullName }), database, service);
 }

@@ -1,0 +1,103 @@
+// Counts every database of a Postgres server in production: read-only, with one transaction per table.
+import type { ServiceRef } from '../../containers/task.ts';
+import { quoteIdentifier } from '../../support/sql.ts';
+import {
+  countOrEstimate,
+  type LiveDatabase,
+  type LiveLimits,
+  type LiveServer,
+  type LiveSession,
+  type LiveTable,
+  LOCK_TIMEOUT,
+  openSession,
+  STATEMENT_TIMEOUT,
+  unreadable,
+} from '../common/live-count.ts';
+import { USER_DATABASES } from './counted.ts';
+import { HAS_CHUNKS, TABLES } from './dump-contents.ts';
+import { connectionTo, findServer, type PostgresServer, withImageAccount } from './server.ts';
+
+const OPTIONS = Object.entries({
+  default_transaction_read_only: 'on',
+  // A serializable reader can make a writer fail.
+  default_transaction_isolation: String.raw`read\ committed`,
+  lock_timeout: LOCK_TIMEOUT * 1000,
+  statement_timeout: STATEMENT_TIMEOUT * 1000,
+  // Fails instead of counting only the visible rows.
+  row_security: 'off',
+  search_path: 'pg_catalog',
+})
+  .map(([name, value]) => `-c ${name}=${value}`)
+  .join(' ');
+
+/** Locks no table. Small tables come first, so that a large one cannot use up their time. */
+const LIST = `SELECT coalesce(jsonb_agg(t ORDER BY estimate NULLS FIRST), '[]') FROM (
+  SELECT n.nspname AS schema, c.relname AS name, ${HAS_CHUNKS} AS "hasChunks", c.relpersistence = 'u' AS "isUnlogged",
+    coalesce(nullif(pg_stat_get_live_tuples(c.oid), 0), nullif(greatest(c.reltuples, 0), 0)::bigint) AS estimate,
+    pg_stat_get_tuples_inserted(c.oid) AS inserted, pg_stat_get_tuples_deleted(c.oid) AS deleted ${TABLES}) t;`;
+
+interface Listed {
+  readonly schema: string;
+  readonly name: string;
+  readonly hasChunks: boolean;
+  readonly isUnlogged: boolean;
+  readonly estimate: number | null;
+  readonly inserted: number;
+  readonly deleted: number;
+}
+
+export async function countLivePostgres(service: ServiceRef, limits: LiveLimits): Promise<LiveServer> {
+  const server = await findServer(await withImageAccount(service));
+  const databases: LiveDatabase[] = [];
+  for (const name of await listDatabases(server, limits))
+    databases.push(await countDatabase(server, name, limits).catch(() => unreadable(name)));
+  return { databases, defaultDatabase: server.service.database };
+}
+
+async function connect(
+  { task, owner, environment }: PostgresServer,
+  database: string,
+  { signal }: LiveLimits,
+): Promise<LiveSession> {
+  signal.throwIfAborted();
+  const argv = ['psql', '-XAtqw', '-d', connectionTo(database)];
+  const env = [...environment, `PGOPTIONS=${OPTIONS}`, 'PGAPPNAME=swarm-drill'];
+  const client = await task.node.engine.containers.startProcess(task.id, argv, { user: owner, env });
+  return openSession(client, (text) => `\\echo ${text}`, signal);
+}
+
+async function listDatabases(server: PostgresServer, limits: LiveLimits): Promise<string[]> {
+  using session = await connect(server, server.maintenance, limits);
+  const [names = ''] = await session.query(
+    `SELECT jsonb_agg(datname ORDER BY datname) FROM ${USER_DATABASES};`,
+  );
+  return JSON.parse(names) as string[];
+}
+
+async function countDatabase(
+  server: PostgresServer,
+  name: string,
+  limits: LiveLimits,
+): Promise<LiveDatabase> {
+  using session = await connect(server, name, limits);
+  await session.query("SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'jit';");
+  const [listed = ''] = await session.query(LIST);
+  const tables: LiveTable[] = [];
+  for (const table of JSON.parse(listed) as Listed[]) tables.push(await countTable(session, table, limits));
+  return { name, tables };
+}
+
+async function countTable(session: LiveSession, table: Listed, { deadline }: LiveLimits): Promise<LiveTable> {
+  const { schema, name, hasChunks, inserted, deleted } = table;
+  const from = `${hasChunks ? '' : 'ONLY '}${quoteIdentifier(schema)}.${quoteIdentifier(name)}`;
+  const statement = (timeout: number): string =>
+    `SET statement_timeout = ${timeout}; SELECT count(*) FROM ${from};`;
+  const counted = await countOrEstimate(session, statement, table.estimate, deadline);
+  return {
+    name: `${schema}.${name}`,
+    ...counted,
+    // TRUNCATE shows only in the difference. A hypertable has no statistics of its own.
+    ...(!hasChunks && { deleted: Math.max(deleted, inserted - (counted.rows ?? inserted)) }),
+    ...(table.isUnlogged && { isVolatile: true }),
+  };
+}
