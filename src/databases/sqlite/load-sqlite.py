@@ -20,6 +20,8 @@ part = path + ".part"
 MOST = 100
 # The exit code if SQLite refuses the data. Any other failure is one of this program.
 REFUSED = 3
+# Since 3.44, SQLite compares a full-text index with its table. Applications may index only some rows, and can rebuild the index.
+FULL_TEXT = re.compile(r"malformed inverted index for FTS|fts5: ")
 
 
 def reason(error):
@@ -71,11 +73,21 @@ def unistr(text):
     return text and re.sub(codes, lambda found: chr(int(next(filter(None, found.groups()), "5c"), 16)), text)
 
 
+def check(database):
+    """Raises the first damage, and returns warnings."""
+    found = database.execute("PRAGMA integrity_check(1)").fetchone()[0]
+    if found == "ok":
+        return []
+    if FULL_TEXT.match(found):
+        found = next((line for (line,) in database.execute("PRAGMA integrity_check") if not FULL_TEXT.match(line)), None)
+    if found is not None:
+        raise sqlite3.DatabaseError(found)
+    return ["a full-text index differs from its table: rebuild the index if searches miss rows"]
+
+
 def read(database):
     """Returns the rows of each table, and a hash of each definition, that of a table without its name, which may change."""
-    found = database.execute("PRAGMA integrity_check(1)").fetchone()[0]
-    if found != "ok":
-        raise sqlite3.DatabaseError(found)
+    warnings = check(database)
     tables, definitions = {}, {}
     objects = database.execute("SELECT type, name, tbl_name, sql FROM sqlite_master WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite_%'")
     for kind, name, table, sql in objects.fetchall():
@@ -87,7 +99,7 @@ def read(database):
         definitions[label] = hashlib.sha256(sql.encode()).hexdigest()[:12]
     if not tables:
         raise sqlite3.DatabaseError("the dump has no table")
-    return {"tables": tables, "definitions": definitions}
+    return {"tables": tables, "definitions": definitions, "warnings": warnings}
 
 
 def remove_temporary_files():

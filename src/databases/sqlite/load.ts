@@ -62,8 +62,9 @@ export async function loadSqlite(
       .some((line) => !OF_OTHER_BUILD.test(line));
     throw exitCode === REFUSED && isOfData ? failed : cannotAsk('check the database', failed, AS_FILES);
   }
-  const { tables, definitions } = JSON.parse(output) as {
+  const { tables, definitions, warnings } = JSON.parse(output) as {
     readonly tables: Numbers;
+    readonly warnings: readonly string[];
     readonly definitions: Readonly<Record<string, string>>;
   };
   const rows = Object.values(tables);
@@ -71,5 +72,6 @@ export async function loadSqlite(
     tables: rows.length,
     rows: rows.reduce((sum, one) => sum + one, 0),
     counted: { amounts: { tables }, flaws: {}, definitions },
+    warnings,
   };
 }

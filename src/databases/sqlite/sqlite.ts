@@ -27,7 +27,7 @@ export const SQLITE = {
 } as const satisfies EmbeddedDatabase;
 
 async function put(file: ServiceVolume & { readonly path: string }, stored: DumpFromStore): Promise<Loaded> {
-  if (stored.kind !== 'file') return { ...(await loadSqlite(file, stored.tar)), warnings: [] };
+  if (stored.kind !== 'file') return loadSqlite(file, stored.tar);
   const log = await stored.beside('-wal');
   // SQLite creates and removes both together.
   const index = log ? undefined : await stored.beside('-shm');
@@ -38,5 +38,5 @@ async function put(file: ServiceVolume & { readonly path: string }, stored: Dump
       hint: 'Let the job back up the -wal, too, or what `sqlite3 <file> .backup` writes.',
     });
   }
-  return { ...(await loadSqlite(file, stored.stream, log)), warnings: [] };
+  return loadSqlite(file, stored.stream, log);
 }

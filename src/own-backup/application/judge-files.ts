@@ -71,7 +71,9 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     0,
   );
   return {
-    findings: [...findings, ...unreadable].sort((a, b) => b.number - a.number),
+    findings: [...findings, ...unreadable, ...folders.flatMap(listWarnings)].sort(
+      (a, b) => b.number - a.number,
+    ),
     usual: Object.fromEntries([
       ...folders.map(({ name, read: { turn } }) => [turnOf(name), String(turn)] as const),
       ...kinds.flatMap(({ thing, usual }) => (usual === undefined ? [] : [[thing, usual] as const])),
@@ -90,6 +92,19 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     ],
   };
 }
+
+/** Complaints of a checker that show no loss of data. */
+const listWarnings = ({ name, read: { blocks, staleIndexes } }: FolderRead): Finding[] =>
+  [
+    {
+      number: blocks,
+      text: `${name} has ${count(blocks, 'incomplete file')} with the hash or size of a storage block: the application probably splits large files`,
+    },
+    {
+      number: staleIndexes,
+      text: `${name} has ${count(staleIndexes, 'SQLite database')} with a full-text index that differs from its table: rebuild the index if searches miss rows`,
+    },
+  ].flatMap((warning) => (warning.number > 0 ? { ...warning, thing: name, is: 'remark' } : []));
 
 function describeRead(
   { all, read, unrecognised }: Readonly<Record<'all' | 'read' | 'unrecognised', number>>,

@@ -5,7 +5,7 @@ import { addressOf, mostTelling, proposeQuestion, proposeCount } from '../expect
 import { fullPath, usersOf } from '../places/lookup.ts';
 import { primariesOf } from '../locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../locate/search/sources.ts';
-import { DAY_MS } from '../locate/search/newest-row.ts';
+import { DAY_MS, QUIET_DAYS } from '../locate/search/newest-row.ts';
 import { isCountable, runsSql } from '../../databases/recognise.ts';
 import { isForTool } from '../drill-file/load-target.ts';
 import type { RestoreEntry } from '../drill-file/definition.ts';
@@ -100,9 +100,6 @@ function askForRows(loaded: Loaded, missed: CountedTable | undefined, choices: C
     todo,
   };
 }
-
-/** A long weekend. */
-const QUIET_DAYS = 4;
 
 /** The date of a dump says nothing about its rows: it may be of a replica that has stopped. */
 function askForAge(loaded: Loaded): Entry[] {

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { groupBy } from '../../support/backports/backports.ts';
 import { FileNames } from '../application/rows/file-names.ts';
-import { readReference } from '../application/rows/values.ts';
+import { PLAIN, readReference } from '../application/rows/values.ts';
 import { comesAndGoes } from '../locate/search/comes-and-goes.ts';
 import type { CountedTable } from '../locate/search/read-dump.ts';
 
@@ -17,7 +17,9 @@ export function filesOfRows(paths: readonly string[]): (table: CountedTable) => 
   return ({ sample }) =>
     sample.flatMap((value) => {
       const reference = readReference(value);
-      return numbered[(reference && names.find(reference.path, 1)) ?? -1] ?? [];
+      // The sample mixes all columns, so a matching word or number may be chance.
+      if (!reference || reference.shape === PLAIN) return [];
+      return numbered[names.find(reference.path, 1) ?? -1] ?? [];
     });
 }
 

@@ -75,6 +75,11 @@ const filesOf = (all: readonly number[], name = (id: number) => `scans/${id}.pdf
   Object.fromEntries(all.map((id) => [name(id), timeOf(id)]));
 const without = (...ids: number[]): number[] => rows(40).filter((id) => !ids.includes(id));
 
+const letters = (id: number, length: number): string =>
+  sha256(`${id}`)
+    .slice(0, length)
+    .replaceAll(/\d/g, (digit) => 'GhIjKlMnOp'.charAt(Number(digit)));
+
 describe.each<[string, (id: number) => string, (id: number) => string]>([
   ['a path', (id) => `2026/${id}.jpg`, (id) => `uploads/2026/${id}.jpg`],
   ['a path with the mounted folder in front', (id) => `/var/www/uploads/${id}.jpg`, (id) => `${id}.jpg`],
@@ -96,6 +101,18 @@ describe.each<[string, (id: number) => string, (id: number) => string]>([
     (id) => sha256(`${id}`),
     (id) => `lfs/${sha256(`${id}`).replace(/(..)(..)/, '$1/$2/')}`,
   ],
+  [
+    'letters that are split into directories',
+    (id) => letters(id, 24),
+    (id) => `m/${letters(id, 24).replace(/(..)(..)/, '$1/$2/')}`,
+  ],
+  [
+    'short keys of any length',
+    (id) => letters(id, 6 + (id % 12)),
+    (id) => `${letters(id, 6 + (id % 12))}.bin`,
+  ],
+  ['titles', (id) => `Minutes (week ${id})`, (id) => `notes/Minutes (week ${id}).md`],
+  ['scattered numbers', (id) => `${id * 7919}`, (id) => `store/${id * 7919}`],
   ['the same name in many folders', (id) => `post/${id}/cover.jpg`, (id) => `post/${id}/cover.jpg`],
 ])('a column with %s', (_, value, file) => {
   const tables = {
@@ -212,6 +229,18 @@ test('takes neither commits nor names that a few files have by chance for files'
   expect(await drill({ tables, files })).toBe(
     'open: no database column matches the names of the restored files (2 text columns searched)',
   );
+});
+
+test('ignores counters, branches and a few words that match files by chance', async () => {
+  const tables = {
+    task: rows(40).map((id) => ({ position: `${id}`, branch: `fix-${id}`, word: letters(id, 6) })),
+  };
+  const files = {
+    ...filesOf(rows(25)),
+    ...filesOf(rows(25), (id) => `a.git/refs/heads/fix-${id}`),
+    ...filesOf(rows(8), (id) => `icons/${letters(id, 6)}.svg`),
+  };
+  expect(await drill({ tables, files })).toMatch(/^open: no database column matches/);
 });
 
 test('fails for a column in which only some rows have a file only if chance is no explanation', async () => {

@@ -1,7 +1,8 @@
 // What the reader of formats says about plain files.
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { readdir, readFile, rename, symlink, truncate, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { expect, test, type TestContext } from 'vitest';
 import { asZeros, brokenPaths, createFolder, firstHalf, total } from './folder.ts';
@@ -114,6 +115,30 @@ test.for([
   expect((await read()).examples).toEqual([]);
 });
 
+test('counts a truncated file of any format as a block if its path has its hash', async (context) => {
+  const { read, write, content, names } = await withSamples(context);
+  for (const [index, name] of names.entries()) {
+    const block = firstHalf(await content(name));
+    const hash = createHash(index % 2 === 0 ? 'sha1' : 'sha256')
+      .update(block)
+      .digest('hex');
+    await write({ [`blocks/${hash.slice(0, 2)}/${hash.slice(2)}`]: block });
+  }
+  expect(await read()).toMatchObject({ blocks: names.length, examples: [] });
+});
+
+test('counts whole mebibytes as a block, unless an extension or a hash contradicts it', async (context) => {
+  const { read, write } = await createFolder(context);
+  const archive = gzipSync(randomBytes(2 ** 21));
+  const block = archive.subarray(0, 2 ** 20);
+  const hash = createHash('sha1').update(archive).digest('hex');
+  const damaged = { [hash]: block, 'named.gz': block, upload: block.subarray(0, 2 ** 16) };
+  await write({ ...damaged, 'chunks/7_0': block });
+  const found = await read();
+  expect(found.blocks).toBe(1);
+  expect(brokenPaths(found)).toEqual(Object.keys(damaged).sort());
+});
+
 test('takes an encrypted zip for whole', async (context) => {
   const { read, change } = await withSamples(context);
   await change('a.zip', (content) => {
@@ -160,6 +185,8 @@ test('reads an empty volume', async (context) => {
   expect(await read({ turn: 7 })).toEqual({
     kinds: {},
     unrecognised: 0,
+    blocks: 0,
+    staleIndexes: 0,
     sample: { weight: 1, recognised: 0, random: 0, ids: [], named: {} },
     tracked: {},
     bytes: { all: 0, read: 0 },

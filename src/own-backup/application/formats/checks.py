@@ -5,10 +5,11 @@ from importlib import import_module
 from typing import BinaryIO
 
 from appearance import is_named_text
+from blocks import is_block
 from listing import Listing
 from names import claimed_kind, is_piece
 from signatures import START, format_of
-from verdict import UNKNOWN, UNRECOGNISED, WAITING, WHOLE, Kind, Verdict
+from verdict import BLOCK, UNKNOWN, UNRECOGNISED, WAITING, WHOLE, Kind, Verdict
 from zeros import check_zeros
 
 
@@ -46,9 +47,10 @@ def read_file(file: BinaryIO, path: bytes) -> tuple[Kind, Verdict]:
     # Most volumes need few of the libraries, and importing them all takes longer than reading a small one.
     module, function = found.check.split(".")
     try:
-        return found.kind, getattr(import_module(module), function)(file)
+        verdict = getattr(import_module(module), function)(file)
     except Exception:
         return found.kind, UNKNOWN
+    return found.kind, BLOCK if verdict.is_broken and is_block(file, path) else verdict
 
 
 def open_plain(path: bytes) -> BinaryIO:

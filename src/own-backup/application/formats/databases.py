@@ -10,7 +10,7 @@ from contextlib import closing
 from typing import BinaryIO
 from urllib.parse import quote
 
-from verdict import UNKNOWN, WHOLE, Verdict, broken
+from verdict import STALE_INDEX, UNKNOWN, WHOLE, Verdict, broken
 
 # The files beside a database that hold a part of it.
 LOGS = (b"-wal", b"-journal")
@@ -18,6 +18,8 @@ LOGS = (b"-wal", b"-journal")
 LARGEST_COPY = 256 << 20
 # What this SQLite lacks, although it calls the file malformed: newer syntax, an extension, a collation.
 UNSUPPORTED = re.compile("syntax error|unrecognized token|no such|unknown|unable to validate|unsafe use|out of memory")
+# Since 3.44, SQLite compares a full-text index with its table. Applications may index only some rows, and can rebuild the index.
+FULL_TEXT = re.compile(r"malformed inverted index for FTS|fts5: ")
 
 
 def glance(file: BinaryIO) -> Verdict | None:
@@ -82,10 +84,14 @@ def quick_check(address: str) -> Verdict:
             database.text_factory = lambda text: text.decode(errors="replace")
             database.executescript("PRAGMA trusted_schema = OFF; PRAGMA ignore_check_constraints = ON; PRAGMA synchronous = OFF")
             said = database.execute("PRAGMA quick_check(1)").fetchone()[0]
+            if FULL_TEXT.match(said):
+                said = next((line for (line,) in database.execute("PRAGMA quick_check") if not FULL_TEXT.match(line)), None)
     except sqlite3.DatabaseError as error:
         if error.sqlite_errorcode & 0xFF not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
             return UNKNOWN
         said = str(error)
+    if said is None:
+        return STALE_INDEX
     if said == "ok":
         return WHOLE
     return UNKNOWN if UNSUPPORTED.search(said) else broken(f"quick_check: {said.splitlines()[-1]}")

@@ -46,6 +46,10 @@ export interface FormatsRead {
   readonly kinds: Readonly<Partial<Record<FileKind, KindRead>>>;
   /** How many of the files that were read have no known format. */
   readonly unrecognised: number;
+  /** Files that a checker refuses, but that are blocks of larger files. They do not count as broken. */
+  readonly blocks: number;
+  /** SQLite files whose only flaw is a full-text index that differs from its table. They do not count as broken. */
+  readonly staleIndexes: number;
   readonly sample: FormatSample;
   /** By id. Deleted files are absent. */
   readonly tracked: Readonly<Record<string, TrackedFile>>;

@@ -33,6 +33,8 @@ def summarize(listing: Listing, results: Results) -> dict[str, object]:
     return {
         "kinds": kinds,
         "unrecognised": counts[Kind.OTHER_FILES, State.UNRECOGNISED],
+        "blocks": sum(counts[kind, State.BLOCK] for kind in Kind),
+        "staleIndexes": counts[Kind.DATABASES, State.STALE_INDEX],
         "bytes": {"all": sum(listing.sizes), "read": read},
         "examples": examples(listing, results),
     }

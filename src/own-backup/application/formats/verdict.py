@@ -27,8 +27,11 @@ class State(IntEnum):
     # It was read, but has no format to compare it with.
     UNRECOGNISED = 3
     WHOLE = 4
-    BROKEN = 5
-    ZEROS = 6
+    # Warnings: the checker complains about a block of a larger file, or only about a full-text index.
+    BLOCK = 5
+    STALE_INDEX = 6
+    BROKEN = 7
+    ZEROS = 8
 
 
 class Verdict(NamedTuple):
@@ -44,6 +47,8 @@ WAITING = Verdict(State.WAITING)
 UNKNOWN = Verdict(State.UNKNOWN)
 UNRECOGNISED = Verdict(State.UNRECOGNISED)
 WHOLE = Verdict(State.WHOLE)
+BLOCK = Verdict(State.BLOCK)
+STALE_INDEX = Verdict(State.STALE_INDEX)
 
 
 def broken(reason: str) -> Verdict:

@@ -1,5 +1,4 @@
 // The names of all restored files, as hashes, so that a million of them fit into memory: by the last parts of their paths, and by their ids.
-import { isId } from './values.ts';
 
 export interface FileTimes {
   /** In ms since 1970; undefined if the file has not kept its time. */
@@ -11,10 +10,11 @@ export interface FileTimes {
 /** So many parts at the end of a path tell files apart: `2026/12/photo.jpg`. */
 export const MOST_PARTS = 3;
 
-/** Rows name commits, and git packs their files whenever it likes. */
-const OF_GIT = /(?:^|\/)objects\/[\da-f]{2}\/[\da-f]{38}(?:[\da-f]{24})?$/;
-/** An id that is cut into folders: `ab/cd/ef0123…`. */
-const CUT_ID = /(?:^|\/)((?:[\da-f]{1,4}\/){1,4}[\da-f]{16,})[^/]*$/i;
+/** Rows name commits, branches and tags, and git packs their files whenever it likes. */
+const OF_GIT =
+  /(?:^|\/)(?:objects\/[\da-f]{2}\/[\da-f]{38}(?:[\da-f]{24})?$|refs\/(?:heads|tags|remotes|pull)\/)/;
+/** The start of an id may be split into directories: `Ab/cD/rest`. */
+const SHARDS = { levels: 4, width: 4 };
 
 export class FileNames {
   /** Each hash is in the first free place from its own on. The same place of `#files` has the number of its file, plus one. */
@@ -36,12 +36,16 @@ export class FileNames {
     this.#changedAt.push(changedAt);
     this.#copiedAt.push(copiedAt);
     for (let parts = 1; parts <= MOST_PARTS; parts++) this.#put(hashOfEnd(path, parts), file);
-    // An id may get an ending on the disk.
-    const [stem = ''] = path.slice(path.lastIndexOf('/') + 1).split('.', 1);
-    if (!isId(stem)) return;
-    this.#put(hashOfEnd(stem, 1), file);
-    const cut = CUT_ID.exec(path)?.[1];
-    if (cut !== undefined) this.#put(hashOfEnd(cut.replaceAll('/', ''), 1), file);
+    const directories = path.split('/');
+    // An id may get an extension on the disk.
+    let [id = ''] = (directories.pop() ?? '').split('.', 1);
+    if (id === '') return;
+    this.#put(hashOfEnd(id, 1), file);
+    for (const shard of directories.slice(-SHARDS.levels).reverse()) {
+      if (shard.length > SHARDS.width) break;
+      id = shard + id;
+      this.#put(hashOfEnd(id, 1), file);
+    }
   }
 
   /** Returns the number of a file whose path ends as this one does, in so many parts; undefined if there is none. */

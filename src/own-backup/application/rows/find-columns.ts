@@ -3,7 +3,7 @@ import type { RowSource } from '../../../databases/common/row-source.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { type FileNames, MOST_PARTS } from './file-names.ts';
 import { listTables, readRows, type Table } from './tables.ts';
-import { isSet, readReference, readTime } from './values.ts';
+import { isSet, PLAIN, readReference, readTime } from './values.ts';
 
 /** By shape of a value: in how many parts its end is that of its file's path. */
 export type Shapes = ReadonlyMap<string, number>;
@@ -72,6 +72,7 @@ function describeColumns(table: Table, all: readonly string[][], names: FileName
     for (const [shape, ofShape] of groupBy(references, (one) => one.shape)) {
       if (ofShape.length < ENOUGH) continue;
       const paths = ofShape.map(({ path }) => path);
+      if (shape === PLAIN && mayMatchByChance(paths, names)) continue;
       const parts = partsThatMatch(paths, names);
       if (parts !== undefined) shapes.set(shape, parts);
       else if (paths.filter((path) => names.find(path, 1) !== undefined).length * 10 <= paths.length)
@@ -86,6 +87,13 @@ const sortByTime = (rows: readonly string[][], column: number): string[][] =>
     .map((row) => ({ row, time: readTime(row[column] ?? '') ?? 0 }))
     .sort((a, b) => a.time - b.time)
     .map(({ row }) => row);
+
+/** A few words of any column are also names of files. And where files are numbered consecutively, every small number matches. */
+function mayMatchByChance(paths: readonly string[], names: FileNames): boolean {
+  const hasFile = (path: string): boolean => names.find(path, 1) !== undefined;
+  const isCounter = (path: string): boolean => /^\d+$/.test(path) && hasFile(String(BigInt(path) + 1n));
+  return paths.filter((path) => hasFile(path) && !isCounter(path)).length * 3 < paths.length;
+}
 
 /** Returns undefined unless the values name files: most have one, from the first that does to the last. The newest ones may have none. */
 function partsThatMatch(paths: readonly string[], names: FileNames): number | undefined {

@@ -9,25 +9,26 @@ export interface Reference {
   readonly path: string;
 }
 
-/** A hash, a UUID, or a random key. */
-export const isId = (text: string): boolean => /^[\w-]{20,128}$/.test(text) && /\d/.test(text);
+/** The shape of all values that have neither a file extension nor the length of a hash. */
+export const PLAIN = 'plain';
 
-const ENDING = /[^/.]\.(\d?[a-z][a-z\d]{0,4})$/i;
+const EXTENSION = /[^/.]\.(\d?[a-z][a-z\d]{0,4})$/i;
+const LONG_ID = /^[\w-]{20,128}$/;
 /** Markup, JSON and serialised settings. */
-const NO_NAME = /[<>"{}\n\t]/;
+const MARKUP = /[<>"{}\n\t]/;
 const ADDRESS = /^https?:\/\/([^/]+)\/([^?#]*)/i;
 
-/** Returns undefined for a value that names no file. */
+/** Any value may name a file: its shape only decides with which others it is matched. Returns undefined if the name is empty. */
 export function readReference(value: string): Reference | undefined {
-  if (value.length < 3 || NO_NAME.test(value)) return undefined;
   const [, host, inAddress = ''] = ADDRESS.exec(value) ?? [];
   const path = (host === undefined ? value.replaceAll('\\', '/') : decoded(inAddress)).replace(/^\.?\/+/, '');
   const name = path.slice(path.lastIndexOf('/') + 1);
-  const ending = ENDING.exec(name)?.[1];
-  if (ending === undefined && !isId(name)) return undefined;
+  if (name === '') return undefined;
+  const extension = EXTENSION.exec(name)?.[1];
+  if (MARKUP.test(value) || (extension === undefined && !LONG_ID.test(name))) return { shape: PLAIN, path };
   if (host !== undefined) return { shape: `address-${crc32(host).toString(16)}`, path };
-  if (ending === undefined) return { shape: `id-${name.length}`, path };
-  return { shape: name === path ? `name-${ending.toLowerCase()}` : 'path', path };
+  if (extension === undefined) return { shape: `id-${name.length}`, path };
+  return { shape: name === path ? `name-${extension.toLowerCase()}` : 'path', path };
 }
 
 function decoded(path: string): string {

@@ -12,12 +12,20 @@ export interface TimeColumn {
   readonly pause: number;
 }
 
+interface ReadColumn extends TimeColumn {
+  readonly lastDay: number;
+  /** Days from the first to the last of its recent days with rows. */
+  readonly history: number;
+}
+
 export interface TableRef {
   readonly name: string;
   readonly database: string | undefined;
 }
 
 export const DAY_MS = 86_400_000;
+/** A long weekend. */
+export const QUIET_DAYS = 4;
 /** So many of the last days with rows show how long the application usually rests. */
 const USUAL_DAYS = 30;
 /** Times that say nothing about the last write. */
@@ -82,7 +90,7 @@ export class TableTimes {
   }
 
   /** Without those that have times in the future: they are no times of writing. */
-  columns(today = Date.now() / DAY_MS): TimeColumn[] {
+  columns(today = Date.now() / DAY_MS): ReadColumn[] {
     return [...this.#days].flatMap(([index, found]) => {
       const numbers = [...found].map((day) => (typeof day === 'number' ? day : Date.parse(day) / DAY_MS));
       const days = numbers
@@ -93,15 +101,33 @@ export class TableTimes {
       if (lastDay === undefined || lastDay > today + 1) return [];
       const pause = usualPause(days);
       const { name: table, database } = this.#table;
-      return { table, database, column: this.#columns[index] ?? '', lastDay, pause };
+      return {
+        table,
+        database,
+        column: this.#columns[index] ?? '',
+        lastDay,
+        pause,
+        history: lastDay - Math.min(...days),
+      };
     });
   }
 }
 
-/** Of the columns that were written to last, returns the one with the shortest pauses. @param columns those of the largest table first */
-export function newestColumn(columns: readonly TimeColumn[]): TimeColumn | undefined {
-  const last = Math.max(...columns.map(({ lastDay = 0 }) => lastDay));
-  return columns
-    .filter(({ lastDay = 0 }) => lastDay >= last - 1)
+const lastDayOf = (columns: readonly ReadColumn[]): number =>
+  Math.max(...columns.map(({ lastDay }) => lastDay));
+
+/**
+ * Returns the most recently written column with the shortest pauses. A table with a short history may expire its rows, and is then empty
+ * after a quiet day: one with more than a week is preferred, and one with a single day is never chosen.
+ * @param columns those of the largest table first
+ */
+export function newestColumn(columns: readonly ReadColumn[]): TimeColumn | undefined {
+  const lastWrite = lastDayOf(columns);
+  const inUse = columns.filter(({ lastDay, history }) => history > 1 && lastWrite - lastDay < QUIET_DAYS);
+  const lasting = inUse.filter(({ history }) => history > 7);
+  const candidates = lasting.length > 0 ? lasting : inUse;
+  const last = lastDayOf(candidates);
+  return candidates
+    .filter(({ lastDay }) => lastDay >= last - 1)
     .sort((a, b) => Math.max(1, a.pause) - Math.max(1, b.pause))[0];
 }

@@ -6,6 +6,8 @@ import { openNights } from '../../../support/past.ts';
 
 const UNSAMPLED = {
   unrecognised: 0,
+  blocks: 0,
+  staleIndexes: 0,
   sample: { weight: 1, recognised: 0, random: 0, ids: [], named: {} },
   tracked: {},
 };
