@@ -103,7 +103,10 @@ const LAYERS = {
   check: { at: 'src/check', may: ['support', 'lab', 'swarm', 'model', 'vault'] },
   store: { at: 'src/store', may: ['support'] },
   contents: { at: 'src/contents', may: ['support', 'model'] },
-  manifest: { at: 'src/manifest', may: ['support', 'lab', 'swarm', 'model', 'containers', 'databases'] },
+  manifest: {
+    at: 'src/manifest',
+    may: ['support', 'lab', 'swarm', 'model', 'containers', 'databases', 'store'],
+  },
   ...Object.fromEntries(
     OWN_BACKUP_ROOMS.map((room, index) => [
       room,
@@ -177,6 +180,7 @@ const GUARDED_LIBRARIES = {
     'src/lab/tool-container.ts',
     'src/lab/image/images.ts',
     'src/lab/named/archive.ts',
+    'src/manifest/record/files/archive-reader.ts',
     'src/support/program/tar-entries.ts',
   ],
   'age-encryption': [

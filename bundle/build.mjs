@@ -11,6 +11,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** Only for drills, and for registries with a login. */
 const NOT_ON_MANAGERS = /^(?:testcontainers\/.*|glob|undici)$/;
 
+/** These modules read files next to themselves, but only in functions that the bundle never calls. */
+const READS_ONLY_IN_DRILLS = /^src\/(?:support\/project\.ts$|databases\/sqlite\/)/;
+
 /**
  * Node.js 20.9 is the first of version 20 with long-term support. What the program uses is complete since 20.4.
  *
@@ -19,7 +22,7 @@ const NOT_ON_MANAGERS = /^(?:testcontainers\/.*|glob|undici)$/;
  * @param {string} version
  */
 const opening = (version) => `#!/usr/bin/env node
-// swarm-drill ${version}: \`swarm backup\` and \`swarm restore\` in one file. The licenses of what it contains are at its end.
+// swarm-drill ${version}: \`manifest\`, \`swarm backup\` and \`swarm restore\` in one file. The licenses of what it contains are at its end.
 'use strict';
 import('node:module').then(({ createRequire }) => {
 const [major, minor] = process.versions.node.split('.').map(Number);
@@ -51,7 +54,7 @@ export async function buildBundle(entry = 'bundle/main.ts') {
     logLevel: 'silent',
     plugins: [leaveOut(UNUSED), leaveOut(NOT_ON_MANAGERS)],
   });
-  const problems = warnings.filter(({ location }) => location?.file !== 'src/support/project.ts');
+  const problems = warnings.filter(({ location }) => !READS_ONLY_IN_DRILLS.test(location?.file ?? ''));
   if (problems.length > 0)
     throw new Error(
       `the bundle would not work:\n${problems.map(({ text, location }) => `${location?.file}:${location?.line}: ${text}`).join('\n')}`,

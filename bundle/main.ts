@@ -1,4 +1,4 @@
-// The program that bundle/build.mjs makes one file of: the `swarm` commands, for managers where nothing else is installed.
+// The program that bundle/build.mjs makes one file of: `manifest` and the `swarm` commands, for hosts where nothing else is installed.
 import { completeSearchPath } from '../src/support/program/search-path.mjs';
 import { hideCryptoWarning } from '../src/support/quiet-node.ts';
 
@@ -11,8 +11,8 @@ async function start(): Promise<void> {
   const { programFrom } = await import('../src/support/project.ts');
   const program = programFrom(process.cwd());
   await runCommandLine(process.argv.slice(2), {
-    description: 'The part of swarm-drill that managers need: backs up and restores the state of a swarm.',
-    commands: { swarm: async () => (await import('../src/cli/commands/swarm/swarm.ts')).swarmSubcommand },
-    reword: (text) => text.replaceAll('swarm-drill swarm', `${program} swarm`),
+    description: 'The part of swarm-drill for production hosts: records a manifest, and backs up and restores the state of a swarm.',
+    commands: { manifest: async () => (await import('../src/cli/commands/manifest.ts')).manifestSubcommand, swarm: async () => (await import('../src/cli/commands/swarm/swarm.ts')).swarmSubcommand },
+    reword: (text) => text.replaceAll(/swarm-drill(?= (?:swarm|manifest))/g, () => program),
   });
 }

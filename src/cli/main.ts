@@ -14,6 +14,7 @@ const COMMANDS: Commands = {
   init: async () => (await import('./commands/init.ts')).initSubcommand,
   validate: async () => (await import('./commands/validate.ts')).validateSubcommand,
   restore: async () => (await import('./commands/restore.ts')).restoreSubcommand,
+  manifest: async () => (await import('./commands/manifest.ts')).manifestSubcommand,
   accept: async () => (await import('./commands/accept.ts')).acceptSubcommand,
   report: async () => (await import('./commands/report.ts')).reportSubcommand,
   attest: async () => (await import('./commands/evidence/attest.ts')).attestSubcommand,

@@ -30,7 +30,7 @@ export const replaceLink = (link: string, target: string): Promise<void> =>
 type Write = (temporary: string) => Promise<unknown>;
 
 /** `/dev/stdout` is a link, which leads to a regular file when the output is redirected. */
-async function isDevice(file: string): Promise<boolean> {
+export async function isDevice(file: string): Promise<boolean> {
   const found = await stat(file).catch(() => undefined);
   if (!found || found.isDirectory()) return false;
   return !found.isFile() || /^\/(?:dev(?:\/fd)?|proc\/[^/]+\/fd)$/.test(dirname(resolve(file)));

@@ -107,6 +107,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   'restore-sequences': { when: 'night', files: ['restore/sequences/*'], workers: 1 },
   // Drills of a backup job: the example from the package, its TypeScript twin, a decoy repository.
   'backup-jobs': { when: 'night', files: ['backup-jobs/*'], workers: 1 },
+  // `swarm-drill manifest` on a production host: as root, as a user, over ssh, killed, and in a swarm.
+  manifest: { when: 'night', files: ['manifest/*'], workers: 1 },
   // The commands and files of the manual, as they are printed.
   manual: { when: 'night', files: ['manual/**/*'], workers: 1 },
   // Every report page in a browser: accessibility, narrow screens.

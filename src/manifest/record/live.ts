@@ -1,8 +1,6 @@
 // What the code that counts databases can use of production: its containers, the files of its mounts, and a time budget.
 import type { Readable } from 'node:stream';
 import type { ContainerInspection } from '../../lab/engine/api.ts';
-import type { ProcessOutput } from '../../lab/engine/process.ts';
-import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import type { Seconds } from '../../support/clock.ts';
 import type { ServiceName } from '../format.ts';
 
@@ -10,8 +8,6 @@ import type { ServiceName } from '../format.ts';
 export interface LiveContainer extends ServiceName {
   readonly inspection: ContainerInspection;
   readonly environment: Readonly<Record<string, string>>;
-  /** Returns any exit code. @throws if the container does not run, or the overall timeout has passed */
-  exec(argv: readonly string[], options?: ExecOptions): Promise<ProcessOutput>;
 }
 
 export interface FileState {

@@ -1,4 +1,4 @@
-// swarm-drill swarm bundle: writes the `swarm` commands as one file, for managers where swarm-drill is not installed.
+// swarm-drill swarm bundle: writes `manifest` and the `swarm` commands as one file, for hosts where swarm-drill is not installed.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { Command } from 'commander';
@@ -13,7 +13,7 @@ Examples:
   scp swarm-drill.mjs root@manager-1:/usr/local/sbin/swarm-drill`;
 
 export const bundleCommand = new Command('bundle')
-  .description('write these commands as one file, for managers that have only Node.js')
+  .description('write these commands and `manifest` as one file, for hosts that have only Node.js')
   .requiredOption('--output <file>', 'the file to write')
   .option('--overwrite', 'replace the file if it exists')
   .addHelpText('after', examples)

@@ -1,0 +1,35 @@
+// Decides by its path whether a file may be hashed. The reader also looks at its content.
+import { posix } from 'node:path';
+import { isSecretFile } from '../../secret-files.ts';
+import type { LiveContainer } from '../live.ts';
+import { type LiveMount, pathBelow } from '../mounts.ts';
+
+const ENV_FILES_LABEL = 'com.docker.compose.project.environment_file';
+const SQLITE_JOURNAL = /-(?:wal|shm|journal)$/;
+
+/** @param containers all of them: the secret of one may be in the bind mount of another */
+export function hashableIn(mount: LiveMount, containers: readonly LiveContainer[]): (path: string) => boolean {
+  const secrets = [
+    ...containers.flatMap(secretsOnHost).map((path) => pathBelow(mount.hostPath, path)),
+    ...mount.uses.flatMap((use) => secretsInside(use.container).map((path) => pathBelow(use.path, path))),
+  ].filter((path) => path !== undefined);
+  const roots = [mount.hostPath, ...mount.uses.map(({ path }) => path)];
+  return (path) =>
+    // A name that is not UTF-8 can't be opened again.
+    !path.includes('\uFFFD') &&
+    !SQLITE_JOURNAL.test(path) &&
+    !secrets.some((secret) => secret === '' || pathBelow(secret, path) !== undefined) &&
+    !roots.some((root) => isSecretFile(posix.join(root, path)));
+}
+
+/** Compose mounts each of a service's `secrets` from the host. */
+const secretsOnHost = ({ inspection: { Config, Mounts } }: LiveContainer): string[] => [
+  ...(Config.Labels[ENV_FILES_LABEL]?.split(',') ?? []),
+  ...Mounts.filter(({ Destination }) => isSecretFile(Destination)).map(({ Source }) => Source),
+];
+
+/** As in `DB_PASSWORD_FILE=/data/db`. */
+const secretsInside = ({ environment }: LiveContainer): string[] =>
+  Object.entries(environment)
+    .filter(([name]) => name.endsWith('_FILE') || isSecretFile(name))
+    .map(([, path]) => path);
