@@ -1,19 +1,17 @@
 // Databases that came back as files, or with a runbook, without a dump of which the drill knows: their rows are counted.
-import { countDatabase } from '../../databases/query.ts';
 import type { Check } from '../../model/check.ts';
-import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import { count } from '../../support/count.ts';
 import { runsSql } from '../../databases/recognise.ts';
-import { whenServerIsUp } from '../application/when-server-is-up.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { isAbout } from '../drill-file/is-about.ts';
 import { findKept } from '../places/kept.ts';
+import { countRestored } from '../production/count-restored.ts';
 import { type CountedService, countedServices } from './counted-services.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** Keeps what was counted for the comparison with earlier backups. */
 export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
-  const { session, servers } = restored;
+  const { servers } = restored;
   const found = restored.runbook ? countedServices(restored) : findCopied(restored);
   return found.flatMap(({ name, service }) => {
     if (!runsSql(service)) return [];
@@ -26,22 +24,9 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
       doesNotProve: 'that it has all that production had',
       covers: ['database rows'],
       async observe() {
-        const ref = { kind: service.database, swarm: session.swarm, service: service.fullName };
-        const starting = {
-          ...restored,
-          isByRunbook: restored.runbook !== undefined,
-          rto: restored.drill.rto,
-        };
-        const counted = await whenServerIsUp(starting, service, () => countDatabase(ref));
-        // A TypeScript drill has written to its own table by now.
-        const ofUser = Object.entries(counted.amounts.tables ?? {}).filter(
-          ([table]) => !table.includes(OWN_SCHEMA),
-        );
-        servers.set(name, {
-          ...counted,
-          amounts: { ...counted.amounts, tables: Object.fromEntries(ofUser) },
-        });
-        const tables = ofUser.map(([, number]) => number);
+        const counted = await countRestored(restored, service);
+        servers.set(name, counted);
+        const tables = Object.values(counted.amounts.tables ?? {});
         const rows = tables.reduce((sum, one) => sum + one, 0);
         return {
           compared: tables.length,

@@ -3,12 +3,12 @@ import type { Check, Observation } from '../../model/check.ts';
 import type { Counted } from '../../model/contents.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { databaseOf, runsSql } from '../../databases/recognise.ts';
-import { countWhenReady } from '../restore/load/count-service.ts';
+import { countRestored } from '../production/count-restored.ts';
 import { countedServices } from './counted-services.ts';
 import type { RestoredStacks } from './restored.ts';
 
 export function storesHaveData(restored: RestoredStacks): Check[] {
-  const { session, targets, servers, data } = restored;
+  const { targets, servers, data } = restored;
   const ofTools = targets.flatMap((target) => {
     const entry = data.entries.get(target.name);
     if (target.kind !== 'load' || entry?.kind !== 'load') return [];
@@ -23,7 +23,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
     .filter(({ service }) => !runsSql(service))
     .map((one) =>
       checkOf(one.name, async () => {
-        const counted = await countWhenReady(session, one.service);
+        const counted = await countRestored(restored, one.service);
         // For the comparison with earlier backups.
         servers.set(one.name, counted);
         return judge(one, counted);
