@@ -12,6 +12,7 @@ import type { Report } from '../../src/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
 import { COMPOSE, daysAgo, Shop } from '../own-backup/support/shop.ts';
+import { writeManifestOf } from '../support/manifest-of.ts';
 import { needs } from '../support/needs.ts';
 import { recordFault } from '../support/record-fault.ts';
 import { released } from '../support/released.ts';
@@ -227,6 +228,8 @@ async function byRunbook(): Promise<string> {
 async function inParts(): Promise<string> {
   for (let index = 0; index < 10; index++)
     await shop.write(`srv/slow/uploads/${index}.bin`, randomBytes(100_000));
+  await shop.write('plugins/payment.php', '<?php', daysAgo(9));
+  await writeManifestOf(join(shop.data, 'slow/manifest.json.gz'), { plugins: join(shop.path, 'plugins') });
   return drillOf(
     'slow',
     { web: { ...idle, volumes: ['uploads:/uploads'] } },
@@ -380,6 +383,13 @@ const CONTROLS: readonly Control[] = [
   ],
   ['database-has-rows', 'runbook', 'the runbook loads nothing into the database', 'fail', /no row/],
   ['database-intact', 'corrupt', 'a page of an index has only zeros', 'fail', /table orders is damaged/],
+  [
+    'matches-production',
+    'slow',
+    'production has a volume that no compose file mentions',
+    'fail',
+    /shop_plugins is not restored/,
+  ],
   ['whole-in-time', 'slow', 'the RTO is shorter than any restore', 'fail', /would take/],
   [
     'part-arrived',

@@ -12,6 +12,7 @@ import { filesSurvive } from './files-survive.ts';
 import { tarsAreInPlace } from './folder-of-tar.ts';
 import { allDataIsRestored } from './gaps.ts';
 import { lacksNothing } from './lacks-nothing.ts';
+import { matchesProduction } from './matches-production.ts';
 import { ownTests } from './own-tests.ts';
 import { partsCameBack } from './parts.ts';
 import type { CheckRow } from './row.ts';
@@ -39,6 +40,19 @@ export const CHECKS: readonly CheckRow[] = [
     make: ({ runbook }) => (runbook ? [runbookWorks(runbook)] : []),
     rule: ['runbook/check.ts', 'runbook/judge.ts'],
     writes: 'after a failure, the check runs the runbook again',
+  },
+  // Early, because what is missing is the cause of most other failures.
+  {
+    kind: 'matches-production',
+    stage: 'data',
+    make: matchesProduction,
+    rule: [
+      'checks/matches-production.ts',
+      'production/',
+      '../contents/production.ts',
+      '../contents/tolerance.ts',
+    ],
+    except: { job: HAS_BASELINE },
   },
   {
     kind: 'backup-recent',

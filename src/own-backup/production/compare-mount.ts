@@ -1,6 +1,7 @@
 // Compares one volume or bind mount of production with its restored counterpart.
 import { posix } from 'node:path';
 import type { Volume } from '../../containers/volume.ts';
+import { isNamedAsManifest } from '../../store/manifest-name.ts';
 import { listMounts } from '../application/folders.ts';
 import type { Session } from '../deploy/session.ts';
 import type { Target } from '../drill-file/targets.ts';
@@ -68,6 +69,7 @@ function ignoredIn(
   const directories = isCheckout ? [...except, '.git'] : except;
   return (path) =>
     loaded.includes(path) ||
+    isNamedAsManifest(path) ||
     directories.some((directory) => isWithin(path, directory)) ||
     (SQLITE_LOG.test(path) && databases.has(path.replace(SQLITE_LOG, '')));
 }

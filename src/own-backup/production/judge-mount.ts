@@ -13,7 +13,23 @@ const MOST_DIRECTORIES = 20;
 /** So many presumably deleted files are looked for in the next manifest. */
 const MOST_WITNESSES = 200;
 
-export function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' | 'settle'>): Judged {
+/** @param copies the same mount on each node, or in each replica */
+export function judgeMounts(copies: readonly ComparedMount[], past: Pick<Past, 'usual' | 'settle'>): Judged {
+  const judged = copies.map((one) => judgeMount(one, past));
+  const onNode = (text: string, index: number): string =>
+    copies.length > 1 ? `${text} (node ${copies[index]?.manifest.node})` : text;
+  return {
+    findings: judged.flatMap(({ findings }, index) =>
+      findings.map((one) => ({ ...one, text: onNode(one.text, index) })),
+    ),
+    usual: Object.fromEntries(judged.flatMap(({ usual }) => Object.entries(usual))),
+    compared: judged.reduce((sum, { compared }) => sum + compared, 0),
+    detail: judged.map(({ detail }, index) => onNode(detail, index)).join('; '),
+    excluded: judged.flatMap(({ excluded = [] }) => excluded),
+  };
+}
+
+function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' | 'settle'>): Judged {
   const {
     name,
     compared,
@@ -45,8 +61,7 @@ export function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, '
       ...remarks.map((text): Finding => ({ thing: name, text, is: 'remark', number: 0 })),
     ],
     usual: Object.fromEntries(witnesses.map(({ witness }) => [witness, missingSince(witness)])),
-    // That production had nothing is a fact, too.
-    compared: unknown === undefined ? Math.max(1, compared) : compared,
+    compared,
     detail:
       compared === 0
         ? (unknown ?? 'production had no file in it')

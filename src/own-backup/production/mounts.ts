@@ -7,7 +7,7 @@ import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { isAbout } from '../drill-file/is-about.ts';
-import type { FilesTarget, Target } from '../drill-file/targets.ts';
+import { type FilesTarget, isFromBackup, type Target } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { nameInDrill } from '../origins/missing-entries.ts';
 import { isOfHost } from '../places/data.ts';
@@ -88,7 +88,8 @@ function matchMount(
       one.target.kind === 'files' && !one.target.forRunbook && overlaps(one.target.source),
   );
   if (uses.some(({ service, path }) => service && isDataDirectory(service, path))) return undefined;
-  if (entries.length === 0 && isFilledOtherwise(own, uses, targets)) return undefined;
+  const isPartial = found.stored.length < targets.filter(isFromBackup).length;
+  if (entries.length === 0 && (isPartial || isFilledOtherwise(own, uses, targets))) return undefined;
   const names = [
     written,
     source,

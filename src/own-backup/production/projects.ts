@@ -1,6 +1,7 @@
 // Finds this drill's projects among those of production.
 import type { Manifest, ServiceRecord } from '../../manifest/format.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import type { Judged, Past } from '../application/findings.ts';
 import type { StackFacts } from '../compose/facts.ts';
 
 /**
@@ -40,3 +41,32 @@ function runsStack(running: readonly ServiceRecord[], { services }: StackFacts):
 }
 
 const withoutTag = (image: string): string => image.replace(/[:@][^/]*$/, '');
+
+/** A project that the manifests had before, and now lack, leaves the drill inconclusive. */
+export function judgeProjects(
+  manifests: readonly Manifest[],
+  stacks: readonly StackFacts[],
+  { usual, settle }: Pick<Past, 'usual' | 'settle'>,
+): Judged {
+  const found = [...matchProjects(manifests, stacks).values()].map(({ name }) => name);
+  const findings = stacks
+    .filter(({ name }) => !found.includes(name))
+    .map(({ name }) =>
+      settle({
+        thing: name,
+        text: `the manifest has no project ${name}. Write it while the containers exist, and use production's project name in the drill`,
+        is: Object.hasOwn(usual, name) ? 'doubt' : 'remark',
+        number: 1,
+      }),
+    );
+  const written = manifests.map(
+    ({ node, startedAt }) => `on ${node} at ${startedAt.slice(0, 16).replace('T', ' ')} UTC`,
+  );
+  return {
+    findings,
+    usual: { ...usual, ...Object.fromEntries(found.map((name) => [name, 'found'])) },
+    sound: found,
+    compared: found.length,
+    detail: found.length > 0 ? `written ${written.join(', and ')}` : 'the manifest has none of them',
+  };
+}
