@@ -29,6 +29,8 @@ const MULTI_VERSION = /^(?:InnoDB|RocksDB)$/i;
 /** Other engines report an arbitrary number, or rows that are stored elsewhere. */
 const HAS_ROW_COUNT = /^(?:InnoDB|RocksDB|MyISAM|Aria|MEMORY|ARCHIVE)$/i;
 
+const CONNECTION_ERROR = /^ERROR 20\d\d /m;
+
 const setTimeoutSql = (server: MariadbServer, milliseconds: number): string =>
   `SET SESSION ${isMariadb(server) ? `max_statement_time = ${milliseconds / 1000}` : `max_execution_time = ${milliseconds}`};`;
 
@@ -81,6 +83,9 @@ async function connect(server: MariadbServer, signal: AbortSignal): Promise<Live
   const { argv, ...access } = clientCommand(server, [server.client, ...options]);
   const { node, id } = server.task;
   const client = await node.engine.containers.startProcess(id, argv, access);
+  // With --force, the client keeps waiting for input after it has lost its connection.
+  const watch = setInterval(() => CONNECTION_ERROR.test(client.stderr()) && client.io.destroy(), 200).unref();
+  client.io.once('close', () => clearInterval(watch));
   // The last count may have left a timeout of one millisecond.
   return openSession(
     client,
