@@ -11,6 +11,7 @@ import type { StepCommand, StepOperation } from '../support/trace.ts';
 import type { CheckResult } from '../model/check.ts';
 import type { CoverageRow } from './coverage.ts';
 import type { KnownCause } from './known-causes.ts';
+import type { ProductionFact } from '../model/production.ts';
 
 export type { ArtifactFact, TopologyNode as NodePicture, ProofRow, RunbookFact };
 
@@ -157,6 +158,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly tags: readonly string[];
       /** Set if the journal has only what is known to be harmless of other programs' words. That of an older program may have passwords and rows. */
       readonly onlyHarmless?: true;
+      /** Set if the verdict names its basis. An older journal keeps the sentence that was signed. */
+      readonly namesBasis?: true;
       /** Set if the drill restores a backup that was stored before it: its artifacts are what was read. */
       readonly stored?: true;
       /** Set if the drill runs the user's own backup job on fixtures. */
@@ -214,6 +217,7 @@ export type JournalEvent = { readonly t: number } & (
   /** The user's own runbook has ended, or was stopped. A second run that only tries something is no event. */
   | ({ readonly event: 'runbook' } & RunbookFact)
   | ({ readonly event: 'restore-forecast' } & RestoreForecast)
+  | ({ readonly event: 'production' } & ProductionFact)
   | ({ readonly event: 'part' } & PartFact)
   /** Time of the newest file that an entry of `restore` has brought, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }

@@ -71,6 +71,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     event: 'plan',
     journal: JOURNAL_VERSION,
     onlyHarmless: true,
+    namesBasis: true,
     name,
     title,
     failure: plan.failure ?? title,

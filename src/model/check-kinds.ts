@@ -44,6 +44,7 @@ export type CheckKind =
   | 'needs-data'
   | 'services-asked'
   | 'has-all'
+  | 'matches-production'
   | 'runbook-works'
   | 'swarm-of-file'
   | 'files-whole'

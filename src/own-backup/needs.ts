@@ -38,6 +38,8 @@ import { listNeededFiles } from './copies/needed-files.ts';
 import { sourcesOf } from './machine-needs.ts';
 import { findTestService } from './checks/own-tests.ts';
 import { checkCounts } from './checks/production-counts.ts';
+import { findManifests } from './locate/find-manifests.ts';
+import { checkManifests } from './production/check-manifests.ts';
 
 export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
   readonly drill: BackupDrill;
@@ -71,7 +73,17 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
   const unused = await findUnused(found, request);
   const broughtAlong = { files: [], values: {}, secrets: [] };
-  request.onFound?.({ ...origins, stored: found, unused, externals: [], swarm: undefined, broughtAlong });
+  // Only for `validate` and `init`: a run searches later, while its nodes start.
+  const manifests = request.onFound && (await findManifests(found, { setting: drill.manifest }));
+  request.onFound?.({
+    ...origins,
+    manifests,
+    stored: found,
+    unused,
+    externals: [],
+    swarm: undefined,
+    broughtAlong,
+  });
   return [
     ...ofStacks,
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
@@ -82,6 +94,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
     ...needs.flat(),
     ...(links.state === 'ok' ? [] : [links]),
+    ...(manifests ? checkManifests(manifests, stacks) : []),
     ...(await checkCounts(found, request)),
     ...(await checkCopies(found, request)),
     ...checkRoom(found, request, await findRoom()),

@@ -14,6 +14,7 @@ import { namesStacks } from './drill-file/definition.ts';
 import { putFoldersOnDisk } from './deploy/database-folders.ts';
 import { describeGone } from '../lab/named/missing.ts';
 import { parseImageName } from '../lab/named/name.ts';
+import { reportProduction } from './production/report-production.ts';
 
 interface OnEmptySwarm {
   readonly swarm: Swarm;
@@ -66,11 +67,13 @@ export async function restoreBackup(
   const { session, forQuestions } = early
     ? { session: planned, forQuestions: planned }
     : await seeStarted(planned, { brought: knownStacks, position: { file: runbook?.file ?? file, line: 1 } });
+  const manifests = await found.manifestSearch;
+  if (manifests) await reportProduction(session, manifests);
   const filled = {
     session,
     drill,
     targets,
-    found: { ...found, manifests: await found.manifestSearch },
+    found: { ...found, manifests },
     ...by,
     data: {
       ...data,

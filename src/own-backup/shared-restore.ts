@@ -27,6 +27,8 @@ interface Options {
   readonly limit: Seconds;
   /** Whether only some of the drill's targets were restored. */
   readonly isPartial: boolean;
+  /** Gets each reason why a manifest is not used. */
+  readonly onRemark: (remark: string) => void;
 }
 
 /**
@@ -36,7 +38,7 @@ interface Options {
 export async function startAndCheck(
   read: ReadDrill,
   filled: Filled,
-  { limit, isPartial }: Options,
+  { limit, isPartial, onRemark }: Options,
 ): Promise<CheckResult[]> {
   const { session, found } = filled;
   // A command may write.
@@ -53,7 +55,8 @@ export async function startAndCheck(
     askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, started.startedAt)),
   );
   // The services already run, and a bad manifest is no fault of the restore.
-  const { usable } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
+  const { usable, problems } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
+  for (const problem of problems) onRemark(`not compared with production: ${problem}`);
   const checks = selectChecks(
     { ...started, found: { ...found, manifests: { usable, problems: [] } }, releasedAt, questions, answers },
     // A restore does not change the history of drills.

@@ -150,7 +150,12 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     data: { entries, differences: [] },
     seconds: monotonic() - began,
   };
-  const checks = await startAndCheck(job, filled, { limit, isPartial: job.only !== undefined });
+  const aboutManifests: string[] = [];
+  const checks = await startAndCheck(job, filled, {
+    limit,
+    onRemark: (remark) => void aboutManifests.push(remark),
+    isPartial: job.only !== undefined,
+  });
   await deployment.settle();
   const verdict = judgeChecks(whole, checks);
   return {
@@ -158,6 +163,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     ...verdict,
     remarks: [
       ...differences,
+      ...aboutManifests,
       ...notRestarted.flat(),
       ...pending
         .flat()

@@ -10,6 +10,7 @@ import type { Report, Step } from './schema.ts';
 import { measureOthers } from './measure/side-by-side.ts';
 import { buildTimeline, UNFINISHED } from './measure/timeline.ts';
 import { roundToThousandths } from '../support/clock.ts';
+import { findBasis } from '../drill/verdict/basis.ts';
 
 /** What is known about a drill from outside its journal. */
 interface ReportContext {
@@ -36,6 +37,8 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const actual = measureActuals(events, marks);
   const objectives = plan?.objectives ?? { rtoSeconds: null, rpoSeconds: null };
   const checks = selectEvents(events, 'check').map(({ check }) => check);
+  const basis = plan?.namesBasis && findBasis(checks, plan.stored === true);
+  const production = selectFacts(events, 'production').at(-1);
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
@@ -58,6 +61,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     failureClass: plan?.failure ?? plan?.title ?? name,
     ...judge({
       stored: plan?.stored === true || plan?.job === true,
+      basis,
       objectives,
       actual,
       checks,
@@ -68,6 +72,8 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
       cutOff: end ? null : describeCutOff(steps),
       damagedLines,
     }),
+    ...(basis && { basis }),
+    ...(production && { production }),
     startedAt: utcAt(0),
     endedAt: end?.at ?? utcAt(total),
     totalSeconds: roundToThousandths(total),

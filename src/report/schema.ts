@@ -19,6 +19,8 @@ import { count, duration, utc } from '../model/fact.ts';
 import { PartFact } from '../model/part.ts';
 import { RestoreForecast } from '../model/restore-forecast.ts';
 import { RunbookFact } from '../model/runbook.ts';
+import { Basis } from '../drill/verdict/basis.ts';
+import { ProductionFact } from '../model/production.ts';
 
 const Verdict = z.enum(VERDICTS);
 const measured = duration.nullable();
@@ -126,6 +128,12 @@ export const Report = z.object({
   failureClass: z.string().describe('the kind of failure; drills of one kind are compared in run.json'),
   verdict: Verdict,
   reason: z.string().describe('one sentence'),
+  basis: Basis.optional().describe(
+    'what the restored data was compared with; absent in reports of older versions',
+  ),
+  production: ProductionFact.optional().describe(
+    'set if a stored backup was restored and searched for manifests',
+  ),
   startedAt: utc,
   endedAt: utc,
   totalSeconds: duration,

@@ -7,7 +7,7 @@ import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
-import { buildFindings } from '../report/view/drill/findings-view.ts';
+import { listFindings } from '../report/view/drill/findings-view.ts';
 import { formatLongDate, formatObjective, formatTime, NOT_MEASURED } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
@@ -15,6 +15,8 @@ import { colourOfCheck } from './check-colour.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
+import { buildProduction } from '../report/view/drill/production-view.ts';
+import { describeBasis } from '../drill/verdict/basis.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(
@@ -84,7 +86,7 @@ function formatResult(report: Report, colours: Palette): string[] {
       .filter(({ comparison, findings, notChecked }) => notChecked ?? (!comparison && !findings))
       .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
       .map((check) => formatCheck(check, colours)),
-    ...(buildFindings(report)?.rows ?? []).flatMap(({ is, check, text, accept }) => [
+    ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [
       `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: 'seen' }[is]}: ${check}: ${text}`,
       ...(accept === undefined ? [] : [`      if that is no fault of the backup: ${accept}`]),
     ]),
@@ -100,6 +102,20 @@ function formatResult(report: Report, colours: Palette): string[] {
             : []),
           ...(changes.more ? [`    ${changes.more}`] : []),
         ]
+      : []),
+    ...formatBasis(report, colours),
+  ];
+}
+
+/** A green verdict has its basis in its own line. */
+function formatBasis(report: Report, colours: Palette): string[] {
+  const { basis, verdict, production } = report;
+  const advice = basis?.comparedWith === 'production' ? undefined : production?.advice;
+  return [
+    ...(basis && verdict !== 'recovered' ? [`  basis: ${describeBasis(basis)}`] : []),
+    ...(buildProduction(report)?.images ?? []).map((text) => `  ${colours.yellow('warning')}: ${text}`),
+    ...(advice
+      ? [`  to compare with production, run before each backup: ${advice.command}`, `    ${advice.note}`]
       : []),
   ];
 }

@@ -5,15 +5,21 @@ import { loadDrills } from '../../runner/select/drill-files.ts';
 import { DrillError } from '../../support/errors.ts';
 import { formatFinding } from './doctor.ts';
 import { checkDrill, describeMistake } from './validate.ts';
+import type { ManifestAdvice } from '../../model/production.ts';
+import type { FoundBackup } from '../../own-backup/restorer.ts';
 
 /** Returns a text for each thing that is not in order; undefined for a drill with a placeholder, which can't be checked yet. */
-export async function checkWritten(file: string): Promise<string[] | undefined> {
+export async function checkWritten(
+  file: string,
+  onFound: (found: FoundBackup) => void,
+): Promise<string[] | undefined> {
   const needs: CheckedNeed[] = [];
   try {
     for (const drill of await loadDrills(toDrillFile(file))) {
       const { mistake, needs: own } = await checkDrill(
         { ...drill, plan: { ...drill.plan, images: [] } },
         undefined,
+        (found) => onFound(found as FoundBackup),
       );
       needs.push(...own, ...(mistake ? [describeMistake(mistake)] : []));
     }
@@ -22,4 +28,8 @@ export async function checkWritten(file: string): Promise<string[] | undefined> 
     needs.push(describeMistake(error as Error));
   }
   return needs.filter(({ state }) => state !== 'ok').map((need) => formatFinding(need));
+}
+
+export function printManifestAdvice({ command, note }: ManifestAdvice): void {
+  console.log(`\nTo compare with production, run this line there before each backup:\n  ${command}\n${note}`);
 }

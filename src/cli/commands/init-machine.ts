@@ -5,7 +5,9 @@ import { type InitialisedProject, initMachine } from '../../own-backup/init/mach
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { audienceOf } from '../../terminal/audience.ts';
-import { checkWritten } from './init-check.ts';
+import { checkWritten, printManifestAdvice } from './init-check.ts';
+import { adviseOnDraft } from '../../own-backup/init/manifest-advice.ts';
+import type { FoundManifests } from '../../own-backup/locate/find-manifests.ts';
 
 interface Checked extends Omit<InitialisedProject, 'state'> {
   readonly state: InitialisedProject['state'] | 'not in order';
@@ -30,8 +32,10 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
       'Name its compose file, too.',
     );
   const projects: Checked[] = [];
+  let manifests: FoundManifests | undefined;
   for (const project of await initMachine(from, options)) {
-    const findings = (project.file && (await checkWritten(project.file))) || [];
+    const findings =
+      (project.file && (await checkWritten(project.file, (found) => (manifests ??= found.manifests)))) || [];
     const isReady = project.state === 'ready';
     projects.push({
       ...project,
@@ -46,6 +50,10 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
   const written = projects.filter(({ file }) => file !== undefined).length;
   console.log(`found ${count(projects.length, 'project')}, and wrote ${count(written, 'drill')}`);
   console.log(audienceOf(process.stdout).show(lines.join('\n')));
+  // One manifest covers all projects of the machine.
+  const first = projects.find(({ file }) => file !== undefined)?.file;
+  const advice = manifests ? manifests.advice : first && (await adviseOnDraft(first));
+  if (advice) printManifestAdvice(advice);
   return projects.some(({ todos }) => todos.length > 0);
 }
 

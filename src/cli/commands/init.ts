@@ -10,9 +10,12 @@ import { audienceOf } from '../../terminal/audience.ts';
 import { initExample } from './init-example.ts';
 import { initFromBackup } from './init-machine.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
-import { checkWritten } from './init-check.ts';
+import { checkWritten, printManifestAdvice } from './init-check.ts';
 import { countLinesOfDrill } from '../../own-backup/init/of-drill.ts';
 import { findAsk } from '../../terminal/ask.ts';
+import { adviseOnDraft } from '../../own-backup/init/manifest-advice.ts';
+import { DEFAULT_ADVICE } from '../../own-backup/locate/manifests/advice.ts';
+import type { FoundManifests } from '../../own-backup/locate/find-manifests.ts';
 
 const examples = `
 Examples:
@@ -37,7 +40,10 @@ export const initSubcommand = new Command('init')
   .option('--stack', 'production starts the files with `docker stack deploy`')
   .option('--runbook <file>', 'rehearse this script or Markdown page: the drill restores by following it')
   .option('--force', 'replace the drill if it exists')
-  .option('--counts', 'write nothing: print lines for the backup job that count the data of production')
+  .option(
+    '--counts',
+    'write nothing: print shell lines that count the data of production, for a job without a manifest',
+  )
   .option(
     '--from <store>',
     'look into the store of the backups: a restic or borg repository, archives, a directory',
@@ -91,15 +97,13 @@ export const initSubcommand = new Command('init')
       if (todos.length > 0) console.log('\nOnly you know these:');
       for (const { line, where, what } of todos)
         console.log(audienceOf(process.stdout).show(`  ${path}:${line}  ${where}: ${what}`));
-      if (counts.length > 0)
-        console.log(
-          [
-            '',
-            'To compare with production, add these lines to the job that writes the dump, after it ($dump is its path; $dump_<service> that of a further server):',
-            ...counts.map((line) => `  ${line}`),
-          ].join('\n'),
-        );
-      await printCheck(file);
+      const manifests = await printCheck(file);
+      const advice = manifests
+        ? manifests.advice
+        : options.from === undefined
+          ? DEFAULT_ADVICE
+          : await adviseOnDraft(file);
+      if (advice && !isEmpty) printManifestAdvice(advice);
       await printNext(drill, { hasTodos: todos.length > 0, env: options.env });
     },
   );
@@ -109,15 +113,17 @@ function printCounts(lines: readonly string[]): void {
   else console.error('note: counts are kept beside the dump of an SQL server, and nothing here has one');
 }
 
-async function printCheck(file: string): Promise<void> {
-  const findings = await checkWritten(file);
-  if (!findings) return;
+async function printCheck(file: string): Promise<FoundManifests | undefined> {
+  let manifests: FoundManifests | undefined;
+  const findings = await checkWritten(file, (found) => (manifests = found.manifests));
+  if (!findings) return undefined;
   console.log(
     findings.length === 0
       ? '\nChecked the drill and its backup: nothing is missing.'
       : '\nThe check of the drill has found:',
   );
   for (const text of findings) console.log(audienceOf(process.stdout).show(text).replaceAll(/^/gm, '  '));
+  return manifests;
 }
 
 /** @param drill default: all */

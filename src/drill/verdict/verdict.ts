@@ -5,6 +5,7 @@ import type { CheckResult } from '../../model/check.ts';
 import type { Fact } from '../../model/fact.ts';
 import { formatRpa, type DataLoss } from '../writes/data-loss.ts';
 import type { CleanupFact, FailureFact, ProofRow, RecordedObjectives } from '../events.ts';
+import { type Basis, describeBasis } from './basis.ts';
 
 export const VERDICTS = ['recovered', 'not-recovered', 'inconclusive'] as const;
 export type Verdict = (typeof VERDICTS)[number];
@@ -18,6 +19,8 @@ export interface Actual extends DataLoss {
 export interface VerdictFacts {
   /** Whether the drill restored a user's own backup: its reasons name things as the user does, and stand for themselves. */
   readonly stored?: boolean;
+  /** Undefined for the journal of an older version. */
+  readonly basis?: Basis | undefined;
   readonly objectives: RecordedObjectives;
   readonly actual: Actual;
   readonly checks: readonly CheckResult[];
@@ -155,7 +158,7 @@ const ofCleanup = ({ cleanup }: VerdictFacts): Objection[] =>
     ? [unclear(`clean-up left ${count(cleanup.leaked.length, 'object')}, first ${cleanup.leaked[0]}`)]
     : [];
 
-function recoveredReason({ objectives: { rtoSeconds }, actual, checks }: VerdictFacts): string {
+function recoveredReason({ objectives: { rtoSeconds }, actual, checks, basis }: VerdictFacts): string {
   const { rtaSeconds, lostWrites, lostBeforeBackup, acknowledgedWrites } = actual;
   const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds)} allowed`;
   const time = rtaSeconds === null ? 'recovered' : `recovered in ${formatSeconds(rtaSeconds)}${allowed}`;
@@ -166,5 +169,5 @@ function recoveredReason({ objectives: { rtoSeconds }, actual, checks }: Verdict
       : lostWrites === 0
         ? 'no acknowledged write lost'
         : `${lostWrites === acknowledgedWrites ? 'all ' : ''}${count(lostWrites, 'acknowledged write')} lost${when}`;
-  return `${time}; ${writes}`;
+  return `${time}; ${writes}${basis ? `; ${describeBasis(basis)}` : ''}`;
 }

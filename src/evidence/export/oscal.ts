@@ -6,6 +6,7 @@ import type { Report } from '../../report/schema.ts';
 import type { Attestation } from '../format/attestation.ts';
 import { canonicalJson } from '../format/json.ts';
 import { type RunView, toToken, uuidOf } from './view.ts';
+import { describeBasis } from '../../drill/verdict/basis.ts';
 
 const NAMESPACE = 'https://swarm-drill.dev/evidence/v1';
 const ROLES: Readonly<Record<Attestation['role'], string>> = {
@@ -147,6 +148,7 @@ function describeDrill(report: Report, run: string) {
     props: [
       ...toProps({
         verdict: report.verdict,
+        basis: report.basis ? describeBasis(report.basis) : null,
         'rta-seconds': actual.rtaSeconds,
         'rto-seconds': objectives.rtoSeconds,
         'rpa-seconds': actual.rpaSeconds,

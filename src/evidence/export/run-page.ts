@@ -22,6 +22,7 @@ import type { EvidencePredicate } from '../format/predicate.ts';
 import { describeOutsideTime } from '../time-stamp.ts';
 import { describeOutcome } from '../format/findings.ts';
 import type { RunView } from './view.ts';
+import { describeBasis } from '../../drill/verdict/basis.ts';
 
 /** Rows that fit on four pages together with everything else. */
 const RESULTS = 30;
@@ -64,8 +65,9 @@ function buildPage(view: RunView) {
     objectivesSource: plan.objectivesSource ?? 'not stated',
     results: sorted
       .slice(0, RESULTS)
-      .map(({ name: drill, verdict, actual, objectives, drillObjectives, checks }) => ({
+      .map(({ name: drill, verdict, actual, objectives, drillObjectives, checks, basis }) => ({
         drill,
+        basis: basis ? describeBasis(basis) : '',
         verdict: VERDICT_SIGNS[verdict],
         rta: actual.rtaSeconds,
         rto: formatObjective(objectives.rtoSeconds, drillObjectives?.rtoSeconds),

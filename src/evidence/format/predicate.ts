@@ -120,6 +120,7 @@ const Check = Report.shape.checks.element
 const Result = Report.pick({
   verdict: true,
   reason: true,
+  basis: true,
   complete: true,
   startedAt: true,
   endedAt: true,

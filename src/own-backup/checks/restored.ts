@@ -15,7 +15,7 @@ import type { FollowedRunbook } from '../runbook/follow-runbook.ts';
 /** The stacks with their restored data. */
 export interface Filled {
   readonly session: Session;
-  readonly drill: Pick<BackupDrill, 'restore' | 'unused' | 'rto' | 'rpo' | 'backup' | 'tests'>;
+  readonly drill: Pick<BackupDrill, 'restore' | 'unused' | 'manifest' | 'rto' | 'rpo' | 'backup' | 'tests'>;
   readonly targets: readonly Target[];
   readonly found: Omit<FoundInStores, 'ofProject' | 'missingEntries' | 'remarks'>;
   readonly data: RestoredData;

@@ -184,7 +184,7 @@ export function parseRunbook(fields: z.input<typeof RunbookEntry>): z.infer<type
   throw usage(`runbook: ${z.prettifyError(error)}`, 'Correct the drill.');
 }
 
-export const ManifestSetting = z
+const ManifestSetting = z
   .union([text, z.literal(false)])
   .optional()
   .describe(

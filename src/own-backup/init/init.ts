@@ -74,7 +74,7 @@ export async function initDrill(
   if (existsSync(file) && !force && !countsOnly)
     throw usage(
       `${relative(process.cwd(), file)}: exists`,
-      'Pass --force to replace it, --name for another one, or --counts to print the lines for the backup job again.',
+      'Pass --force to replace it, or --name for another one.',
     );
 
   const fromDrill = (path: string): string => relative(dirname(file), path);

@@ -8,11 +8,11 @@ import { contentsFile, readContents } from '../../contents/remembered.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
 import { NEWEST_FILE } from '../../store/age.ts';
 import { utcNow } from '../../support/clock.ts';
-import type { StoredTarget } from './find-stored.ts';
-import { findAreas, findPreviousAreas, withSameNight } from './manifests/areas.ts';
+import { findAreas, findPreviousAreas, type RestoredItem, withSameNight } from './manifests/areas.ts';
 import { type FoundManifests, judgeManifests } from './manifests/judge.ts';
 import { type Area, listByName, listByPattern } from './manifests/list-files.ts';
 import { describeProblem, readClosest, type ReadFile } from './manifests/read-files.ts';
+import { proposeManifestLine } from './manifests/advice.ts';
 
 export type { FoundManifests };
 
@@ -29,7 +29,7 @@ const NONE: FoundManifests = { usable: [], problems: [] };
 
 /** Never throws: a failure is one of the problems. */
 export const findManifests = async (
-  stored: readonly StoredTarget[],
+  stored: readonly RestoredItem[],
   options: ManifestOptions,
 ): Promise<FoundManifests> =>
   stored.length === 0
@@ -39,7 +39,7 @@ export const findManifests = async (
         problems: [`the search for the manifest failed: ${describeProblem(error)}`],
       }));
 
-async function search(stored: readonly StoredTarget[], options: ManifestOptions): Promise<FoundManifests> {
+async function search(stored: readonly RestoredItem[], options: ManifestOptions): Promise<FoundManifests> {
   const { setting, at, history } = options;
   const memory = await openMemory(options);
   if (setting === false) return memory.save([]).then(() => NONE);
@@ -59,6 +59,7 @@ async function search(stored: readonly StoredTarget[], options: ManifestOptions)
     setting === undefined ? areas : await withSameNight(areas, stored),
     isUndated ? Date.now() : newest,
   );
+  const advice = files.length === 0 && at === undefined ? await proposeManifestLine(stored) : undefined;
 
   const readPreviousNodes = async (): Promise<string[]> => {
     const previous = await findPreviousAreas(stored.filter((one) => !memory.hasDrilledPrevious(one)));
@@ -74,7 +75,8 @@ async function search(stored: readonly StoredTarget[], options: ManifestOptions)
     until: at === undefined ? undefined : newest,
   });
   await memory.save(nodes);
-  if (setting === undefined || at !== undefined || files.length > 0) return found;
+  if (!advice) return found;
+  if (setting === undefined) return found.problems.length > 0 ? found : { ...found, advice };
   const remedy = 'Correct `manifest` in the drill, or run `swarm-drill manifest` before the backup.';
   return { usable: [], problems: [`this backup has no manifest at ${setting}. ${remedy}`] };
 }
@@ -89,7 +91,7 @@ async function openMemory({ history, at, setting }: ManifestOptions) {
   return {
     // After `manifest: false`, the previous backup must not bring a retired node back.
     nodes: nodes ?? (known?.setting === false ? [] : undefined),
-    hasDrilledPrevious: ({ target, item }: StoredTarget): boolean =>
+    hasDrilledPrevious: ({ target, item }: RestoredItem): boolean =>
       contents[target.name]?.some(({ backup }) => backup === item.location?.previous?.name) ?? false,
     async save(current: string[]): Promise<void> {
       const isChanged = known

@@ -8,6 +8,7 @@ import { findUnused } from '../locate/unused.ts';
 import { IN_TYPESCRIPT, requireArrived } from './stored-arrival.ts';
 import { joinParts, listParts } from './stored-names.ts';
 import { findManifests } from '../locate/find-manifests.ts';
+import { reportProduction } from '../production/report-production.ts';
 
 const restoredFor = new WeakMap<StoredChecks, RestoredStacks>();
 
@@ -52,7 +53,12 @@ async function checksOfStored(
 ): Promise<Check[]> {
   const { session, drill, targets, found, runbook } = restored;
   const unused = runbook ? [] : await findUnused(found.stored, { drill, targets, stacks: session.stacks });
-  const manifests = await findManifests(found.stored, { at: found.at, history: context });
+  const manifests = await findManifests(found.stored, {
+    setting: drill.manifest,
+    at: found.at,
+    history: context,
+  });
+  await reportProduction(session, manifests);
   return selectChecks(
     { ...restored, drill: { ...drill, rpo, rto }, found: { ...found, unused, manifests } },
     { ...context, ...IN_TYPESCRIPT },

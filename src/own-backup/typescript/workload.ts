@@ -51,7 +51,7 @@ import { WrappedParts } from './stored-wrapped.ts';
 /** The fields of a drill file about the stacks, and commands that write and read the drill's own records. */
 export type StackOptions = Pick<
   BackupDrillInput,
-  'env' | 'secrets' | 'configs' | 'images' | 'leave-out' | 'unused'
+  'env' | 'secrets' | 'configs' | 'images' | 'leave-out' | 'unused' | 'manifest'
 > &
   Partial<RecordCommands> & {
     /**
@@ -285,7 +285,7 @@ export class StackWorkload {
     const restored = newRestored({
       ...filled,
       data,
-      drill: { restore, unused: this.#options.unused },
+      drill: { restore, unused: this.#options.unused, manifest: this.#options.manifest },
       targets: [...stored.map(({ target }) => target), ...empty],
       found: { stored, externals: [], swarm: undefined, at: askedBackup() },
     });

@@ -25,6 +25,10 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['baseline-rows', FIX_JOB],
   ['baseline-files', FIX_JOB],
   [
+    'matches-production',
+    'Production had this data when the backup was made. Make the backup job save it, and give it an entry in `restore`. If it is excluded on purpose, run the `accept` command of the finding once.',
+  ],
+  [
     'has-all',
     'Keep the older backups: `swarm-drill run --last-good` finds the newest one with everything. If production still has the data, repair the backup job. If it has lost them, restore them. If they were deleted on purpose, the report has the command to accept that.',
   ],
@@ -70,6 +74,12 @@ export function adviseOn(report: Report): string {
         ? REPAIR
         : 'Nothing is known against the backup. Check the machine with `swarm-drill doctor`, and run the drill again.')
     );
+  const lacksManifest = checks.some(
+    (one) =>
+      isOfKind(one, 'matches-production') && one.required && one.result === 'unproven' && !one.notChecked,
+  );
+  if (!isRed && lacksManifest)
+    return 'The backup could not be compared with production. Fix the cause above, make a new backup, and run the drill again.';
   const doubted = checks.find(({ findings = [] }) => findings.some(({ is }) => is === 'doubt'));
   if (!isRed && doubted)
     return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
@@ -122,7 +132,7 @@ function adviseOnGreen({ checks, stored }: Report): string {
     unproven === 0
       ? ''
       : ` The report says why ${unproven === 1 ? 'one check is' : `${unproven} checks are`} unproven.`;
-  const first = adviseOnRemarks(checks.filter(({ findings }) => findings));
+  const first = adviseOnRemarks(checks.filter((one) => one.findings && !isOfKind(one, 'matches-production')));
   return `${first}${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
 }
 

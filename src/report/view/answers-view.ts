@@ -8,6 +8,8 @@ import { adviseOn } from './advice.ts';
 import { refusalsOf } from './drill/restore-view.ts';
 import { formatInteger, formatObjective, formatTime, pluralize } from './format.ts';
 import { signOfCheck } from './verdict-view.ts';
+import { describeGrounds } from './drill/production-view.ts';
+import { isAboutProduction } from './drill/findings-view.ts';
 
 /** More would push the advice off the screen of a phone. */
 const SHOWN_LOSSES = 3;
@@ -15,11 +17,14 @@ const SHOWN_CHECKS = 24;
 
 export function buildAnswers(report: Report) {
   const checks = report.checks.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const grounds = describeGrounds(report).join(' ');
   return {
     refusals: refusalsOf(report),
     time: describeTime(report),
     missing: describeMissing(report),
     next: adviseOn(report),
+    grounds,
+    hasGrounds: grounds !== '',
     marks: checks
       .slice(0, SHOWN_CHECKS)
       .map((check) => ({ name: check.name, isPassed: check.result === 'pass', ...signOfCheck(check) })),
@@ -58,6 +63,7 @@ function describeMissing({ checks, actual, verdict, stored, job, failure }: Repo
   // What a comparison has found says more than the expectation that fails for it.
   const losses = failed
     .toSorted((a, b) => Number(Boolean(b.comparison)) - Number(Boolean(a.comparison)))
+    .sort((a, b) => Number(isAboutProduction(b)) - Number(isAboutProduction(a)))
     .flatMap(({ name, detail, differences }) =>
       (stored ?? job) && differences.length > 0 ? differences : `${name}: ${detail}`,
     );

@@ -139,15 +139,15 @@ function checkClaims(
   compare('claims another exitCode than the journals have', run.exitCode, results.exitCode);
   compare('claims other artifacts than the journals have', distinct(artifacts), distinct(claimedArtifacts));
   const actual = new Map(
-    drills.map(({ report: { name, startedAt, verdict, actual: measured, checks } }) => {
+    drills.map(({ report: { name, startedAt, verdict, basis, actual: measured, checks } }) => {
       const { rtaSeconds: rta, rpaSeconds: rpa, lostWrites } = measured;
-      return [name, { startedAt, verdict, rta, rpa, lostWrites, checks: checks.map(nameResult) }];
+      return [name, { startedAt, verdict, basis, rta, rpa, lostWrites, checks: checks.map(nameResult) }];
     }),
   );
   const claimed = new Map(
-    results.drills.map(({ drill, startedAt, verdict, rta, rpa, lostWrites, checks }) => [
+    results.drills.map(({ drill, startedAt, verdict, basis, rta, rpa, lostWrites, checks }) => [
       drill,
-      { startedAt, verdict, rta, rpa, lostWrites, checks: checks.map(nameResult) },
+      { startedAt, verdict, basis, rta, rpa, lostWrites, checks: checks.map(nameResult) },
     ]),
   );
   for (const name of distinct([...actual.keys(), ...claimed.keys()]))

@@ -1,13 +1,21 @@
 // Decides in which recovery points and tars a drill looks for manifests: those of this backup, and those of the previous one.
+import { posix } from 'node:path';
 import { isTar } from '../../../store/archives/archives.ts';
 import { startOf } from '../../../store/find.ts';
 import { datePoints, newestOfSeries } from '../../../store/match.ts';
 import { machinesOf } from '../../../store/machines.ts';
-import type { Location, StoredItem } from '../../../store/store.ts';
+import type { Location, Store, StoredItem } from '../../../store/store.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { HOUR } from '../../../support/dates-in-names.ts';
-import type { StoredTarget } from '../find-stored.ts';
 import type { Area } from './list-files.ts';
+import type { StoreSource } from '../../../store/kinds.ts';
+
+/** What the search needs of a `StoredTarget`. */
+export interface RestoredItem {
+  readonly target: Readonly<{ name: string; kind: string; path: string; from: StoreSource }>;
+  readonly item: StoredItem;
+  readonly store: Store;
+}
 
 /** A manifest and a backup belong together if they are at most this far apart. */
 export const MAX_GAP = 6 * HOUR;
@@ -15,7 +23,7 @@ export const MAX_GAP = 6 * HOUR;
 const SMALL_TAR = 100e6;
 
 /** @param isExpected whether an earlier drill found a manifest */
-export async function findAreas(stored: readonly StoredTarget[], isExpected: boolean): Promise<Area[]> {
+export async function findAreas(stored: readonly RestoredItem[], isExpected: boolean): Promise<Area[]> {
   const items = stored.map(async ({ item, target }) => {
     const isOpened = target.kind === 'files' && isTar(item.path) && (isExpected || item.bytes <= SMALL_TAR);
     // The restore reports a damaged tar.
@@ -48,7 +56,7 @@ const merge = (areas: readonly Area[]): Area[] =>
 /** Adds the other snapshots of the same night, from which nothing is restored. */
 export async function withSameNight(
   areas: readonly Area[],
-  stored: readonly StoredTarget[],
+  stored: readonly RestoredItem[],
 ): Promise<Area[]> {
   const time = Math.max(...areas.map(({ takenAt }) => takenAt));
   const distance = ({ takenAt }: Area['point']): number => Math.abs(Number(takenAt) - time);
@@ -66,17 +74,18 @@ export async function withSameNight(
 }
 
 /** Returns the areas of the previous backup, except for large tars. */
-export async function findPreviousAreas(stored: readonly StoredTarget[]): Promise<Area[]> {
+export async function findPreviousAreas(stored: readonly RestoredItem[]): Promise<Area[]> {
   const areas: Area[] = [];
-  for (const { item, target } of stored) {
+  for (const one of stored) {
+    const { item, target } = one;
     if (!item.location) continue;
     const { point, file, tar, previous } = item.location;
     if (point.isSlow && ((await point.summary?.())?.bytes ?? Infinity) > SMALL_TAR) continue;
-    if (previous && !tar)
+    if (previous && !tar && !isTar(file.path) && startOf(posix.dirname(target.path)).isNamed)
       areas.push({ point: previous, prefix: '', restored: [file], takenAt: Number(previous.takenAt) });
     else if (previous ?? !startOf(target.path).isNamed)
       for await (const earlier of item.earlier()) {
-        areas.push(...areasOf(earlier));
+        areas.push(...(await findAreas([{ ...one, item: earlier }], false)));
         break;
       }
   }

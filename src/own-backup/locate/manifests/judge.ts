@@ -4,6 +4,7 @@ import { groupBy } from '../../../support/backports/backports.ts';
 import { formatAge } from '../../../support/clock.ts';
 import { MAX_GAP } from './areas.ts';
 import type { ReadFile } from './read-files.ts';
+import type { ManifestAdvice } from '../../../model/production.ts';
 
 export interface FoundManifests {
   /** The complete, fresh manifest of each node. */
@@ -14,6 +15,8 @@ export interface FoundManifests {
   }[];
   /** Each is a sentence with its remedy. */
   readonly problems: readonly string[];
+  /** Set if the backup job writes no manifest yet. */
+  readonly advice?: ManifestAdvice;
 }
 
 interface Expected {

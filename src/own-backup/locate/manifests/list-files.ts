@@ -24,7 +24,7 @@ export interface Candidate extends Omit<Area, 'restored'> {
 }
 
 /** The directory that the manual uses. */
-const DOCUMENTED = 'srv/dumps';
+export const DOCUMENTED = '/srv/dumps';
 const JOB_OUTPUT = /dump|backup|manifest/i;
 
 /**

@@ -29,6 +29,5 @@ export function buildChanges({ checks }: Pick<Report, 'checks'>) {
         ...(backups > 0 ? [pluralize(backups, 'earlier backup')] : []),
         ...(counted.length > 0 ? [`what production counted of ${counted.join(', ')}`] : []),
       ].join(' and ') || 'no earlier backup',
-    hasProduction: counted.length > 0,
   };
 }

@@ -19,6 +19,7 @@ import { buildRestore } from './restore-view.ts';
 import { buildRunbook } from './runbook-view.ts';
 import { buildWaterfall } from './timeline-view.ts';
 import type { CheckResult } from '../../../model/check.ts';
+import { buildProduction } from './production-view.ts';
 
 export function buildDrillView(report: Report) {
   const { environment, topologies, topology, job } = report;
@@ -31,6 +32,7 @@ export function buildDrillView(report: Report) {
       !isProject && `${pluralize(topology.managers, 'manager')}, ${pluralize(topology.workers, 'worker')}`,
     commit: environment?.commit ?? 'unknown',
     answers: buildAnswers(report),
+    production: buildProduction(report),
     findings: buildFindings(report),
     figures: buildFigures(report),
     ownBackup: report.stored && {
@@ -39,6 +41,9 @@ export function buildDrillView(report: Report) {
       parts: buildParts(report),
       open: listOpen(report),
       changes: buildChanges(report),
+      isUncompared:
+        report.basis?.comparedWith !== 'production' &&
+        !report.checks.some(({ comparison }) => comparison?.production),
     },
     job: job && { ...job, paused: job.pausedSeconds > 0 && formatTime(job.pausedSeconds) },
     recovery: buildRecovery(report),
@@ -79,7 +84,7 @@ const listRead = ({ artifacts, stored }: Report) =>
   });
 
 /** What no check of a stored backup looked at. */
-const listOpen = ({ coverage, checks }: Report) => [
+const listOpen = ({ coverage, checks, basis }: Report) => [
   ...coverage
     .filter(({ checkedBy }) => checkedBy.length === 0)
     .map(({ object, reason }) => ({ what: object, why: reason })),
@@ -95,6 +100,10 @@ const listOpen = ({ coverage, checks }: Report) => [
     .map(({ detail }) => ({ what: 'services that nothing asked', why: detail })),
   ...checks
     .filter((check) => isOfKind(check, 'has-all') && check.result === 'unproven')
+    .filter(
+      ({ subject }) =>
+        !basis?.subjects?.some((one) => one.name === subject && one.comparedWith === 'production'),
+    )
     .map((check) => ({ what: `contents of ${identifyCheck(check).subject}`, why: check.detail })),
 ];
 

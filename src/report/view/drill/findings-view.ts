@@ -2,6 +2,7 @@
 import { isOfKind } from '../../../model/released-words.ts';
 import type { Report } from '../../schema.ts';
 import { capitalize } from '../format.ts';
+import type { CheckResult } from '../../../model/check.ts';
 
 const SIGNS = {
   fault: { rank: 0, word: 'Failed', tone: 'bad' },
@@ -10,11 +11,17 @@ const SIGNS = {
 };
 const OF_APPLICATION = ['application-answers', 'rows-find-files', 'files-whole'] as const;
 
-/** Null if the drill has made none of these checks. Faults come first. */
-export function buildFindings({ checks }: Pick<Report, 'checks'>) {
-  const rows = checks
+export const isAboutProduction = ({ kind }: CheckResult): boolean => kind === 'matches-production';
+
+/** Faults come first. */
+export const listFindings = (checks: readonly CheckResult[]) =>
+  checks
     .flatMap(({ name, findings = [] }) => findings.map((one) => ({ ...one, ...SIGNS[one.is], check: name })))
     .sort((a, b) => a.rank - b.rank);
+
+/** Null if the drill has made none of these checks. */
+export function buildFindings({ checks }: Pick<Report, 'checks'>) {
+  const rows = listFindings(checks.filter((check) => !isAboutProduction(check)));
   const passed = checks.filter((check) => isOfKind(check, ...OF_APPLICATION) && check.result === 'pass');
   if (rows.length === 0 && passed.length === 0) return null;
   return { rows, looked: passed.map(({ detail }) => `${capitalize(detail)}.`).join(' ') };

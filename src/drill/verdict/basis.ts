@@ -1,0 +1,58 @@
+// What a verdict rests on: what the restored data was compared with. `verify` derives these sentences again from old journals.
+import { z } from 'zod';
+import type { CheckResult } from '../../model/check.ts';
+import type { Fact } from '../../model/fact.ts';
+
+const ComparedWith = z.enum(['fixtures', 'production', 'earlier-backups', 'nothing']);
+type ComparedWith = z.infer<typeof ComparedWith>;
+
+export const Basis = z.object({
+  comparedWith: ComparedWith.describe('the strongest comparison that was made'),
+  isPartial: z.boolean().describe('whether some of the subjects had only a weaker one'),
+  subjects: z
+    .array(z.object({ name: z.string(), comparedWith: ComparedWith }))
+    .optional()
+    .describe('set for a stored backup: each database and mount, with its strongest comparison'),
+});
+export type Basis = Fact<typeof Basis>;
+
+const strongest = (all: readonly ComparedWith[]): ComparedWith =>
+  ComparedWith.options.find((one) => all.includes(one)) ?? 'nothing';
+
+/** @param isStored a TypeScript drill of a stored backup is recognised by its checks instead */
+export function findBasis(checks: readonly CheckResult[], isStored: boolean): Basis {
+  const comparing = checks.filter(({ kind }) => kind === 'has-all' || kind === 'matches-production');
+  if (!isStored && comparing.length === 0)
+    return {
+      comparedWith: checks.some(({ compared }) => compared > 0) ? 'fixtures' : 'nothing',
+      isPartial: false,
+    };
+  // Everything restored has a `has-all` check. Other subjects, such as the manifest itself, count only if data is missing.
+  const ofData = comparing.filter(({ kind, result }) => kind === 'has-all' || result === 'fail');
+  const subjects = [...new Set(ofData.flatMap(({ subject }) => subject ?? []))].map((name) => ({
+    name,
+    comparedWith: strongest(comparing.filter(({ subject }) => subject === name).map(basisOfCheck)),
+  }));
+  const comparedWith = strongest(subjects.map((one) => one.comparedWith));
+  return { comparedWith, isPartial: subjects.some((one) => one.comparedWith !== comparedWith), subjects };
+}
+
+function basisOfCheck({ kind, result, comparison }: CheckResult): ComparedWith {
+  if (result === 'unproven') return 'nothing';
+  if (kind === 'matches-production' || comparison?.production) return 'production';
+  return (comparison?.backups ?? 0) > 0 ? 'earlier-backups' : 'nothing';
+}
+
+const SHOWN_NAMES = 3;
+
+/** Returns e.g. `compared with earlier backups, not compared with production`. */
+export function describeBasis({ comparedWith, subjects }: Basis): string {
+  if (!subjects) return `compared with ${comparedWith}`;
+  if (comparedWith === 'nothing') return 'not compared with production or earlier backups';
+  const others = subjects.filter((one) => one.comparedWith !== comparedWith).map(({ name }) => name);
+  const more = others.length > SHOWN_NAMES ? ` and ${others.length - SHOWN_NAMES} more` : '';
+  const except = others.length === 0 ? '' : ` (except ${others.slice(0, SHOWN_NAMES).join(', ')}${more})`;
+  return comparedWith === 'production'
+    ? `compared with production${except}`
+    : `compared with earlier backups${except}, not compared with production`;
+}

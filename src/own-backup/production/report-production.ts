@@ -1,0 +1,42 @@
+// Records in the journal which manifests the drill uses, and whether the lab ran other images than production.
+import type { Manifest } from '../../manifest/format.ts';
+import type { ProductionFact } from '../../model/production.ts';
+import { reportFact } from '../../support/trace.ts';
+import { listOfService, serviceOf } from '../../swarm/service/containers.ts';
+import type { Session } from '../deploy/session.ts';
+import type { FoundManifests } from '../locate/find-manifests.ts';
+import { findOtherImages } from './images.ts';
+
+export async function reportProduction(session: Session, { usable, advice }: FoundManifests): Promise<void> {
+  const fact: ProductionFact = {
+    manifests: usable.map(({ manifest, path }) => ({
+      node: manifest.node,
+      path,
+      recordedAt: manifest.endedAt,
+    })),
+    otherImages:
+      usable.length === 0
+        ? []
+        : await compareImages(
+            session,
+            usable.map(({ manifest }) => manifest),
+          ),
+    ...(advice && { advice }),
+  };
+  reportFact({ event: 'production', ...fact });
+}
+
+async function compareImages({ swarm, stacks }: Session, manifests: readonly Manifest[]) {
+  // A TypeScript drill may have stopped a node.
+  const containers = await Promise.all(
+    swarm.nodes.map(async ({ engine }) => listOfService(engine).catch(() => [])),
+  );
+  const running = containers.flat().map((one) => ({
+    fullName: serviceOf(one),
+    imageId: one.ImageID,
+    // Nodes get their images through `docker load`, which drops the registry digest.
+    digest: swarm.lab.images.find(({ reference }) => [one.Image, `${one.Image}:latest`].includes(reference))
+      ?.digest,
+  }));
+  return findOtherImages(manifests, stacks, running);
+}

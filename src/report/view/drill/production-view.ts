@@ -1,0 +1,38 @@
+// The comparison with production, for the page and the terminal: the verdict's basis, the manifests, the findings and other images.
+import { describeBasis } from '../../../drill/verdict/basis.ts';
+import { describeAdvice } from '../../../model/production.ts';
+import type { Report } from '../../schema.ts';
+import { capitalize, pluralize } from '../format.ts';
+import { isAboutProduction, listFindings } from './findings-view.ts';
+
+/** Null if there was no manifest. */
+export function buildProduction({ checks, production }: Report) {
+  const rows = listFindings(checks.filter(isAboutProduction));
+  const manifests = production?.manifests ?? [];
+  if (rows.length === 0 && manifests.length === 0) return null;
+  return {
+    rows,
+    manifests,
+    results: checks
+      .filter((one) => isAboutProduction(one) && (one.result === 'pass' || !one.findings))
+      .map(({ subject = '', detail, result }) => ({ subject, detail, isOpen: result === 'unproven' })),
+    images: (production?.otherImages ?? []).map(
+      (one) =>
+        `${one.service} ran another image than in production (${shortId(one.lab)} instead of ${shortId(one.production)})`,
+    ),
+  };
+}
+
+const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);
+
+/** Returns the sentences below the verdict. A green verdict has its basis in its own sentence. */
+export function describeGrounds({ basis, verdict, production }: Report): string[] {
+  const images = production?.otherImages.length ?? 0;
+  return [
+    ...(basis && verdict !== 'recovered' ? [`${capitalize(describeBasis(basis))}.`] : []),
+    ...(production?.advice && basis?.comparedWith !== 'production'
+      ? [describeAdvice(production.advice)]
+      : []),
+    ...(images > 0 ? [`Warning: ${pluralize(images, 'service')} ran another image than in production.`] : []),
+  ];
+}
