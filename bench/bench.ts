@@ -14,6 +14,7 @@ import { growth } from './growth.ts';
 import { jobs } from './jobs.ts';
 import { manifest } from './manifest.ts';
 import { parts } from './parts.ts';
+import { productionManifest } from './production-manifest.ts';
 import { projects } from './projects.ts';
 import { restore } from './restore.ts';
 import { stored } from './stored.ts';
@@ -40,6 +41,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   example,
   growth,
   parts,
+  'production-manifest': productionManifest,
   projects,
   'real-restore': realRestore,
   watch,
@@ -53,6 +55,7 @@ const ONLY_BY_NAME = [
   'example',
   'growth',
   'parts',
+  'production-manifest',
   'projects',
   'real-restore',
   'watch',

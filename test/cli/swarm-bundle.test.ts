@@ -50,6 +50,11 @@ test.for(['oldest', 'current'])(
     expect(wrong).toMatchObject({ exitCode: 64, stdout: '' });
     expect(wrong.stderr).toContain('Give the file that `node swarm-drill.mjs swarm backup` wrote.');
 
+    const engine = `unix://${bundle.directory}/missing.sock`;
+    const manifest = await run(node, [bundle.file, 'manifest', '--engine', engine, '--output', '-']);
+    expect(manifest).toMatchObject({ exitCode: 0, stdout: '' });
+    expect(manifest.stderr).toContain(`the engine at ${engine} does not answer`);
+
     const unknown = await run(node, [bundle.file, 'run']);
     expect(unknown).toMatchObject({ exitCode: 64, stdout: '' });
     expect(unknown.stderr).toContain('expected a command: manifest, swarm');

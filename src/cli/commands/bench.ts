@@ -8,7 +8,7 @@ export const benchSubcommand = new Command('bench')
   .description('measure how fast swarm-drill is on this machine')
   .argument(
     '[part...]',
-    'what to measure: swarm, drill, manifest, restore, stored, jobs, first-run, contents (default: all these), watch, copies, commits, example, growth or parts',
+    'what to measure: swarm, drill, manifest, restore, stored, jobs, first-run, contents (default: all these), watch, copies, commits, example, growth, parts or production-manifest',
   )
   .action(async (parts: string[]) => {
     loadTypeScript();

@@ -9,6 +9,7 @@ import { howToReach } from '../../lab/engine/reach.ts';
 import { orAborted, orTimedOut } from '../../support/abort.ts';
 import { formatAge, type Seconds, seconds, utcNow } from '../../support/clock.ts';
 import { labFailure, reasonOf } from '../../support/errors.ts';
+import { sweepPrivateFolders } from '../../support/private-folder.ts';
 import { readVersion } from '../../support/version.ts';
 import { FORMAT, type Header } from '../format.ts';
 import { type ManifestPart, writeManifest } from '../write.ts';
@@ -71,6 +72,7 @@ async function record(options: RecordOptions, signal: AbortSignal): Promise<Summ
     findContainers(engine, projects),
     swarmNodesOf(engine, info),
     removeLeftoverHelpers(engine),
+    sweepPrivateFolders(),
   ]);
 
   const summary = new Summary();

@@ -8,7 +8,7 @@ import type { Hoster, NewMachine } from '../../restore/support/machines.ts';
 import { DB, VOLUMES } from '../../restore/support/small-project.ts';
 
 export const UPLOADS = `${VOLUMES}/shop_uploads/_data`;
-export const PSQL = 'docker exec shop-db-1 psql -h 127.0.0.1 -U shop -Atq';
+export const PSQL = `docker exec --env PGPASSWORD=${DB.environment.POSTGRES_PASSWORD} shop-db-1 psql -h 127.0.0.1 -U shop -Atq`;
 
 const idle = (image: string, ...volumes: readonly (string | object)[]) => ({
   image,
