@@ -1,31 +1,29 @@
-// How often the comparison with the backups before is wrong, in simulated years; SHOPS=n says how many of each kind.
-import { type Figures, HELD_OUT, measure } from './measure.ts';
+// How often the comparison with earlier backups and with production is wrong, in simulated years; SHOPS=n says how many of each kind.
+import { groupBy } from '../../src/support/backports/backports.ts';
+import { BASES } from './drills.ts';
+import { HELD_OUT, measure } from './measure.ts';
 
 const SHOPS = Number(process.env['SHOPS'] ?? 30);
 
-const LINES: Readonly<Record<string, (figures: Figures) => number>> = {
-  'nights with a false alarm in a year': ({ falseAlarms }) => falseAlarms,
-  "the same, with production's counts": ({ falseAlarmsWithProduction }) => falseAlarmsWithProduction,
-  'losses noticed of 100, a tenth or more': ({ largeNoticed }) => largeNoticed,
-  "of any kind, with production's counts": ({ anyNoticed }) => anyNoticed,
-};
-
 /** Prints the figures of both shops. */
-export function contents(): void {
-  const [friendly, rough] = [false, true].map((isRough) =>
-    measure(Array.from({ length: SHOPS }, (_, index) => ({ isRough, seed: HELD_OUT + index }))),
-  );
-  if (!friendly || !rough) throw new Error('expected the figures of two shops');
-  console.log(`${SHOPS} years of each`.padEnd(42) + 'friendly shop   rough shop');
-  for (const [what, figure] of Object.entries(LINES))
-    console.log(
-      what.padEnd(42) + figure(friendly).toFixed(1).padStart(13) + figure(rough).toFixed(1).padStart(13),
-    );
-  for (const [shop, { missed }] of Object.entries({ friendly, rough }))
-    console.log(
-      `missed in the ${shop} shop: ${Object.entries(missed)
-        .sort(([, one], [, other]) => other - one)
-        .map(([what, times]) => `${times} ${what}`)
-        .join(', ')}`,
-    );
+export async function contents(): Promise<void> {
+  console.log(`${SHOPS} years of each`);
+  for (const isRough of [false, true])
+    for (const basis of BASES) {
+      const shops = Array.from({ length: SHOPS }, (_, index) => ({ isRough, seed: HELD_OUT + index }));
+      const { falseAlarms, noticed, alarms, missed } = await measure(shops, basis);
+      const losses = basis === 'earlier backups' ? 'a tenth or more' : 'any kind';
+      console.log(`${isRough ? 'rough' : 'friendly'} shop, ${basis}:`);
+      console.log(`  ${falseAlarms.toFixed(1)} nights with a false alarm in a year: ${mostFrequent(alarms)}`);
+      console.log(
+        `  ${noticed.toFixed(1)} of 100 losses of ${losses} noticed; missed: ${mostFrequent(missed)}`,
+      );
+    }
 }
+
+const mostFrequent = (names: readonly string[]): string =>
+  [...groupBy(names, (name) => name)]
+    .sort(([, one], [, other]) => other.length - one.length)
+    .slice(0, 6)
+    .map(([name, { length }]) => `${length} ${name}`)
+    .join(', ');

@@ -1,7 +1,7 @@
 // A year of a simulated shop: what each night's backup contains, and what production had in that minute.
 import type { Contents, Counted } from '../../src/model/contents.ts';
 import { Database } from './database.ts';
-import type { Day } from './habits.ts';
+import type { Day, Habit } from './habits.ts';
 import { Random } from './random.ts';
 import { Uploads } from './uploads.ts';
 
@@ -14,6 +14,8 @@ export interface Night {
   readonly production: Readonly<Record<Part, Counted>>;
   /** Names of what has less only when a person deletes something. */
   readonly steady: Readonly<Record<Part, readonly string[]>>;
+  /** By table or folder. */
+  readonly habits: Readonly<Record<string, Habit>>;
 }
 
 export interface Shop {
@@ -64,6 +66,10 @@ function nightOf({ date }: Day, release: string, database: Database, uploads: Up
   return {
     backup: { database: { ...database.count(), ...of }, uploads: { ...uploads.count(), ...of } },
     production: { database: database.countInProduction(), uploads: uploads.countInProduction() },
+    habits: Object.fromEntries([
+      ...[...uploads.folders].map(([name, { files }]) => [name, files.habit] as const),
+      ...[...database.tables].map(([name, { rows }]) => [name, rows.habit] as const),
+    ]),
     steady: {
       database: [...database.tables].filter(([, { rows }]) => rows.isSteady).map(([name]) => name),
       uploads: [...uploads.folders].filter(([, { files }]) => files.isSteady).map(([name]) => name),

@@ -7,21 +7,9 @@ import {
   type Contents,
   isChunk,
 } from '../model/contents.ts';
-import type { Counted } from '../model/contents.ts';
 import { findArchived, reasonFor } from './reasons.ts';
 import { keyOf, type Known, lowestUsual, readSeries } from './series.ts';
-import { countTogether, total } from './count-files.ts';
-
-export interface Compared {
-  /** The service or volume. */
-  readonly of: string;
-  readonly now: Contents;
-  /** Oldest first. */
-  readonly before: readonly Contents[];
-  readonly accepted: readonly Accepted[];
-  /** What the backup job counted in production. */
-  readonly production: Counted | undefined;
-}
+import { ALL, countTogether, total } from './count-files.ts';
 
 /**
  * Returns what the backups before had, and this one has not: the largest loss first, then what has an ordinary reason. A loss is found again
@@ -137,16 +125,17 @@ function findFewer(
   });
 }
 
-/** Files that are gone are gone from several numbers: their folder's, its bytes, their owner's. Only the first is a finding. */
+/** Files that are gone are gone from several numbers: their folder's, its bytes, their owner's. Only the first is a finding. Edits are none. */
 function goneWithFiles(
   kind: AmountKind,
   name: string,
   { amounts: last }: Contents,
-  { amounts }: Contents,
+  { amounts, edited }: Contents,
 ): number {
   if (kind === 'bytes') {
     const [had = 0, has = 0] = [last.folders?.[name], amounts.folders?.[name]];
-    return has < had ? (last.bytes?.[name] ?? 0) * (1 - has / had) : 0;
+    const byEdits = name === ALL ? total(edited) : (edited?.[name] ?? 0);
+    return byEdits + (has < had ? (last.bytes?.[name] ?? 0) * (1 - has / had) : 0);
   }
   if (kind !== 'owners' && kind !== 'modes') return 0;
   // Some files come and go each night: a hundredth of all tells nothing about their owners.

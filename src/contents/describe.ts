@@ -1,6 +1,8 @@
 // Says what changed between two backups: the thing, both numbers and both dates.
 import { AMOUNTS, type Change, type ChangeFact, type Contents, type Numbers } from '../model/contents.ts';
-import type { Compared } from './compare.ts';
+import { count } from '../support/count.ts';
+import type { Compared } from './compared.ts';
+import { OLDER_BACKUPS } from './retention.ts';
 import { FEW } from './series.ts';
 
 /** Sentences that are kept of one service or volume. */
@@ -11,16 +13,18 @@ const MOST = 50;
  * @param accept returns the command that accepts a loss of this name
  */
 export function describeChanges(
-  { of, now, before, accepted }: Compared,
+  { of, now, before, accepted, production }: Compared,
   changes: readonly Change[],
   accept: (name: string) => string,
 ): ChangeFact[] {
   const last = before.at(-1) ?? now;
-  const described = changes.map((change) => ({
-    text: describeChange(of, change, now),
-    isLoss: change.isLoss,
-    ...(change.isLoss && { accept: accept(change.name) }),
-  }));
+  const described = changes
+    .filter((change) => change.isLoss || !isGenerated(change))
+    .map((change) => ({
+      text: describeChange(of, change, now),
+      isLoss: change.isLoss,
+      ...(change.isLoss && { accept: accept(change.name) }),
+    }));
   const reasons = accepted.filter((one) => one.of === of && one.takenAt === now.takenAt);
   const explained = reasons
     .filter(({ kind }) => kind === 'flaws' || kind === 'definitions')
@@ -29,16 +33,31 @@ export function describeChanges(
   const known = new Set(changes.map(({ kind, name }) => `${kind} ${name}`));
   const grown = (['tables', 'folders', 'objects'] as const)
     .flatMap((kind) => differing(last.amounts[kind], now.amounts[kind]).map((one) => ({ kind, ...one })))
-    .filter(({ kind, name }) => !known.has(`${kind} ${name}`))
+    .filter(({ kind, name }) => !known.has(`${kind} ${name}`) && !isGenerated({ kind, name }))
     .sort((a, b) => Math.abs(b.grown) - Math.abs(a.grown))
     .map((one) => {
       const reason = reasons.find(({ kind, name }) => kind === one.kind && name === one.name)?.because;
       const because = reason === undefined ? {} : { because: `accepted: ${reason}` };
       const text = describeChange(of, { ...one, ...because, since: last.takenAt }, now);
-      const isHalved = reason === undefined && -one.grown > Math.max(one.now, FEW);
+      const isHalved =
+        reason === undefined && !production?.amounts[one.kind] && -one.grown > Math.max(one.now, FEW);
       return { text, isLoss: false, ...(isHalved && { isHalved }) };
     });
-  return [...described, ...explained, ...grown].slice(0, MOST);
+  return [...described, ...explained, ...describeGenerated(of, last, now), ...grown].slice(0, MOST);
+}
+
+/** A directory that is named by a UUID, a ULID or a hash. Such directories come and go, and their names tell a reader nothing. */
+const isGenerated = ({ kind, name }: Pick<Change, 'kind' | 'name'>): boolean =>
+  (kind === 'folders' || kind === 'bytes') && /^(?:[\da-f-]{24,}|[\dA-Z]{24,})(?:\.|$)/.test(name);
+
+function describeGenerated(of: string, last: Contents, now: Contents): ChangeFact[] {
+  const all = differing(last.amounts.folders, now.amounts.folders).filter(({ name }) =>
+    isGenerated({ kind: 'folders', name }),
+  );
+  const added = all.filter(({ before }) => before === null).length;
+  const gone = all.filter((one) => one.now === 0).length;
+  const text = `${count(all.length, 'folder')} with a generated name (${of}) changed since ${last.takenAt.slice(0, 10)}: ${added} new, ${gone} gone`;
+  return all.length === 0 ? [] : [{ text, isLoss: false }];
 }
 
 /** Returns nothing if one of the backups was not counted. */
@@ -79,6 +98,8 @@ export function describeChange(
     return now === null
       ? `${name} (${of}) is gone: it was there on ${then}, but not on ${today}${reason}`
       : `${name} (${of}) has changed between ${then} and ${today}${reason}`;
+  if (kind === 'flaws' && name === OLDER_BACKUPS)
+    return `${name} (${of}): the repository went from ${before} backups to ${now}${reason}`;
   if (kind === 'flaws' && isSentence(name)) return `${name} (${of})${reason}`;
   const own = kind === 'tables' ? words : undefined;
   const thing = `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;

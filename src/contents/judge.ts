@@ -1,10 +1,14 @@
 // Turns what is known of a backup, of those before it and of production into the observation of a check.
 import { notChecked, type Observation } from '../model/check.ts';
-import type { Change, Counted } from '../model/contents.ts';
+import type { Change, Contents, Counted } from '../model/contents.ts';
 import { count } from '../support/count.ts';
-import { type Compared, compareContents, partMissing } from './compare.ts';
+import { compareContents, partMissing } from './compare.ts';
+import type { Compared } from './compared.ts';
 import { describeChanges, isSentence } from './describe.ts';
 import { compareWithProduction } from './production.ts';
+import { settleChanges } from './settle.ts';
+
+const REPORTED = 'see the comparison with production';
 
 /** @param accept returns the command that accepts a loss of this name @param changes as `listChanges` returns them @param notes what else belongs on the first screen */
 export function observeChanges(
@@ -32,7 +36,7 @@ export function observeChanges(
     compared: comparable,
     differences,
     ...(differences.length === 0 && {
-      detail: `no loss, compared with ${others.join(' and ')}`,
+      detail: `no ${changes.some(({ because }) => because === REPORTED) ? 'further ' : ''}loss, compared with ${others.join(' and ')}`,
     }),
     comparison: {
       of,
@@ -69,23 +73,21 @@ type Named = Pick<Change, 'kind' | 'name'>;
 const has = (those: readonly Named[], { kind, name }: Named): boolean =>
   those.some((one) => one.kind === kind && one.name === name);
 
+const findShortfalls = ({ production, now, before }: Compared): Change[] =>
+  production ? compareWithProduction(production, now, before).filter(({ isLoss }) => isLoss) : [];
+
 /** Losses first. */
-export function listChanges({ of, now, before, accepted, production }: Compared): Change[] {
+export function listChanges(compared: Compared): Change[] {
+  const { of, now, before, accepted, inManifest = [] } = compared;
   const own = accepted.filter((one) => one.of === of);
   const isLeftOut = (change: Change): boolean =>
     own.some((one) => one.ofProduction && has([one], change) && partMissing(change) <= partMissing(one) * 2);
-  const missing = production
-    ? compareWithProduction(production, now, before).filter((one) => one.isLoss && !isLeftOut(one))
-    : [];
-  const isAsInProduction = ({ kind, name }: Change): boolean =>
-    kind !== 'flaws' && kind !== 'definitions' && production?.amounts[kind]?.[name] !== undefined;
-  const since = compareContents(before, now, own)
+  const shortfalls = findShortfalls(compared);
+  const missing = shortfalls.filter((one) => !inManifest.includes(one.kind) && !isLeftOut(one));
+  const guesses = compareContents(before, now, own)
     .filter((change) => !has(missing, change))
-    .map((change) =>
-      change.isLoss && isAsInProduction(change)
-        ? { ...change, isLoss: false, because: 'production has as many' }
-        : change,
-    );
+    .map((change) => (has(shortfalls, change) ? { ...change, isLoss: false, because: REPORTED } : change));
+  const since = settleChanges(guesses, compared);
   // Some flaws need no comparison: the next insert fails.
   const faults = Object.entries(now.flaws)
     .map(([name, number]) => ({ kind: 'flaws' as const, name, before: 0, now: number }))
@@ -94,3 +96,18 @@ export function listChanges({ of, now, before, accepted, production }: Compared)
   const all = [...missing, ...faults, ...since];
   return [...all.filter(({ isLoss }) => isLoss), ...all.filter(({ isLoss }) => !isLoss)];
 }
+
+/** Returns the backup as later drills will know it. @param changes as `listChanges` returns them */
+export const withFindings = (compared: Compared, changes: readonly Change[]): Contents => ({
+  ...compared.now,
+  losses: changes
+    .filter(({ isLoss }) => isLoss)
+    .map(({ kind, name, before, now, ofProduction }) => ({
+      kind,
+      name,
+      before,
+      now,
+      ...(ofProduction && { ofProduction }),
+    })),
+  ...(compared.production && { belowProduction: findShortfalls(compared).map(({ name }) => name) }),
+});

@@ -88,3 +88,7 @@ export function lowestUsual(
   );
   return Math.max(back, Math.min(few, asBefore, ...accepted.map((part) => number * (1 - 2 * part))));
 }
+
+/** Returns the change from each count to the next. */
+export const stepsOf = (counts: readonly number[]): number[] =>
+  counts.slice(1).map((count, index) => count - (counts[index] ?? 0));

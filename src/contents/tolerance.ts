@@ -1,6 +1,6 @@
 // Decides whether production's own writes, between its count and the backup, explain why the backup has fewer rows or files.
 import type { AmountKind, Contents } from '../model/contents.ts';
-import { KNOWN_AFTER } from './series.ts';
+import { KNOWN_AFTER, stepsOf } from './series.ts';
 
 export interface TableFacts {
   readonly isEstimate?: boolean;
@@ -54,9 +54,6 @@ export function explainShortfall(
 /** A directory without files is not listed. */
 const countIn = (amounts: Contents['amounts'], { kind, name }: Shortfall): number | undefined =>
   amounts[kind]?.[name] ?? (kind === 'folders' && amounts.folders ? 0 : undefined);
-
-const stepsOf = (counts: readonly number[]): number[] =>
-  counts.slice(1).map((count, index) => count - (counts[index] ?? 0));
 
 /** Returns how much may go at once, even if nothing is left. */
 function drainable(shortfall: Shortfall, counts: readonly number[], history: readonly Contents[]): number {

@@ -48,6 +48,18 @@ const Loss = z.object({
   ofProduction: z.literal(true).optional(),
 });
 
+/** The backups that a drill has seen in the repository. */
+const Retained = z.object({
+  /** A hash of what the drill looked for: another path has other backups. */
+  source: z.string(),
+  backups: count,
+  oldestAt: z.iso.datetime(),
+  newestAt: z.iso.datetime(),
+  /** Set while most of the backups up to `until` are gone, and nobody has accepted it. */
+  lost: z.object({ had: count, left: count, gone: count, until: z.iso.datetime() }).optional(),
+});
+export type Retained = Fact<typeof Retained>;
+
 /** What is in a backup, with the backup that it came from. */
 export const Contents = z.object({
   /** When the backup was made, UTC: backups are compared in this order. */
@@ -61,6 +73,9 @@ export const Contents = z.object({
   losses: z.array(Loss).optional(),
   /** The tables or directories that had less than production, without an explanation. Undefined if production was not counted. */
   belowProduction: z.array(z.string()).optional(),
+  /** By top directory, the bytes that edits have removed from files since the previous backup. */
+  edited: numbers.optional(),
+  retained: Retained.optional(),
   /** A later drill found only older backups in the store. */
   isGone: z.literal(true).optional(),
 });
@@ -71,7 +86,7 @@ export interface Change extends Fact<typeof Loss> {
   readonly since: string;
   /** False: it is listed only, since there is an ordinary reason for it. */
   readonly isLoss: boolean;
-  /** The ordinary reason. */
+  /** The ordinary reason, or more detail about a loss. */
   readonly because?: string;
 }
 

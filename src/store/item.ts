@@ -1,10 +1,12 @@
 // What a drill gets of a match: its files, its bytes, and the same of the backups before.
 import { posix } from 'node:path';
 import { iterate } from '../support/backports/backports.ts';
-import { NEWEST_FILE } from './age.ts';
+import { readNames } from '../support/dates-in-names.ts';
+import { ABOUT, NEWEST_FILE } from './age.ts';
 import { decrypt } from './archives/decrypt.ts';
+import { splitAtTar } from './archives/inside.ts';
 import { entriesOf, pathIn } from './entries.ts';
-import { findIn, lookNear } from './find.ts';
+import { findIn, lookNear, openPart } from './find.ts';
 import { type Limits, type Match, matchInside, missing, newestIn, newestOfSeries } from './match.ts';
 import { partOf, select } from './part.ts';
 import type { RecoveryPoint, StoredItem } from './store.ts';
@@ -112,6 +114,15 @@ export async function itemOf(
           if (!top) throw missing(`${pathOf(match)}: has no file in it`);
           return itemOf(top, own, `${pattern}/`, now);
         },
+    async backupTimes() {
+      const outer = (tar ?? match).point;
+      if (outer.takenAt) return own.flatMap(({ takenAt }) => takenAt?.getTime() ?? []);
+      // A plain directory has no snapshots: each match is a backup.
+      const named = (tar && splitAtTar(pattern)?.tar) ?? pattern;
+      const files = (await findIn(outer, named)).filter(({ path }) => !ABOUT.test(path));
+      const names = readNames(files.map(({ path }) => ({ name: openPart(named, path) })));
+      return files.map(({ changedAt }, index) => names[index]?.date?.at ?? changedAt);
+    },
     async *earlier() {
       const older = isCopy ? own.filter(({ takenAt }) => !(Number(takenAt) >= Number(age.at))) : own;
       const before = await newestUntil(older, pattern, { now, live, until: Number(age.at) - 1 });

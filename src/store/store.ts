@@ -207,6 +207,8 @@ export interface StoredItem {
   near?(pattern: string): Promise<readonly StoredFile[]>;
   /** Finds files of its recovery point by their paths from its folder; undefined for one that is missing, or behind a link. */
   lookNear(paths: readonly string[]): Promise<readonly (NearFile | undefined)[]>;
+  /** Returns when this backup and each other one of its machine was made, in ms since 1970, without opening any. */
+  backupTimes?(): Promise<readonly number[]>;
   /** The same of the backups before, newest first; each is looked for when it is asked for. */
   earlier(): AsyncIterable<StoredItem>;
 }

@@ -6,6 +6,7 @@ import { acceptedFile, readAccepted, writeAccepted } from '../../contents/accept
 import { describeChange } from '../../contents/describe.ts';
 import { lossOf } from '../../contents/gone.ts';
 import { contentsFile, readContents } from '../../contents/remembered.ts';
+import { lossOfOlder } from '../../contents/retention.ts';
 import type { Accepted } from '../../model/contents.ts';
 import { fetchContents } from '../../nights/ci/ledger-branch.ts';
 import { utcNow } from '../../support/clock.ts';
@@ -94,7 +95,9 @@ const findLosses = (known: Awaited<ReturnType<typeof readContents>>): Loss[] =>
     const last = nights.findLast(({ isGone }) => !isGone);
     const losses = (last?.losses ?? []).map((one) => ({ ...one, of, takenAt: last?.takenAt ?? '' }));
     const gone = nights.slice(-1).filter(({ isGone }) => isGone);
-    return [...gone.map((one) => ({ ...lossOf(one), of, takenAt: one.takenAt })), ...losses];
+    const lost = last?.retained?.lost;
+    const older = lost ? [{ ...lossOfOlder(lost), of, takenAt: lost.until }] : [];
+    return [...older, ...gone.map((one) => ({ ...lossOf(one), of, takenAt: one.takenAt })), ...losses];
   });
 
 const ownName = async (): Promise<string> =>

@@ -1,19 +1,21 @@
 // Compares what came back with the backups before, and with production where its backup job wrote down what there was.
 import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
-import { changeOf, findGone, reasonToRemove } from '../../contents/gone.ts';
-import { listChanges, observeChanges } from '../../contents/judge.ts';
+import type { Compared } from '../../contents/compared.ts';
+import { findDeletedTogether } from '../../contents/deleted-together.ts';
+import { listChanges, observeChanges, withFindings } from '../../contents/judge.ts';
+import type { Production } from '../../contents/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../../contents/remembered.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
 import type { Check, Observation } from '../../model/check.ts';
-import type { Contents, Counted } from '../../model/contents.ts';
+import type { Change, Contents } from '../../model/contents.ts';
 import { SMALLER } from '../../model/released-words.ts';
-import { NEWEST_FILE } from '../../store/age.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
-import { storeKindOf } from '../../store/kinds.ts';
 import { reasonOf } from '../../support/errors.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { countedServices } from './counted-services.ts';
 import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
+import { findLostBackups } from './lost-backups.ts';
+import { productionOf } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 import { readCountsOf } from './production-counts.ts';
 
@@ -47,68 +49,74 @@ async function compareAll(
   const accept = (thing: string): string => acceptCommand(drill, thing, reports);
   const known = withoutOtherTops(file === undefined ? {} : await readContents(file), restored.found.stored);
   const accepted = await readAccepted(drillFile);
-  const production = await readProduction(restored);
+  const { production, inManifest, problems } = await readProduction(restored);
+  const nights = (await countNights(restored, known, { accepted, production, spare, mayDestroy })).map(
+    ({ name, earlier, ...night }) => ({
+      ...night,
+      of: name,
+      before: withoutRepeats([...earlier, ...(known[name] ?? [])], night.now),
+    }),
+  );
+  const deletions = findDeletedTogether(nights, (table) => namesFiles(table, known));
   const observations = new Map<string, Observation>();
   const added: Record<string, readonly Contents[]> = {};
-  for (const night of await countNights(restored, known, { accepted, spare, mayDestroy })) {
-    const { name, now, earlier, problem: unknown, smaller = [] } = night;
-    const before = withoutRepeats([...earlier, ...(known[name] ?? [])], now);
-    const compared = { of: name, now, before, accepted, production: production.counted[name] };
-    const gone = findGoneOf(name, restored, known[name] ?? [], now);
+  for (const { of, now, before, problem: unreadable, smaller = [] } of nights) {
+    const compared: Compared = {
+      of,
+      now,
+      before,
+      accepted,
+      production: production.get(of),
+      inManifest: Object.keys(inManifest.get(of)?.amounts ?? {}),
+      deletions: deletions.filter((one) => one.of === of),
+    };
+    const {
+      gone,
+      retained,
+      changes: ofRepository,
+    } = await findLostBackups(restored, compared, known[of] ?? []);
     const listed = listChanges(compared);
-    const changes = [...(gone ? [changeOf(gone, now, reasonToRemove(accepted, name, gone))] : []), ...listed];
-    const isCompared = compared.production !== undefined || before.some(hasMoreThanSize);
-    const isUnknown = unknown !== undefined && !isCompared && !changes.some(({ isLoss }) => isLoss);
-    const problem = production.problems.get(name);
+    const changes = [...ofRepository, ...listed];
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [
-      problem ?? [],
-      isCut && !hidesFileNames ? `smaller than before (${name}): ${smaller.join(', ')}` : [],
+      problems.get(of) ?? [],
+      isCut && !hidesFileNames ? `smaller than before (${of}): ${smaller.join(', ')}` : [],
     ].flat();
-    const isBySize =
-      (restored.data.entries.get(name)?.kind ?? 'files') !== 'files' &&
-      before.length > 0 &&
-      compared.production === undefined &&
-      !before.some((one) => isCountedAlike(one, now)) &&
-      !changes.some(({ isLoss }) => isLoss);
-    const observed: Observation = isUnknown
-      ? { unproven: `the backups before can't be read: ${unknown}` }
-      : isBySize
-        ? {
-            unproven: 'only its size was compared: nothing has counted what it and an earlier backup have',
-            isOpen: true,
-          }
-        : observeChanges(accept, compared, changes, notes);
-    const excluded = unknown === undefined ? [] : [{ what: unknown, count: 1 }];
-    observations.set(name, 'unproven' in observed ? observed : { ...observed, excluded });
-    // It is missing in the store, and not in the backup that is left.
-    const losses = listed
-      .filter(({ isLoss }) => isLoss)
-      .map(({ kind, name: thing, before: had, now: has, ofProduction }) => ({
-        kind,
-        name: thing,
-        before: had,
-        now: has,
-        ...(ofProduction && { ofProduction }),
-      }));
-    added[name] = [...before, { ...now, losses }, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
+    const observed =
+      whyUnproven(restored, compared, changes, unreadable) ??
+      observeChanges(accept, compared, changes, notes);
+    const excluded = unreadable === undefined ? [] : [{ what: unreadable, count: 1 }];
+    observations.set(of, 'unproven' in observed ? observed : { ...observed, excluded });
+    // What the repository has lost is not a loss of this backup.
+    const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
+    added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
   }
   if (file !== undefined) await rememberContents(file, added);
   return observations;
 }
 
-/** Returns the backup that the last drill restored, if only older ones are left. Whoever asks for an older one knows that there are others. */
-function findGoneOf(
-  name: string,
-  { found }: RestoredStacks,
-  known: readonly Contents[],
-  now: Contents,
-): Contents | undefined {
-  const one = found.stored.find(({ target }) => target.name === name);
-  if (found.at !== undefined || !one) return undefined;
-  const isDated = storeKindOf(one.target.from).hasOneName && one.item.datedBy !== NEWEST_FILE;
-  return findGone(known, now, isDated);
+/** @param unreadable why earlier backups could not be read */
+function whyUnproven(
+  { data }: RestoredStacks,
+  { of, now, before, production }: Compared,
+  changes: readonly Change[],
+  unreadable: string | undefined,
+): Observation | undefined {
+  if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
+  if (unreadable !== undefined && !before.some(hasMoreThanSize))
+    return { unproven: `the backups before can't be read: ${unreadable}` };
+  const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
+  return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))
+    ? {
+        unproven: 'only its size was compared: nothing has counted what it and an earlier backup have',
+        isOpen: true,
+      }
+    : undefined;
 }
+
+/** The check `rows-find-files` runs earlier, and records each column that names files as `table.column`. */
+const namesFiles = (table: string, known: Remembered): boolean =>
+  Object.keys(known['/rows']?.at(-1)?.definitions ?? {}).some((column) => column.startsWith(`${table}.`));
 
 /** Before the drill named a folder in the tar, all files were in that folder: they can't be compared with what is in it. */
 function withoutOtherTops(known: Remembered, stored: readonly StoredTarget[]): Remembered {
@@ -133,21 +141,28 @@ function withoutRepeats(all: readonly Contents[], now: Contents): Contents[] {
   return [...byTime.values()].sort((a, b) => (a.takenAt < b.takenAt ? -1 : 1));
 }
 
-/** Reads what the backup jobs counted, by service and volume, and what is wrong with a file of counts, by the service of its dump. */
-async function readProduction({ found, session }: RestoredStacks) {
+/** Reads production's numbers from counts files and manifests, by service and volume, and what is wrong with a file of counts, by the service of its dump. */
+async function readProduction(restored: RestoredStacks) {
+  const { found, session } = restored;
   const targets = found.stored.map(({ target }) => target);
-  const counted: Record<string, Counted> = {};
+  const production = new Map<string, Production>();
   const problems = new Map<string, string>();
   for (const one of found.stored) {
     const note = (reason: string): unknown =>
       problems.set(one.target.name, `not compared with production: ${reason}`);
     try {
       const counts = await readCountsOf(one, { targets, stacks: session.stacks });
-      Object.assign(counted, counts?.counted);
+      for (const [name, counted] of Object.entries(counts?.counted ?? {})) production.set(name, counted);
       if (counts?.problem !== undefined) note(counts.problem);
     } catch (error) {
       note(reasonOf(error));
     }
   }
-  return { counted, problems };
+  const inManifest = await productionOf(restored);
+  for (const [name, recorded] of inManifest) {
+    // Only a counts file has the number of stored programs.
+    production.set(name, { ...recorded, amounts: { ...production.get(name)?.amounts, ...recorded.amounts } });
+    problems.delete(name);
+  }
+  return { production, inManifest, problems };
 }

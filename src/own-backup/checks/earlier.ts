@@ -2,7 +2,9 @@
 import { isAccepted } from '../../contents/compare.ts';
 import { countFiles, countSmaller } from '../../contents/count-files.ts';
 import { DUMP } from '../../contents/describe.ts';
+import type { Production } from '../../contents/production.ts';
 import type { Remembered } from '../../contents/remembered.ts';
+import { isCovered } from '../../contents/settle.ts';
 import type { Accepted, Contents, Counted } from '../../model/contents.ts';
 import { SMALLER } from '../../model/released-words.ts';
 import { pickItem } from '../../store/pick.ts';
@@ -39,13 +41,15 @@ export interface Nights {
 
 interface CountOptions extends Pick<CheckContext, 'spare' | 'mayDestroy'> {
   readonly accepted: readonly Accepted[];
+  /** By service or volume. A dump that is compared with production needs no earlier dump. */
+  readonly production: ReadonlyMap<string, Production>;
 }
 
 /** @param known what drills have counted already */
 export async function countNights(
   restored: RestoredStacks,
   known: Remembered,
-  { accepted, spare = async () => restored, mayDestroy = true }: CountOptions,
+  { accepted, production, spare = async () => restored, mayDestroy = true }: CountOptions,
 ): Promise<Nights[]> {
   const { found, data, servers, session } = restored;
   const images = servicesOf(session).map(({ image }) => image);
@@ -69,7 +73,8 @@ export async function countNights(
     const isKnown =
       server !== undefined ||
       (target.kind === 'load' && isPhysical(target)) ||
-      (target.kind !== 'files' && before.some((earlier) => isCountedAlike(earlier, now)));
+      (target.kind !== 'files' &&
+        (isCovered(production.get(name), now) || before.some((earlier) => isCountedAlike(earlier, now))));
     try {
       const own = accepted.filter(({ of }) => of === name);
       const items = isKnown ? [item] : await listWithEarlier(one, before, own);
@@ -142,6 +147,8 @@ async function listWithEarlier(
 type ListedBackups = Pick<Nights, 'now' | 'earlier' | 'smaller'>;
 type OfBackup = (item: StoredItem, counted: Counted) => Contents;
 
+const withTimes = ({ inParts, entries }: StoredItem) => inParts?.files ?? entries;
+
 /** A file that was cut off shows only next to the same file of an earlier backup. @param items newest first */
 function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: OfBackup): ListedBackups {
   let smaller: readonly string[] = [];
@@ -149,9 +156,9 @@ function compareListings(items: readonly StoredItem[], now: Contents, ofBackup: 
     const contents = index === 0 ? now : ofBackup(item, countFiles(item.entries));
     const older = items[index + 1];
     if (!older) return contents;
-    const { number, some } = countSmaller(older.entries, item.entries);
+    const { number, some, edited } = countSmaller(withTimes(older), withTimes(item));
     if (index === 0) smaller = some;
-    return { ...contents, flaws: { ...contents.flaws, [SMALLER]: number } };
+    return { ...contents, ...(edited && { edited }), flaws: { ...contents.flaws, [SMALLER]: number } };
   });
   return { now: first, earlier, smaller };
 }

@@ -1,6 +1,6 @@
 // What can be missing from a backup without an error of any tool: all of it is noticed in the night when it happens, by name, by a drill that
 // expects almost nothing.
-import { chown, cp, mkdir, readdir, readFile, rename, rm, truncate } from 'node:fs/promises';
+import { chown, cp, mkdir, readdir, readFile, rename, rm, truncate, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Report } from '../../../src/report/schema.ts';
@@ -47,6 +47,8 @@ const CASES: Readonly<Record<string, Case>> = {
     async files(folder) {
       await truncate(join(folder, '2026/picture-7.jpg'), 0);
       await truncate(join(folder, '2026/picture-8.jpg'), 100);
+      // With a newer time, it would have been edited.
+      await utimes(join(folder, '2026/picture-8.jpg'), daysAgo(21), daysAgo(21));
       for (const name of await names(folder)) await chown(join(folder, '2026', name), 0, 0);
     },
     finds: [

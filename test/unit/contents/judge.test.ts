@@ -1,6 +1,6 @@
 // What a drill says about a backup, from the numbers of this one, of those before, and of production.
 import { describe, expect, test } from 'vitest';
-import type { Compared } from '../../../src/contents/compare.ts';
+import type { Compared } from '../../../src/contents/compared.ts';
 import { parseCounts } from '../../../src/contents/counts-file.ts';
 import { acceptCommand } from '../../../src/contents/accepted.ts';
 import { listChanges, observeChanges } from '../../../src/contents/judge.ts';
