@@ -55,3 +55,17 @@ describe('files of a volume', () => {
     expect(countSmaller(before, [file('7', 0, { type: 'directory' })]).number).toBe(0);
   });
 });
+
+test('a smaller file with a newer time was edited, unless it is empty or the job resets all times', () => {
+  const [old, newer] = [{ changedAt: 1000 }, { changedAt: 2000 }];
+  const compare = (...now: CountedFile[]) => countSmaller([file('a', 100, old), file('b', 100, old)], now);
+  expect(compare(file('a', 80, newer), file('b', 100, old))).toEqual({
+    number: 0,
+    some: [],
+    edited: { '.': 20 },
+  });
+  const truncated = { number: 1, some: ['a'] };
+  expect(compare(file('a', 80, old), file('b', 100, old))).toEqual(truncated);
+  expect(compare(file('a', 0, newer), file('b', 100, old))).toEqual(truncated);
+  expect(compare(file('a', 80, newer), file('b', 100, newer))).toEqual(truncated);
+});

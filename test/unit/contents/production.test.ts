@@ -1,6 +1,6 @@
 // A backup must have what production had, except for what was written in that minute.
 import { expect, test } from 'vitest';
-import { compareWithProduction } from '../../../src/contents/production.ts';
+import { compareWithProduction, type Production } from '../../../src/contents/production.ts';
 import type { Contents, Counted, Numbers } from '../../../src/model/contents.ts';
 import { parseCounts } from '../../../src/contents/counts-file.ts';
 
@@ -66,4 +66,53 @@ test('routines that production has, and no dump ever had, are a loss, however fe
   expect(missingWith('trigger audit of orders', 'procedure tidy')).toEqual([['routines', 2, 1]]);
   expect(missingWith('procedure tidy', 'function total')).toEqual([['triggers', 1, 0]]);
   expect(missingWith('trigger audit of orders', 'procedure tidy', 'function total')).toEqual([]);
+});
+
+/** Compares one table with a manifest that was written a minute before the dump. */
+const isLost = (
+  [name, had, has]: readonly [string, number, number],
+  more: Partial<Production> = {},
+  history: readonly Contents[] = [],
+): boolean =>
+  compareWithProduction(
+    { ...counted({ [name]: had }), gap: 60, ...more },
+    backup({ [name]: has }),
+    history,
+  ).some(({ isLoss }) => isLoss);
+
+test('an excluded small table and a fresh installation are losses on the first night', () => {
+  expect(isLost(['keys', 1, 0])).toBe(true);
+  expect(isLost(['blocks', 10, 0], { tables: { blocks: { deleted: 2 } } })).toBe(true);
+  expect(isLost(['users', 3, 1])).toBe(true);
+  expect(isLost(['users', 30, 28])).toBe(false);
+});
+
+test('a small queue may drain on the first night, unless production wrote nothing', () => {
+  const tables = { outbox: { deleted: 90_000 } };
+  expect(isLost(['outbox', 40, 0])).toBe(true);
+  expect(isLost(['outbox', 40, 0], { tables })).toBe(false);
+  expect(isLost(['outbox', 40_000, 0], { tables })).toBe(true);
+  expect(isLost(['outbox', 40, 39], { tables, isExact: true })).toBe(true);
+  expect(isLost(['objectcache', 40, 0])).toBe(false);
+});
+
+test('a table that is empty in every backup is a queue only if production had it empty too', () => {
+  const history = (more: Partial<Contents>) =>
+    [10, 11, 12].map((night) => ({ ...backup({ outbox: 0 }, night), ...more }));
+  expect(isLost(['outbox', 9, 0], {}, history({}))).toBe(true);
+  expect(isLost(['outbox', 9, 0], {}, history({ belowProduction: ['outbox'] }))).toBe(true);
+  expect(isLost(['outbox', 9, 0], {}, history({ belowProduction: [] }))).toBe(false);
+});
+
+test('an older dump may lack the rows of some hours, but not those of weeks', () => {
+  expect(isLost(['orders', 1000, 950])).toBe(true);
+  expect(isLost(['orders', 1000, 950], { gap: -6 * 3600 })).toBe(false);
+  expect(isLost(['orders', 1030, 1009], { gap: -21 * 86_400 }, before)).toBe(true);
+});
+
+test('an estimate shows only large losses, and an unknown count none', () => {
+  const tables = { orders: { isEstimate: true }, items: { isUnknown: true } };
+  expect(isLost(['orders', 1000, 700], { tables })).toBe(false);
+  expect(isLost(['orders', 1000, 100], { tables })).toBe(true);
+  expect(isLost(['items', 1000, 0], { tables })).toBe(false);
 });

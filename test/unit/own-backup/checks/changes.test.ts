@@ -271,3 +271,17 @@ test('the rows that a runbook brought back are compared with those of the nights
   expect(await night(2, 2010)).toMatchObject({ result: 'pass' });
   expect(await night(3, 0)).toMatchObject({ result: 'fail', required: true });
 });
+
+test('lost older backups stay red when the same backup is drilled again, also after `--at`', async () => {
+  const keeping = (day: number, backups: number) => ({
+    ...nightOf(day, 40),
+    backupTimes: async () => Array.from({ length: backups }, (_, ago) => Date.UTC(2026, 0, day - ago)),
+  });
+  const differences = [
+    'older backups (uploads): the repository went from 10 backups to 1 (10 are gone; it now has 1 backup, the oldest of 2026-01-11)',
+  ];
+  await compare(keeping(10, 10));
+  expect(await compare(keeping(11, 1))).toMatchObject({ differences });
+  expect(await compare(keeping(11, 1), { at: '2026-01-11' })).toMatchObject({ result: 'pass' });
+  expect(await compare(keeping(11, 1))).toMatchObject({ differences });
+});
