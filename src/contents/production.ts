@@ -20,18 +20,19 @@ export function compareWithProduction(
 ): readonly Change[] {
   const changes: Change[] = [];
   for (const [kind, numbers] of Object.entries(production.amounts) as [AmountKind, Numbers][]) {
-    const restored = kind === 'objects' ? countPrograms(now) : now.amounts[kind];
+    const programs = kind === 'objects' ? countPrograms(now) : undefined;
+    const restored = programs ? { ...programs, ...now.amounts[kind] } : now.amounts[kind];
     if (restored === undefined || kind === 'bytes') continue;
     // A volume with very many directories has only a total.
     const [counted, found] =
       ALL in restored || ALL in numbers ? [summed(numbers), summed(restored)] : [numbers, restored];
     for (const [name, had] of Object.entries(counted)) {
       const has = Object.hasOwn(found, name) ? (found[name] ?? 0) : null;
-      const facts = kind === 'tables' ? production.tables?.[name] : undefined;
+      const facts = production.tables?.[name];
       const isGone = kind === 'tables' && has === null;
       if (!isGone && (facts?.isUnknown || (has ?? 0) >= had)) continue;
       const because =
-        isGone || kind === 'objects'
+        isGone || programs?.[name] !== undefined
           ? undefined
           : explainShortfall({ ...facts, kind, name, had, has: has ?? 0 }, production, before);
       changes.push({

@@ -21,28 +21,31 @@ export interface Series {
 
 /** Returns those of a kind by name. A folder that is not listed has no files; a table that is not there is forgotten. */
 export function readSeries(kind: AmountKind, backups: readonly Known[]): ReadonlyMap<string, Series> {
-  const all = new Map<string, Series>();
+  const all = new Map<string, Record<keyof Series, Night[]>>();
   for (const { takenAt: at, amounts, missing: lost } of backups) {
     const numbers = amounts[kind];
     if (!numbers) continue;
-    for (const name of new Set([...all.keys(), ...Object.keys(numbers)])) {
-      const { usual, missing } = all.get(name) ?? { usual: [], missing: [] };
+    for (const name of Object.keys(numbers)) if (!all.has(name)) all.set(name, { usual: [], missing: [] });
+    for (const [name, { usual, missing }] of all) {
       const night = { at, number: numbers[name] ?? 0 };
-      // The bytes of a folder that lost files were not listed.
-      const had =
-        lost.get(keyOf(kind, name)) ?? (kind === 'bytes' ? lost.get(keyOf('folders', name)) : undefined);
-      // The backup that had it may no longer be known.
-      if (had !== undefined)
-        all.set(name, {
-          usual: usual.length > 0 ? usual : [{ at, number: had ?? 0 }],
-          missing: [...missing, night],
-        });
-      else if (kind === 'tables' && !(name in numbers)) all.delete(name);
-      else all.set(name, { usual: [...usual, night], missing: [] });
+      const had = lost.size === 0 ? undefined : beforeLoss(lost, kind, name);
+      if (had !== undefined) {
+        // The backup that had it may no longer be known.
+        if (usual.length === 0) usual.push({ at, number: had ?? 0 });
+        missing.push(night);
+      } else if (kind === 'tables' && !(name in numbers)) all.delete(name);
+      else {
+        usual.push(night);
+        if (missing.length > 0) missing.length = 0;
+      }
     }
   }
   return all;
 }
+
+/** The bytes of a folder that lost files are not listed as a loss of their own. */
+const beforeLoss = (lost: Known['missing'], kind: AmountKind, name: string) =>
+  lost.get(keyOf(kind, name)) ?? (kind === 'bytes' ? lost.get(keyOf('folders', name)) : undefined);
 
 const DAY = 86_400_000;
 const msBetween = (from: string, to: string): number => Date.parse(to) - Date.parse(from);

@@ -26,11 +26,11 @@ export function settleChanges(changes: readonly Change[], compared: Compared): C
 
 /** Whether production has counted most of the tables or directories of the backup. A `*.counts` file may name only a few. */
 export function isCovered(production: Production | undefined, { amounts }: Contents): boolean {
-  const kind = amounts.tables ? 'tables' : 'folders';
+  const kind = amounts.tables ? 'tables' : amounts.folders ? 'folders' : 'objects';
   return production !== undefined && countsMost(production, kind, Object.keys(amounts[kind] ?? {}));
 }
 
-type Kind = 'tables' | 'folders';
+type Kind = 'tables' | 'folders' | 'objects';
 
 const countsMost = (production: Production, kind: Kind, names: readonly string[]): boolean =>
   names.filter((name) => isCounted(production, kind, name)).length * 2 > names.length;
@@ -63,7 +63,8 @@ function explainByProduction(change: Change, production: Production, { now, befo
     if (isDropped(production, kind, name, now)) return 'production has deleted it';
     return isCounted(production, kind, name) ? AS_MANY : undefined;
   }
-  if (kind === 'objects' || !isCovered(production, now)) return undefined;
+  if (kind === 'objects') return isCounted(production, kind, name) ? AS_MANY : undefined;
+  if (!isCovered(production, now)) return undefined;
   if (kind === 'definitions') {
     if (change.now !== null) return PRIVILEGES.test(name) ? undefined : 'a backup does not rewrite it';
     const table = Object.keys(then.tables ?? {}).find(
@@ -85,7 +86,8 @@ function explainByProduction(change: Change, production: Production, { now, befo
 
 /** Whether two thirds are gone of a table or directory that normally grows. It may be an accident, and the older backups will expire. */
 function hasVanished({ kind, name, before: had, now, since }: Change, before: readonly Contents[]): boolean {
-  if ((kind !== 'tables' && kind !== 'folders') || (now ?? 0) * 3 >= (had ?? 0)) return false;
+  if ((kind !== 'tables' && kind !== 'folders' && kind !== 'objects') || (now ?? 0) * 3 >= (had ?? 0))
+    return false;
   const counts = before
     .filter(({ takenAt, belowProduction }) => takenAt <= since && !belowProduction?.includes(name))
     .flatMap(({ amounts }) => amounts[kind]?.[name] ?? []);

@@ -116,3 +116,9 @@ test('an estimate shows only large losses, and an unknown count none', () => {
   expect(isLost(['orders', 1000, 100], { tables })).toBe(true);
   expect(isLost(['items', 1000, 0], { tables })).toBe(false);
 });
+
+test('the keys of a data store have the tolerance of rows', () => {
+  const keys = (number: number): Contents => ({ ...backup({}), amounts: { objects: { keys: number } } });
+  expect(compareWithProduction(keys(500), keys(499))).toMatchObject([{ isLoss: false }]);
+  expect(compareWithProduction(keys(500), keys(100))).toMatchObject([{ isLoss: true }]);
+});
