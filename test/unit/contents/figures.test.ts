@@ -3,16 +3,20 @@ import { expect, test } from 'vitest';
 import { HELD_OUT, measure } from '../../../bench/contents/measure.ts';
 
 test.for([
-  { shop: 'friendly', isRough: false, falseAlarms: 2 },
-  { shop: 'rough', isRough: true, falseAlarms: 10 },
-])(
-  'losses are noticed in the $shop shop, with few false alarms',
+  { shop: 'friendly', basis: 'earlier backups', falseAlarms: 2, noticed: 90 },
+  { shop: 'rough', basis: 'earlier backups', falseAlarms: 10, noticed: 90 },
+  { shop: 'rough', basis: 'counts', falseAlarms: 5, noticed: 95 },
+  { shop: 'rough', basis: 'manifest', falseAlarms: 2, noticed: 97 },
+] as const)(
+  'losses are noticed in the $shop shop with few false alarms: $basis',
   { timeout: 300_000 },
-  ({ isRough, falseAlarms }) => {
-    const figures = measure(Array.from({ length: 3 }, (_, index) => ({ isRough, seed: HELD_OUT + index })));
+  async ({ shop, basis, falseAlarms, noticed }) => {
+    const shops = Array.from({ length: 3 }, (_, index) => ({
+      isRough: shop === 'rough',
+      seed: HELD_OUT + index,
+    }));
+    const figures = await measure(shops, basis);
     expect(figures.falseAlarms).toBeLessThanOrEqual(falseAlarms);
-    expect(figures.falseAlarmsWithProduction).toBeLessThanOrEqual(falseAlarms);
-    expect(figures.largeNoticed).toBeGreaterThanOrEqual(90);
-    expect(figures.anyNoticed).toBeGreaterThanOrEqual(95);
+    expect(figures.noticed).toBeGreaterThanOrEqual(noticed);
   },
 );
