@@ -158,7 +158,9 @@ async function readProduction(restored: RestoredStacks) {
       note(reasonOf(error));
     }
   }
-  const inManifest = await productionOf(restored);
+  const inManifest = found.manifests?.usable.length
+    ? await productionOf(restored)
+    : new Map<string, Production>();
   for (const [name, recorded] of inManifest) {
     // Only a counts file has the number of stored programs.
     production.set(name, { ...recorded, amounts: { ...production.get(name)?.amounts, ...recorded.amounts } });
