@@ -32,6 +32,7 @@ export type CheckKind =
   | 'whole-in-time'
   | 'database-has-rows'
   | 'database-intact'
+  | 'no-new-database'
   | 'store-has-data'
   | 'tar-in-place'
   | 'file-access'

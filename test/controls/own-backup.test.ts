@@ -11,6 +11,7 @@ import type { BackupDrillInput } from '../../src/own-backup/drill-file/definitio
 import type { Report } from '../../src/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { dumpEnd, dumpOfShop } from '../own-backup/support/dump.ts';
+import { migratingService } from '../own-backup/support/migrating-service.ts';
 import { COMPOSE, daysAgo, Shop } from '../own-backup/support/shop.ts';
 import { writeManifestOf } from '../support/manifest-of.ts';
 import { needs } from '../support/needs.ts';
@@ -62,6 +63,7 @@ async function damaged(): Promise<string> {
     db,
     web: { ...idle, command: ['python3', '-c', WEB], ports: ['8080:8080'], volumes },
     worker: { ...idle, command: ['sh', '-c', start], volumes },
+    migrate: migratingService('shop_production', 'orders (id integer)'),
     editor: { ...idle, user: '1000:1000', volumes: ['themes:/themes'], deploy: { mode: 'global' } },
   };
   return drillOf('damaged', services, {
@@ -333,6 +335,13 @@ const CONTROLS: readonly Control[] = [
     'each node has its own volume, and the backup has one',
     'unproven',
     /each node/,
+  ],
+  [
+    'no-new-database',
+    'damaged',
+    'the application creates another database than the dump was loaded into',
+    'unproven',
+    /database: shop_production/,
   ],
   ['backup-recent', 'hollow', 'the dump is three days old', 'fail', /3 d old/],
   ['dump-loaded', 'hollow', 'the dump has a table and no row', 'fail', /no row/],

@@ -16,6 +16,8 @@ export type Read = (output: Readable) => Promise<void>;
 
 /** One database. Nothing is written to it. */
 export interface RowSource {
+  /** Its name. Absent if each schema is a database of its own. */
+  readonly database?: string;
   /** Prints schema, table, column and type of each column, in the order of the table. */
   listColumns(read: Read): Promise<void>;
   /**

@@ -41,7 +41,10 @@ function sourceOf(server: PostgresServer, database: string): RowSource {
     const argv = [...psql(database), ...(mayFail ? ['-v', 'ON_ERROR_STOP=0'] : [])];
     await runClient(server, argv, { settings: SETTINGS, input, read });
   };
-  return rowSource(DIALECT, copy, (schema, table) => labelOf(server, database, schema, table));
+  return {
+    ...rowSource(DIALECT, copy, (schema, table) => labelOf(server, database, schema, table)),
+    database,
+  };
 }
 
 /** Returns a table's name for reports. */

@@ -1,4 +1,5 @@
 // The checks that a restored application can live with its data. They need no line in the drill, and know no application by name.
+import type { TablesByDatabase } from '../../databases/list-tables.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { once } from '../../support/once.ts';
@@ -7,9 +8,10 @@ import type { RestoredApplication } from './application.ts';
 import { type Judged, type Past, readPast, type Remembering } from './findings.ts';
 import { judgeFolders } from './folders-in-use.ts';
 import { checkFiles } from './judge-files.ts';
+import { checkDatabases } from './new-databases.ts';
 import { checkRows } from './rows/rows-find-files.ts';
 import { judgeAnswers, judgeServices } from './services/judge-services.ts';
-import { lookWithData, lookWithoutData } from './services/look.ts';
+import { awaitStartUp, lookWithData, lookWithoutData } from './services/look.ts';
 import type { Seen } from './services/seen.ts';
 import { surveyFolders } from './survey.ts';
 
@@ -65,6 +67,28 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   return [files, rows, folders];
 }
+
+/** @param loaded what each server had before the application started */
+export const checkOfDatabases = (
+  application: RestoredApplication,
+  loaded: ReadonlyMap<string, TablesByDatabase>,
+  memory: Remembering,
+): Check => ({
+  kind: 'no-new-database',
+  name: 'the application sets up no new database',
+  required: true,
+  doesNotProve: 'that it reads the restored database, or that it creates none later',
+  covers: [],
+  observe: once(async () => {
+    const [past, ofServices] = await Promise.all([
+      readPast('/databases', memory),
+      readPast('/services', memory),
+    ]);
+    return awaitStartUp(application, ofServices.usual)
+      .then(() => checkDatabases(application.session, loaded, past))
+      .then(past.conclude, notMade);
+  }),
+});
 
 /** What the drill itself can't do is never the fault of the backup. Only a server's refusal leaves the verdict as it is. */
 function notMade(error: unknown): Observation {

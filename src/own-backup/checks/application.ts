@@ -1,20 +1,37 @@
 // Hands the restored stacks to the checks of the application.
 import type { Check } from '../../model/check.ts';
 import type { RestoredApplication } from '../application/application.ts';
-import { checksOfData, checksOfServices } from '../application/checks.ts';
+import { checkOfDatabases, checksOfData, checksOfServices } from '../application/checks.ts';
 import type { Remembering } from '../application/findings.ts';
 import { describeStored } from '../application/stored.ts';
+import { servicesToStart } from '../deploy/session.ts';
 import { startEmpty } from './empty-stacks.ts';
 import { answeringServices, type CheckContext, type RestoredStacks } from './restored.ts';
 
 /** A watched drill asks the same restored stacks again after each change of an expectation, which changes nothing of what these checks see. */
-const madeOf = { data: new WeakMap<object, Check[]>(), services: new WeakMap<object, Check[]>() };
+const madeOf = {
+  data: new WeakMap<object, Check[]>(),
+  databases: new WeakMap<object, Check[]>(),
+  services: new WeakMap<object, Check[]>(),
+};
 
 /** Returns the checks of rows and files; none if only databases came back. */
 export function dataCanBeUsed(restored: RestoredStacks, context: CheckContext): Check[] {
   const application = { ...applicationOf(restored), startedAt: restored.releasedAt ?? restored.startedAt };
   const checks = madeOf.data.get(restored.data) ?? checksOfData(application, remembering(restored, context));
   madeOf.data.set(restored.data, checks);
+  return checks;
+}
+
+/** Returns no check unless an SQL server was loaded, and another service started afterwards. */
+export function noDatabaseIsNew(restored: RestoredStacks, context: CheckContext): Check[] {
+  const { data, session } = restored;
+  const { tables } = data;
+  if (!tables?.size || servicesToStart(session).every(({ fullName }) => tables.has(fullName))) return [];
+  const checks = madeOf.databases.get(data) ?? [
+    checkOfDatabases(applicationOf(restored), tables, remembering(restored, context)),
+  ];
+  madeOf.databases.set(data, checks);
   return checks;
 }
 

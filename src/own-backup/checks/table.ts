@@ -1,6 +1,6 @@
 // The one list of the checks of a restored backup. A drill file, a TypeScript drill and `swarm-drill restore` all run every row, in this
 // order, unless the row gives a reason for an exemption.
-import { dataCanBeUsed, servicesWork } from './application.ts';
+import { dataCanBeUsed, noDatabaseIsNew, servicesWork } from './application.ts';
 import { hasAllOfBefore } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
 import { databasesHaveRows } from './copied-databases.ts';
@@ -219,6 +219,15 @@ export const CHECKS: readonly CheckRow[] = [
       typescript: 'the check is about the files that `restore` needs, and `restore` takes no such drill',
       restore: 'these files are present, or it would not have started',
     },
+  },
+  // Late, because it waits for the services. Before the test suite, which may create a database.
+  {
+    kind: 'no-new-database',
+    stage: 'data',
+    make: noDatabaseIsNew,
+    rule: ['application/findings.ts', 'application/new-databases.ts', '../databases/list-tables.ts'],
+    inTypeScript: 'name that database in the environment of the server, such as POSTGRES_DB',
+    except: { job: HAS_BASELINE },
   },
   // After all that reads the data, and before the volumes are emptied.
   {

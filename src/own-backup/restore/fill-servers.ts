@@ -3,9 +3,10 @@ import { minutes, type Seconds } from '../../support/clock.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
 import { labFailure, reasonOf, usage } from '../../support/errors.ts';
-import { step } from '../../support/trace.ts';
+import { currentSignal, step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
+import { listTablesByDatabase, type TablesByDatabase } from '../../databases/list-tables.ts';
 import { dataStoreOf, isCountable, runsSql } from '../../databases/recognise.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { awaitRunning, awaitServers, isNotRunning } from '../deploy/running.ts';
@@ -73,6 +74,23 @@ export async function fillServers(
     ({ target: { name } }) => [name, entries.get(name) as RestoredEntry] as const,
   );
   return { entries: new Map(inOrder), started };
+}
+
+/** Omits a server that cannot be queried: counting its rows has already reported why. */
+export async function listLoadedTables(
+  { swarm }: Session,
+  servers: readonly ServiceFacts[],
+): Promise<Map<string, TablesByDatabase>> {
+  const listed = await Promise.allSettled(
+    [...new Set(servers)]
+      .filter(runsSql)
+      .map(
+        async ({ database: kind, fullName: service }) =>
+          [service, await listTablesByDatabase({ kind, swarm, service })] as const,
+      ),
+  );
+  currentSignal().throwIfAborted();
+  return new Map(listed.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : [])));
 }
 
 /** While the servers start, a store derives its key or reads an archive up to the dump. Whoever loads a dump gets its error. */

@@ -19,7 +19,7 @@ import { listOwn, listStarted } from '../deploy/containers.ts';
 import { putPart } from './bring-part.ts';
 import { putDump } from './load-dumps.ts';
 import { type Arrived, compareArrived, createDestination } from './files.ts';
-import { fillServers } from './fill-servers.ts';
+import { fillServers, listLoadedTables } from './fill-servers.ts';
 import { putFiles } from './bring-files.ts';
 import type { Artifacts, RestoredData, RestoredEntry } from './restored-data.ts';
 import { withoutKnown } from './swarm/swarm-contents.ts';
@@ -208,6 +208,7 @@ export async function restoreData(
   const { entries: ofServers, started } = await loading;
   return {
     entries: new Map([...entries, ...ofServers]),
+    tables: await listLoadedTables(session, started),
     differences: [...differences, ...startedEarly(started, session)],
   };
 }

@@ -3,6 +3,7 @@ import type { Counted } from '../../model/contents.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import type { ArrivedPart } from './bring-part.ts';
 import type { Loaded } from '../../databases/dumps.ts';
+import type { TablesByDatabase } from '../../databases/list-tables.ts';
 import type { Arrived } from './files.ts';
 import type { LoadedByTool } from './load/load-with-tool.ts';
 
@@ -34,6 +35,8 @@ interface RestoredByTool extends LoadedByTool {
 export interface RestoredData {
   /** By their names in the drill file. */
   readonly entries: ReadonlyMap<string, RestoredEntry>;
+  /** What each loaded SQL server had before the application started, by the full name of its service. */
+  readonly tables?: ReadonlyMap<string, TablesByDatabase>;
   /** What is not as in the user's files, one sentence each. */
   readonly differences: readonly string[];
 }

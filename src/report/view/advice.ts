@@ -60,6 +60,9 @@ const IN_THE_LAB =
 const OF_FOLDERS =
   'Compare the folder that the job copies with the one that production writes to. If they are the same, and production has no other files, say why with the `accept` command of this finding.';
 
+const NEW_DATABASE =
+  'Check which database production uses. Name it with `database:` in the entry of its dump, or add it to the backup job. If it needs no backup, use the `accept` command of this finding.';
+
 const REPAIR =
   'This would happen in an emergency, too. Repair the backup or its restore, and run the drill again.';
 
@@ -81,6 +84,7 @@ export function adviseOn(report: Report): string {
   if (!isRed && lacksManifest)
     return 'The backup could not be compared with production. Fix the cause above, make a new backup, and run the drill again.';
   const doubted = checks.find(({ findings = [] }) => findings.some(({ is }) => is === 'doubt'));
+  if (!isRed && doubted && isOfKind(doubted, 'no-new-database')) return NEW_DATABASE;
   if (!isRed && doubted)
     return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
   if (!isRed)

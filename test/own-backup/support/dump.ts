@@ -28,7 +28,7 @@ export interface DumpOptions {
 
 export function dumpOfShop({ until = new Date(), reader }: DumpOptions = {}): string {
   const rows = Array.from({ length: 500 }, (_, index) => {
-    const at = new Date(Number(until) - index * 60_000);
+    const at = new Date(Number(until) - index * 3_600_000);
     return `${500 - index}\t${at.toISOString()}`;
   });
   return [

@@ -106,7 +106,7 @@ async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Live
 }
 
 /** Returns how it is when all is well, or when the patience with it is over. */
-function awaitSettled(service: ServiceFacts, { session, startedAt, before, answered }: Looking) {
+export function awaitSettled(service: ServiceFacts, { session, startedAt, before, answered }: Looking) {
   const { swarm } = session;
   const { fullName } = service;
   let firstStart: string | undefined;

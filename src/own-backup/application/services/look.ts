@@ -13,7 +13,7 @@ import { isLacking } from '../../origins/find-origins.ts';
 import type { RestoredApplication } from '../application.ts';
 import type { Usual } from '../findings.ts';
 import { type Asking, askPages } from './ask-pages.ts';
-import { type Looking, lookAtService, type SeenService } from './look-at-service.ts';
+import { awaitSettled, type Looking, lookAtService, type SeenService } from './look-at-service.ts';
 import { type Before, beforeOf, type Seen } from './seen.ts';
 
 export interface Looked {
@@ -68,6 +68,21 @@ export async function lookWithData(
     };
   });
   return { ...looked, services: [...looked.services, ...notStarted] };
+}
+
+/** Waits until running services have opened their ports, which most do after their migrations. It does not wait for one that crashes. */
+export async function awaitStartUp(application: RestoredApplication, known: Usual): Promise<void> {
+  const { session } = application;
+  await Promise.all(
+    servicesToStart(session)
+      .filter(({ fullName }) => !isLacking(session.missingEntries, fullName))
+      .map((service) =>
+        awaitSettled(service, {
+          ...application,
+          before: (key) => (key === service.fullName ? 'fails' : beforeOf(known, key)),
+        }),
+      ),
+  );
 }
 
 /** Returns undefined if the drill has no empty volumes for this, or they don't start. @param services those that are in doubt */
