@@ -60,11 +60,12 @@ export async function sortMissing(listings: Listings, differences: Differences):
   const isOrdinary = ({ directory, difference, oldest: [path, , mtime] }: Group): boolean => {
     const left = index.kinds.get(kindOf(path)) ?? 0;
     const isFew = files.of(kindOf(path)) <= Math.max(FEW, left * SHARE);
-    const isTemporary =
-      difference.bytes === 0 || listedAt - mtime < Math.min(HOUR, (listedAt - oldest) / 1000);
+    const isNew = listedAt - mtime < Math.min(HOUR, (listedAt - oldest) / 1000);
+    // A spool directory stays when it is emptied.
+    const isTemporary = isFew ? isNew || difference.bytes === 0 : isNew && directory === parentOf(path);
     const isReplaced =
       added.bytes.of(scopeOf(directory, path)) > bytes.of(scopeOf(directory, path)) * COMPACTED;
-    return difference.cause !== 'key' && (left > 0 ? isFew || isReplaced : isFew && isTemporary);
+    return difference.cause !== 'key' && (isTemporary || (left > 0 && (isFew || isReplaced)));
   };
   const ordinary = new Set(changed.filter(isOrdinary));
   const deleted: Deleted[] = [];

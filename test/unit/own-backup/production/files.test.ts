@@ -115,6 +115,16 @@ describe('between the manifest and the backup', () => {
       { had: BLOCKS },
     ],
     ['the service stops', tree(FILES, ''), { had: [...FILES, ['server.pid', 2, NOW - 9 * DAY]] }],
+    [
+      'a spool directory is emptied',
+      tree(FILES, 'spool'),
+      {
+        had: [
+          ...FILES,
+          ...series(20, (index) => `spool/${index}`).map(([path]): FileEntry => [path, 9, NOW - 90]),
+        ],
+      },
+    ],
     ['an upload ends', tree(FILES, 'tmp'), { had: [...FILES, ['tmp/part', 9, NOW - 2]] }],
     [
       'files arrive after an earlier job has archived the volume',
