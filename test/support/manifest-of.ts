@@ -15,6 +15,7 @@ export const listDirectory = (directory: string): FileEntry[] =>
 export async function writeManifestOf(
   file: string,
   volumes: Readonly<Record<string, string>>,
+  databases: readonly ManifestPart[] = [],
 ): Promise<void> {
   const now = new Date().toISOString();
   const web = { project: 'shop', service: 'web' };
@@ -51,6 +52,7 @@ export async function writeManifestOf(
         isRunning: true,
       },
       ...mounts,
+      ...databases,
       { record: 'end', endedAt: now },
     ],
   );

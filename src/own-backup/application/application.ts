@@ -25,6 +25,8 @@ export interface RestoredApplication extends Started {
   readonly databaseFiles: readonly DatabaseFile[];
   /** Folders of which the drill says that they are empty in production, too: `data/media`. */
   readonly meantEmpty: readonly string[];
+  /** Whether a manifest covers the folder, and the restore lacks none of its files. */
+  readonly isAsInProduction?: (folder: Folder) => Promise<boolean>;
   /** Full names of the services that have answered the drill already. */
   readonly answered: ReadonlySet<string>;
   /** A runbook may leave services out. */

@@ -5,8 +5,8 @@ import { DrillError, reasonOf } from '../../support/errors.ts';
 import { once } from '../../support/once.ts';
 import { currentSignal, reportFact, step } from '../../support/trace.ts';
 import type { RestoredApplication } from './application.ts';
-import { type Judged, type Past, readPast, type Remembering } from './findings.ts';
-import { judgeFolders } from './folders-in-use.ts';
+import { excusing, type Judged, type Past, readPast, type Remembering } from './findings.ts';
+import { judgeFolders, thingOf } from './folders-in-use.ts';
 import { checkFiles } from './judge-files.ts';
 import { checkDatabases } from './new-databases.ts';
 import { checkRows } from './rows/rows-find-files.ts';
@@ -28,8 +28,22 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     survey.catch(() => undefined);
     const [files, rows, folders] = await Promise.all([
       observe('/files', (past) => checkFiles(application, past)),
-      observe('/rows', (past) => checkRows(application, survey, past)),
-      observe('/folders', async (past) => judgeFolders((await survey).folders, past)),
+      observe('/rows', async (past) => {
+        // A row's file could belong in any of the folders.
+        const { isAll } = await findComplete(application);
+        return checkRows(
+          application,
+          survey,
+          excusing(past, () => isAll),
+        );
+      }),
+      observe('/folders', async (past) => {
+        const things = (await findComplete(application)).folders.map(thingOf);
+        return judgeFolders(
+          (await survey).folders,
+          excusing(past, ({ thing }) => things.includes(thing)),
+        );
+      }),
     ]);
     const surveyed = await survey.catch(() => undefined);
     return { files, rows, folders, surveyed: surveyed?.folders ?? [] };
@@ -66,6 +80,14 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     },
   };
   return [files, rows, folders];
+}
+
+/** Returns the folders that have all of production's files. That excuses absent files, but not broken ones: only a sample is hashed. */
+async function findComplete({ findFolders, isAsInProduction }: RestoredApplication) {
+  const all = (await findFolders?.()) ?? [];
+  const matches = await Promise.all(all.map(async (folder) => isAsInProduction?.(folder)));
+  const folders = all.filter((_, index) => matches[index] === true);
+  return { folders, isAll: all.length > 0 && folders.length === all.length };
 }
 
 /** @param loaded what each server had before the application started */

@@ -17,6 +17,21 @@ export interface Finding {
   readonly coveredBy?: number;
 }
 
+/** For absent files or rows, if the restore matches production's manifest. */
+export const excuse = (text: string): FindingFact => ({
+  text: `${text} (the same in production, according to its manifest)`,
+  is: 'remark',
+});
+
+/** Returns a `Past` that also turns the findings into remarks that production shares. */
+export const excusing = (past: Past, isShared: (finding: Finding) => boolean): Past => ({
+  ...past,
+  settle: (finding) =>
+    finding.is !== 'remark' && isShared(finding)
+      ? { ...finding, ...excuse(finding.text) }
+      : past.settle(finding),
+});
+
 /** Where the drills of one file keep what they know. */
 export interface Remembering {
   readonly drillFile: string;

@@ -35,7 +35,7 @@ function describeNewest(newest: number, compared: number): string {
     : `the newest file is of ${formatDay(newest)}`;
 }
 
-const thingOf = ({ name }: SurveyedFolder): string => `no new files in ${name}`;
+export const thingOf = ({ name }: Pick<SurveyedFolder, 'name'>): string => `no new files in ${name}`;
 export const formatDay = (time: number): string => new Date(time).toISOString().slice(0, 10);
 
 type Days = ReadonlyMap<number, number>;

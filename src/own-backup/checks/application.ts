@@ -6,6 +6,7 @@ import type { Remembering } from '../application/findings.ts';
 import { describeStored } from '../application/stored.ts';
 import { servicesToStart } from '../deploy/session.ts';
 import { startEmpty } from './empty-stacks.ts';
+import { isAsInProduction } from './matches-production.ts';
 import { answeringServices, type CheckContext, type RestoredStacks } from './restored.ts';
 
 /** A watched drill asks the same restored stacks again after each change of an expectation, which changes nothing of what these checks see. */
@@ -17,7 +18,11 @@ const madeOf = {
 
 /** Returns the checks of rows and files; none if only databases came back. */
 export function dataCanBeUsed(restored: RestoredStacks, context: CheckContext): Check[] {
-  const application = { ...applicationOf(restored), startedAt: restored.releasedAt ?? restored.startedAt };
+  const application: RestoredApplication = {
+    ...applicationOf(restored),
+    startedAt: restored.releasedAt ?? restored.startedAt,
+    isAsInProduction: ({ volume }) => isAsInProduction(restored, volume.name),
+  };
   const checks = madeOf.data.get(restored.data) ?? checksOfData(application, remembering(restored, context));
   madeOf.data.set(restored.data, checks);
   return checks;

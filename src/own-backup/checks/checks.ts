@@ -14,18 +14,17 @@ import { describeMissing } from '../origins/missing-entries.ts';
 import type { Arrived } from '../restore/files.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
 import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
+import { unlessEmptyInProduction } from './empty-in-production.ts';
 import { mayExplain } from './may-explain.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
-export function checksOfRestore(
-  { drill, found, data }: RestoredStacks,
-  { hidesFileNames }: Naming = {},
-): Check[] {
+export function checksOfRestore(restored: RestoredStacks, { hidesFileNames }: Naming = {}): Check[] {
+  const { drill, found, data } = restored;
   const entries = [...data.entries];
   return [
     ...(drill.rpo === undefined || found.at !== undefined ? [] : [isRecent(found, drill.rpo)]),
-    ...entries.flatMap((entry) => allHasArrived(entry, { hidesFileNames })),
-    ...entries.flatMap(dumpIsLoaded),
+    ...entries.flatMap((entry) => allHasArrived(entry, restored, { hidesFileNames })),
+    ...entries.flatMap((entry) => dumpIsLoaded(entry, restored)),
     ...entries.flatMap(dumpLoadsWithoutWarning),
     ...entries.flatMap(toolHasRestored),
   ];
@@ -39,7 +38,7 @@ export const checksOfAnswers = (restored: RestoredStacks): Check[] =>
 type Naming = Pick<CheckContext, 'hidesFileNames'>;
 type Named = readonly [name: string, entry: RestoredEntry];
 
-function allHasArrived([name, entry]: Named, naming: Naming): Check[] {
+function allHasArrived([name, entry]: Named, restored: RestoredStacks, naming: Naming): Check[] {
   if (entry.kind !== 'files' || 'partSeconds' in entry) return [];
   const check = recorded({
     kind: 'files-arrived',
@@ -49,8 +48,13 @@ function allHasArrived([name, entry]: Named, naming: Naming): Check[] {
     covers: ['volume contents'],
     observation: observeArrival(name, entry, naming),
   });
-  return [check];
+  return [entry.compared === 0 ? mayBeEmpty(check, restored, name) : check];
 }
+
+const mayBeEmpty = (check: Check, restored: RestoredStacks, name: string): Check => ({
+  ...check,
+  observe: async () => unlessEmptyInProduction(restored, name, await check.observe()),
+});
 
 function observeArrival(
   name: string,
@@ -71,7 +75,7 @@ function observeArrival(
   return { compared: 1, differences: [], detail };
 }
 
-function dumpIsLoaded([name, entry]: Named): Check[] {
+function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
   if (entry.kind !== 'dump') return [];
   const { tables, rows, uncounted, unproven = uncounted } = entry;
   const check = recorded({
@@ -89,7 +93,7 @@ function dumpIsLoaded([name, entry]: Named): Check[] {
             detail: `${count(tables, 'table')} with ${count(rows, 'row')}`,
           },
   });
-  return [check];
+  return [mayBeEmpty(check, restored, name)];
 }
 
 function dumpLoadsWithoutWarning([name, entry]: Named): Check[] {

@@ -7,6 +7,7 @@ import { isAbout } from '../drill-file/is-about.ts';
 import { findKept } from '../places/kept.ts';
 import { countRestored } from '../production/count-restored.ts';
 import { type CountedService, countedServices } from './counted-services.ts';
+import { unlessEmptyInProduction } from './empty-in-production.ts';
 import type { RestoredStacks } from './restored.ts';
 
 /** Keeps what was counted for the comparison with earlier backups. */
@@ -28,11 +29,11 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
         servers.set(name, counted);
         const tables = Object.values(counted.amounts.tables ?? {});
         const rows = tables.reduce((sum, one) => sum + one, 0);
-        return {
+        return unlessEmptyInProduction(restored, name, {
           compared: tables.length,
           differences: rows > 0 ? [] : [`${name}: the database has no row`],
           detail: `${count(tables.length, 'table')} with ${count(rows, 'row')}`,
-        };
+        });
       },
     };
   });

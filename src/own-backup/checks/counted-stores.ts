@@ -5,6 +5,7 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import { databaseOf, runsSql } from '../../databases/recognise.ts';
 import { countRestored } from '../production/count-restored.ts';
 import { countedServices } from './counted-services.ts';
+import { unlessEmptyInProduction } from './empty-in-production.ts';
 import type { RestoredStacks } from './restored.ts';
 
 export function storesHaveData(restored: RestoredStacks): Check[] {
@@ -15,7 +16,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
     const { counted, uncounted } = entry;
     return checkOf(target.name, async () =>
       uncounted === undefined
-        ? judge(target, counted)
+        ? judge(restored, target, counted)
         : { unproven: `nothing has counted what came back: ${uncounted}` },
     );
   });
@@ -26,7 +27,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
         const counted = await countRestored(restored, one.service);
         // For the comparison with earlier backups.
         servers.set(one.name, counted);
-        return judge(one, counted);
+        return judge(restored, one, counted);
       }),
     );
   return [...ofTools, ...ofRunbook];
@@ -43,16 +44,17 @@ const checkOf = (name: string, observe: () => Promise<Observation>): Check => ({
 });
 
 function judge(
+  restored: RestoredStacks,
   { name, service }: { readonly name: string; readonly service: ServiceFacts },
   { amounts }: Counted,
-): Observation {
+): Promise<Observation> {
   const database = databaseOf(service);
   const { kind = 'tables', unit = 'rows' } = database?.count ?? {};
   const numbers = Object.values(amounts[kind] ?? {});
   const all = numbers.reduce((sum, one) => sum + one, 0);
-  return {
+  return unlessEmptyInProduction(restored, name, {
     compared: Math.max(1, numbers.length),
     differences: all > 0 ? [] : [`${name}: ${database?.name} has no ${unit}`],
     detail: `${all.toLocaleString('en')} ${unit}`,
-  };
+  });
 }

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { runInVolume } from '../../containers/volume.ts';
 import type { Check } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
+import { excuse } from '../application/findings.ts';
 import { nameOf } from '../compose/names.ts';
 import { homeOf, servicesOf } from '../deploy/session.ts';
 import type { FilesTarget, Target } from '../drill-file/targets.ts';
@@ -11,9 +12,10 @@ import { isPerTask } from '../places/data.ts';
 import { isWithin } from '../places/project.ts';
 import { type Tops, topsOf } from '../locate/top-folders.ts';
 import { adviseOnUnused, describeUnused } from '../locate/unused.ts';
+import { isAsInProduction } from './matches-production.ts';
 import type { RestoredStacks } from './restored.ts';
 
-/** Returns a check only where something is open: none of them can pass. */
+/** Returns a check only where something is open. */
 export const lacksNothing = (restored: RestoredStacks): Check[] => [
   ...nothingIsEmpty(restored),
   ...linksLeadToData(restored),
@@ -38,11 +40,28 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 function nothingIsEmpty(restored: RestoredStacks): Check[] {
   const { targets, session } = restored;
   const parts = targets.flatMap((target) =>
-    findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }),
+    findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }).map((part) => ({
+      ...part,
+      entry: target.name,
+    })),
   );
-  if (!parts[0]) return [];
-  const reason = `${parts.map(({ name }) => name).join(', ')} came back empty. ${parts[0].advice}`;
-  return [unproven({ kind: 'places-have-data', name: 'each place has its data', required: true }, reason)];
+  if (parts.length === 0) return [];
+  const describe = (some: typeof parts): string =>
+    `${some.map(({ name }) => name).join(', ')} came back empty`;
+  const check: Check = {
+    kind: 'places-have-data',
+    name: 'each place has its data',
+    required: true,
+    doesNotProve: '',
+    covers: [],
+    async observe() {
+      const matches = await Promise.all(parts.map(({ entry }) => isAsInProduction(restored, entry)));
+      const open = parts.filter((_, index) => !matches[index]);
+      if (open[0]) return { unproven: `${describe(open)}. ${open[0].advice}` };
+      return { compared: parts.length, differences: [], findings: [excuse(describe(parts))] };
+    },
+  };
+  return [check];
 }
 
 const linksLeadToData = (restored: RestoredStacks): Check[] =>

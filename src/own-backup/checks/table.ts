@@ -226,7 +226,7 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: noDatabaseIsNew,
     rule: ['application/findings.ts', 'application/new-databases.ts', '../databases/list-tables.ts'],
-    inTypeScript: 'name that database in the environment of the server, such as POSTGRES_DB',
+    inTypeScript: '`database` is an option of `dump()`',
     except: { job: HAS_BASELINE },
   },
   // After all that reads the data, and before the volumes are emptied.
