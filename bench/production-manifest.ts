@@ -21,7 +21,7 @@ for (let n = 0; n < ${FILES}; n++) {
 
 const PRINT_PEAK = `process.on('exit', () => console.log(process.resourceUsage().maxRSS + ' KiB'));`;
 const RECORD = `NODE_OPTIONS='--require /mnt/peak.cjs' swarm-drill manifest --no-hashes --strict --output /srv/manifest.json.gz`;
-const BY_HAND = String.raw`find ${UPLOADS} -printf '%P %s %Ts\n' >/srv/listing; ${PSQL} -c 'select count(*) from orders'`;
+const BY_HAND = String.raw`find ${UPLOADS} -printf '%P %s %T@\n' >/srv/listing; ${PSQL} -c 'select count(*) from orders'`;
 
 export async function productionManifest(): Promise<void> {
   await using hoster = await Hoster.open();

@@ -8,9 +8,12 @@ import type { FileEntry, Header, ManifestRecord } from './format.ts';
 export type ManifestPart = ManifestRecord | readonly FileEntry[];
 type Parts = Iterable<ManifestPart> | AsyncIterable<ManifestPart>;
 
+/** With these buffers, one batch is compressed while the next one is parsed. */
+const GZIP = { level: constants.Z_BEST_SPEED, chunkSize: 1 << 18, highWaterMark: 1 << 20 };
+
 /** Ends `output`. The manifest is complete only if the last part is the `end` record. */
 export const writeManifest = (output: Writable, header: Header, parts: Parts): Promise<void> =>
-  pipeline(linesOf(header, parts), createGzip({ level: constants.Z_BEST_SPEED, chunkSize: 1 << 16 }), output);
+  pipeline(linesOf(header, parts), createGzip(GZIP), output);
 
 async function* linesOf(header: Header, parts: Parts): AsyncIterable<string> {
   yield `[${JSON.stringify(header)}`;

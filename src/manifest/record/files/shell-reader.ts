@@ -13,7 +13,9 @@ export const REQUIRE_PROGRAMS =
 /** Ends each entry. BusyBox's `stat` can't print a NUL, and no path contains two slashes in a row. */
 const END = '//\n';
 
-const LIST = String.raw`stat -L "$1" >/dev/null || exit 2
+/** Without `TZ`, GNU find checks /etc/localtime for each file, which triples its time. */
+const LIST = String.raw`export TZ=UTC0
+stat -L "$1" >/dev/null || exit 2
 if [ -f "$1" ]; then exec stat -L -c 'f %s %Y .//' "$1"; fi
 [ -d "$1" ] || exit 0
 cd "$1" || exit 2
