@@ -26,6 +26,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   const results = await runChecks(run, plan.verify({ restored, reports }));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   await recordTopology(run, swarm, 'after');
+  await plan.recordProduction?.({ restored });
   // The checks that follow replace the containers.
   await noteServiceLogs(swarm);
   const spare = run.spare && (async () => plan.expecting({ restored: await run.spare?.(found) }));

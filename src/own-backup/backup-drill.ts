@@ -26,6 +26,7 @@ import { checkNumbers } from './drill-file/unclear-numbers.ts';
 import { readFields } from './drill-file/read-fields.ts';
 import { storesOf } from './locate/find-stored.ts';
 import { findManifests } from './locate/find-manifests.ts';
+import { reportProduction } from './production/report-production.ts';
 
 /** The fields of a `<name>.drill.yml`. With `backup`, `seed` may be a function, and `verify` adds checks. */
 export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
@@ -114,6 +115,9 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 
     verify: ({ restored, reports }) =>
       selectChecks(restored, { runner: 'yaml', stages: ['arrival', 'data'], drillFile: file, reports }),
+    async recordProduction({ restored: { asked, found } }) {
+      if (found.manifests) await reportProduction(asked, found.manifests);
+    },
     controls: ({ restored, reports, spare }) =>
       selectChecks(restored, { runner: 'yaml', stages: ['controls'], drillFile: file, reports, spare }),
     coverage: ({ restored, results }) => coverageOfStack(restored, results),

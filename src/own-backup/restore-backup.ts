@@ -14,7 +14,6 @@ import { namesStacks } from './drill-file/definition.ts';
 import { putFoldersOnDisk } from './deploy/database-folders.ts';
 import { describeGone } from '../lab/named/missing.ts';
 import { parseImageName } from '../lab/named/name.ts';
-import { reportProduction } from './production/report-production.ts';
 
 interface OnEmptySwarm {
   readonly swarm: Swarm;
@@ -68,7 +67,6 @@ export async function restoreBackup(
     ? { session: planned, forQuestions: planned }
     : await seeStarted(planned, { brought: knownStacks, position: { file: runbook?.file ?? file, line: 1 } });
   const manifests = await found.manifestSearch;
-  if (manifests) await reportProduction(session, manifests);
   const filled = {
     session,
     drill,

@@ -42,6 +42,7 @@ test('writes a drill with what the compose file tells, and lists the lines that 
   );
   expect(listed).toEqual(marked);
   expect(stdout).toContain('start.mjs run shop');
+  expect(stdout).toContain('swarm-drill manifest --output /srv/dumps/manifest.json.gz');
 });
 
 test('the drill does not start until each of these lines is filled in', async () => {

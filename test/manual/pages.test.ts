@@ -10,7 +10,7 @@ import { globSync } from '../../src/support/backports/backports.ts';
 import { needs } from '../support/needs.ts';
 
 /** Pages with a test of their own, which sets up what their commands need. */
-const ELSEWHERE = ['docs/reference/verify-by-hand.md'];
+const ELSEWHERE = ['docs/reference/verify-by-hand.md', 'docs/manifest.md'];
 const WALKED = [
   'docs/your-backup.md',
   'docs/evidence.md',

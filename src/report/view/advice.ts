@@ -26,7 +26,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['baseline-files', FIX_JOB],
   [
     'matches-production',
-    'Production had this data when the backup was made. Make the backup job save it, and give it an entry in `restore`. If it is excluded on purpose, run the `accept` command of the finding once.',
+    'Production had this data when the backup was made. Check that the backup job saves it, and that an entry in `restore` covers it. If it is excluded on purpose, run the `accept` command of the finding once.',
   ],
   [
     'has-all',

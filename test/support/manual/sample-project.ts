@@ -79,6 +79,7 @@ export class SampleProject implements AsyncDisposable {
       mkdir -p ${UPLOADS}
       for picture in $(seq ${40 + age}); do echo "picture $picture" >${UPLOADS}/$picture.jpg; done
       chown -R 1000:1000 ${UPLOADS}
+      [ ! -e /srv/manifest.json.gz ] || mv /srv/manifest.json.gz /srv/dumps/
       touch -d '${at.toISOString()}' /srv/dumps/*
       [ -e /srv/restic ] || restic --quiet init --repo /srv/restic
       restic --quiet --no-cache --repo /srv/restic backup --host node-1 --time '${time}' /srv/dumps /srv/shop/deploy/db_password.txt ${UPLOADS}`);

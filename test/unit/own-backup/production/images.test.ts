@@ -1,0 +1,35 @@
+// When an image of the lab counts as the one that production runs.
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { expect, test } from 'vitest';
+import { readManifest } from '../../../../src/manifest/read.ts';
+import { readStack } from '../../../../src/own-backup/compose/read-stack.ts';
+import { findOtherImages } from '../../../../src/own-backup/production/images.ts';
+import { manifestBytes } from '../../../support/manifest-bytes.ts';
+import { ROOT } from '../../../support/program.ts';
+
+const stack = await readStack('shop', [join(ROOT, 'fixtures/shop/shop.yml')], {});
+const db = {
+  record: 'service',
+  project: 'shop',
+  service: 'db',
+  image: 'postgres:17',
+  digests: [],
+  isRunning: true,
+} as const;
+const bytes = await manifestBytes(new Date(), {}, [
+  { ...db, imageId: 'stopped', isRunning: false },
+  { ...db, imageId: 'wiki', project: 'wiki' },
+  { ...db, imageId: 'id', digests: ['digest'] },
+]);
+const manifest = await readManifest(async () => Readable.from([bytes]), 'it');
+const compare = (imageId: string, digest?: string) =>
+  findOtherImages([manifest], [stack], [{ fullName: 'shop_db', imageId, digest }]);
+
+test('the same ID or the same digest is the same image', () => {
+  expect([...compare('id'), ...compare('of another platform', 'digest')]).toEqual([]);
+});
+
+test.for(['newer', 'stopped', 'wiki'])('the image "%s" is not the one that production runs', (lab) => {
+  expect(compare(lab)).toEqual([{ service: 'db', production: 'id', lab }]);
+});
