@@ -29,7 +29,13 @@ const started = new WeakMap<object, Comparisons>();
 function comparisonsOf(restored: RestoredStacks): Comparisons {
   const { data, found, asked, targets, runbook, startedAt, seconds } = restored;
   const manifests = found.manifests?.usable.map(({ manifest }) => manifest) ?? [];
-  const lab = { session: asked, targets, runbookAt: runbook && asWallTime(startedAt - seconds) };
+  const lab = {
+    session: asked,
+    targets,
+    rpo: restored.drill.rpo,
+    beganAt: asWallTime(startedAt - seconds),
+    isByRunbook: runbook !== undefined,
+  };
   const comparisons = started.get(data) ?? {
     manifests,
     mounts: matchMounts(manifests, restored).map((one) => ({

@@ -12,6 +12,8 @@ export interface ProductionFiles {
   readonly listedAt: number;
   /** When the backup job copied them, if that is known. */
   readonly copiedAt?: number | undefined;
+  /** How much older than the manifest that copy may be. Default: a day. */
+  readonly rpo?: number | undefined;
   readonly hashes?: ReadonlyMap<string, string>;
   readonly isIgnored?: (path: string) => boolean;
 }
@@ -35,6 +37,8 @@ const SETTLED = 60;
 /** Some archives round times to two seconds, and some store them in an unknown time zone. */
 const ROUNDING = 2;
 const TIME_ZONES = 15 * HOUR;
+/** Logs are emptied, but hardly a file that has not changed for so long. */
+const DORMANT = 8 * 24 * HOUR;
 
 export async function compareFiles(
   production: ProductionFiles,
@@ -72,17 +76,17 @@ export async function compareFiles(
     // An edit may shorten a file, but not many files at once.
     differences: differences
       .list()
-      .filter(({ cause, files }) => cause !== 'smaller' || files > Math.max(5, compared / 20)),
+      .filter(({ cause, files }) => cause !== 'smaller' || files > Math.max(5, compared / 100)),
     deleted,
     sample,
     amounts: { folders: Object.fromEntries(sums.folders), bytes: Object.fromEntries(sums.bytes) },
   };
 }
 
-/** Another job may have archived the files earlier that day. Returns the time after which a change cannot be in the backup. */
-function findCutoff({ copiedAt, listedAt }: ProductionFiles, { newest }: FileIndex): number {
+/** Another job may have archived the files earlier. Returns the time after which a change cannot be in the backup. */
+function findCutoff({ copiedAt, listedAt, rpo = 24 * HOUR }: ProductionFiles, { newest }: FileIndex): number {
   if (copiedAt === undefined) return Infinity;
-  const isEarlier = copiedAt < listedAt - SETTLED && copiedAt > listedAt - 24 * HOUR;
+  const isEarlier = copiedAt < listedAt - SETTLED && copiedAt > listedAt - rpo;
   // A date without a time of day is earlier than the files that it stands for.
   return isEarlier && newest < copiedAt + HOUR ? copiedAt : Infinity;
 }
@@ -94,6 +98,7 @@ function compareVersions(
   copy: Version,
   listedAt: number,
 ): Difference['cause'] | undefined {
+  if (copy.bytes === 0 && original.bytes > 0 && original.mtime < listedAt - DORMANT) return 'emptied';
   if (copy.mtime === UNDATED) return undefined;
   const newer = copy.mtime - original.mtime;
   if (newer > ROUNDING || copy.mtime >= listedAt - ROUNDING)

@@ -9,22 +9,21 @@ import { isWithin } from '../places/project.ts';
 import { type ComparedFiles, compareFiles } from './compare-files.ts';
 import { compareHashes } from './compare-hashes.ts';
 import type { MatchedMount } from './mounts.ts';
-import { copiedAtOf, listRestored } from './restored-files.ts';
+import { copiedAtOf, listRestored, type RestoreRun } from './restored-files.ts';
 
 export interface ComparedMount extends MatchedMount, ComparedFiles {
   readonly hashed: number;
 }
 
-interface Lab {
+interface Lab extends RestoreRun {
   readonly session: Session;
   readonly targets: readonly Target[];
-  /** When a runbook began, in ms since 1970. Earlier file times come from the backup. */
-  readonly runbookAt: number | undefined;
+  readonly rpo: number | undefined;
 }
 
 export async function compareMount(
   matched: MatchedMount,
-  { session, targets, runbookAt = 0 }: Lab,
+  { session, targets, rpo, ...run }: Lab,
 ): Promise<ComparedMount> {
   const { manifest, mount } = matched;
   const volume = await findVolume(matched, session);
@@ -33,10 +32,11 @@ export async function compareMount(
       entries: () => manifest.entries(mount),
       listedAt: Date.parse(mount.listedAt) / 1000,
       copiedAt: copiedAtOf(matched),
+      rpo,
       hashes: new Map(mount.hashes as Iterable<[string, string]>),
       isIgnored: ignoredIn(matched, targets),
     },
-    await listRestored(matched, volume, runbookAt),
+    await listRestored(matched, volume, run),
   );
   const { hashed, differences } = await compareHashes(volume, files.sample);
   return { ...matched, ...files, hashed, differences: [...files.differences, ...differences] };

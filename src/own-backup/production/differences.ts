@@ -7,9 +7,10 @@ export interface Difference {
    * - `some`: files are missing, while others like them are there.
    * - `outdated`: the backup has an earlier state of the file, or of its directory.
    * - `size`, `hash`: the file differs although it has production's time.
-   * - `smaller`: it is smaller, and has a later time.
+   * - `smaller`, `emptied`: it has a later time, and has lost some or all of its contents.
    */
-  readonly cause: 'directory' | 'key' | 'kind' | 'some' | 'outdated' | 'size' | 'hash' | 'smaller';
+  readonly cause:
+    'directory' | 'key' | 'kind' | 'some' | 'outdated' | 'size' | 'hash' | 'smaller' | 'emptied';
   /** The same exclusion in the backup job gives the same id in every backup. */
   readonly id: string;
   /** The path in the mount, with `*` for names that vary. */

@@ -24,6 +24,7 @@ export class FileIndex {
   readonly #bytes: number[] = [];
   readonly #times: number[] = [];
   readonly #directories = new Map<number, number>();
+  readonly #oldest = new Map<number, number>();
   readonly #filled = new Set<number>();
   readonly #claimed: Uint8Array;
 
@@ -40,6 +41,7 @@ export class FileIndex {
     this.#positions.set(keyOf(path), this.#bytes.length);
     this.#bytes.push(bytes);
     this.#times.push(mtime);
+    this.#oldest.set(keyOf(parentOf(path)), Math.min(mtime, this.oldestIn(parentOf(path))));
     const kind = kindOf(path);
     this.kinds.set(kind, (this.kinds.get(kind) ?? 0) + 1);
     for (let parent = parentOf(path); !this.hasFilesIn(parent); parent = parentOf(parent))
@@ -60,6 +62,11 @@ export class FileIndex {
 
   isClaimed(path: string): boolean {
     return this.#claimed[this.#positions.get(keyOf(path)) ?? -1] === 1;
+  }
+
+  /** Returns the time of the oldest file directly in the directory. */
+  oldestIn(directory: string): number {
+    return this.#oldest.get(keyOf(directory)) ?? UNDATED;
   }
 
   /** Whether there is a file anywhere below the directory. */

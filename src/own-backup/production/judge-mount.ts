@@ -38,7 +38,7 @@ function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' 
     manifest: { startedAt },
     mount: { unknown },
   } = mount;
-  const missingSince = (witness: string): string => usual[witness] ?? startedAt;
+  const missingSince = (witness = ''): string => usual[witness] ?? startedAt;
   const stillThere = deleted.filter(({ witness }) => missingSince(witness) < startedAt);
   const lost = new Differences();
   for (const one of [...mount.differences, ...stillThere]) lost.add(one);
@@ -60,7 +60,9 @@ function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' 
       ...summarise(lost.list(), isOpen).map(judge),
       ...remarks.map((text): Finding => ({ thing: name, text, is: 'remark', number: 0 })),
     ],
-    usual: Object.fromEntries(witnesses.map(({ witness }) => [witness, missingSince(witness)])),
+    usual: Object.fromEntries(
+      witnesses.flatMap(({ witness }) => (witness ? [[witness, missingSince(witness)] as const] : [])),
+    ),
     compared,
     detail:
       compared === 0
@@ -128,6 +130,8 @@ function describe(
     case 'size':
     case 'hash':
       return `${subject} damaged: the ${cause} differs from production's, and the modification time is the same`;
+    case 'emptied':
+      return `${subject} empty: production had data there`;
     case 'smaller':
       return `${subject} smaller than in production`;
   }

@@ -22,13 +22,14 @@ interface Listings {
 
 export interface Deleted extends Difference {
   /** Identifies its oldest file. If a later manifest still has that file, it was not deleted. */
-  readonly witness: string;
+  readonly witness?: string;
 }
 
 /** Missing files of one kind, below the same restored directory. */
 interface Group {
   difference: Difference;
   oldest: FileEntry;
+  newest: number;
   readonly directory: string;
 }
 
@@ -57,7 +58,7 @@ export async function sortMissing(listings: Listings, differences: Differences):
     files.add(kindOf(path), difference.files);
     bytes.add(scopeOf(directory, path), difference.bytes);
   }
-  const isOrdinary = ({ directory, difference, oldest: [path, , mtime] }: Group): boolean => {
+  const isOrdinary = ({ directory, difference, newest, oldest: [path, , mtime] }: Group): boolean => {
     const left = index.kinds.get(kindOf(path)) ?? 0;
     const isFew = files.of(kindOf(path)) <= Math.max(FEW, left * SHARE);
     const isNew = listedAt - mtime < Math.min(HOUR, (listedAt - oldest) / 1000);
@@ -65,7 +66,9 @@ export async function sortMissing(listings: Listings, differences: Differences):
     const isTemporary = isFew ? isNew || difference.bytes === 0 : isNew && directory === parentOf(path);
     const isReplaced =
       added.bytes.of(scopeOf(directory, path)) > bytes.of(scopeOf(directory, path)) * COMPACTED;
-    return difference.cause !== 'key' && (isTemporary || (left > 0 && (isFew || isReplaced)));
+    const survivor = index.oldestIn(parentOf(path));
+    const hasExpired = newest < survivor && survivor < Math.floor(listedAt) && files.of(kindOf(path)) <= left;
+    return difference.cause !== 'key' && (isTemporary || (left > 0 && (isFew || isReplaced || hasExpired)));
   };
   const ordinary = new Set(changed.filter(isOrdinary));
   const deleted: Deleted[] = [];
@@ -75,7 +78,9 @@ export async function sortMissing(listings: Listings, differences: Differences):
       directory,
       oldest: [path, , mtime],
     } = group;
-    if (ordinary.has(group) || mtime > cutoff)
+    // It stays out of every backup until the next archive is made, so it is no witness.
+    if (mtime > cutoff) deleted.push(difference);
+    else if (ordinary.has(group))
       deleted.push({ ...difference, witness: keyOf(`${mtime} ${path}`).toString(36) });
     else if (directories.get(keyOf(directory)) === 'older' && mtime > (index.timeOf(directory) ?? 0))
       differences.add({ ...difference, cause: 'outdated', id: 'outdated' });
@@ -142,8 +147,9 @@ function addToGroup(groups: Map<string, Group>, file: FileEntry, index: FileInde
   const difference = { ...classify(path, index), files: 1, bytes: bytes ?? 0 };
   const key = `${directory}\0${kindOf(path)}\0${difference.id}`;
   const group = groups.get(key);
-  if (!group) return void groups.set(key, { difference, oldest: file, directory });
+  if (!group) return void groups.set(key, { difference, oldest: file, newest: mtime, directory });
   group.difference = merge(group.difference, difference);
+  group.newest = Math.max(group.newest, mtime);
   if (mtime < group.oldest[2]) group.oldest = file;
 }
 
@@ -162,8 +168,10 @@ function classify(path: string, index: FileIndex): Pick<Difference, 'cause' | 'i
   }
   const kind = kindOf(path);
   const left = index.kinds.get(kind) ?? 0;
-  // Among many files of its kind, a file with such a name is a user's upload.
-  if (isSecretFile(path) && left < 20) return { cause: 'key', id: `key ${path}`, pattern: path };
+  // A numbered file, or one among many of its kind, is a dump or an upload with such a word in its name.
+  const isOneOfMany =
+    left >= 20 || (left > 0 && /\d/.test(posix.basename(path)) && !/[._]key$|\.pem$/.test(path));
+  if (isSecretFile(path) && !isOneOfMany) return { cause: 'key', id: `key ${path}`, pattern: path };
   return left > 0
     ? { cause: 'some', id: `some ${levelOf(path)}`, pattern: path }
     : { cause: 'kind', id: `kind ${kind}`, pattern: path };

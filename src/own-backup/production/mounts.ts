@@ -63,11 +63,18 @@ export function matchMounts(manifests: readonly Manifest[], restore: Restore): M
         ? []
         : { stack, service, serviceName, path };
     });
-  return manifests.flatMap((manifest) =>
-    manifest.mounts.flatMap((mount) =>
-      isOfHost(mount.source) ? [] : (matchMount(manifest, mount, usesOf(mount), restore) ?? []),
-    ),
-  );
+  return manifests.flatMap((manifest) => {
+    const own = manifest.mounts.filter((mount) => !isOfHost(mount.source) && usesOf(mount).length > 0);
+    return own.flatMap((mount) => {
+      const matched = matchMount(manifest, mount, usesOf(mount), restore);
+      // Each of these has its own result. A mount of another project hides nothing.
+      const nested = own
+        .filter((other) => other !== mount && isWithin(other.source, mount.source))
+        .filter((other) => usesOf(other).some(({ service }) => service?.backsUp === undefined))
+        .map((other) => posix.relative(mount.source, other.source));
+      return matched ? { ...matched, except: [...matched.except, ...nested] } : [];
+    });
+  });
 }
 
 function matchMount(
@@ -95,16 +102,8 @@ function matchMount(
     source,
     ...uses.flatMap((use) => namesOfService(use).map((name) => `${name}:${use.path}`)),
   ];
-  const except = [
-    ...findExclusions(drill, {
-      mount,
-      names,
-      services: entries.length > 0 ? [] : uses.flatMap(namesOfService),
-    }),
-    ...manifest.mounts
-      .filter((other) => other !== mount && isWithin(other.source, mount.source))
-      .map((other) => posix.relative(mount.source, other.source)),
-  ];
+  const services = entries.length > 0 ? [] : uses.flatMap(namesOfService);
+  const except = findExclusions(drill, { mount, names, services });
   if (except.includes('')) return undefined;
   const name = nameInDrill({ name: written, isOfProject: false, stack }, asked.stacks);
   return { manifest, mount, name, source, isDeclared, uses, entries, except };

@@ -13,21 +13,24 @@ import { isWithin } from '../places/project.ts';
 import { type RestoredFile, UNDATED } from './file-index.ts';
 import type { MatchedMount } from './mounts.ts';
 
-/**
- * @param volume what the restored services have mounted in its place
- * @param datedUntil in ms since 1970: later times in that volume were not restored
- */
+export interface RestoreRun {
+  /** When the restore began, in ms since 1970. */
+  readonly beganAt: number;
+  readonly isByRunbook: boolean;
+}
+
+/** @param volume what the restored services have mounted in its place */
 export async function listRestored(
   { source, entries }: MatchedMount,
   volume: Volume | undefined,
-  datedUntil: number,
+  run: RestoreRun,
 ): Promise<Iterable<RestoredFile>> {
   const lists = await Promise.all(
     entries.map(async (entry) => rebase(await listStored(entry), entry.target.source, source)),
   );
   if (volume && !entries.some(({ target }) => isWithin(source, target.source))) {
     const except = entries.map(({ target }) => posix.relative(source, target.source));
-    lists.push(await listVolume(volume, except, datedUntil));
+    lists.push(await listVolume(volume, except, run));
   }
   return {
     *[Symbol.iterator]() {
@@ -76,17 +79,18 @@ function rebase(files: Iterable<RestoredFile>, from: string, to: string): Iterab
 async function listVolume(
   volume: Volume,
   except: readonly string[],
-  datedUntil: number,
+  { beganAt, isByRunbook }: RestoreRun,
 ): Promise<Iterable<RestoredFile>> {
+  const isBindMount = volume.name.startsWith('/');
+  if (isBindMount) {
+    const size = await volume.node.exec(['sh', '-c', 'test -f "$0" && wc -c <"$0"; true', volume.name]);
+    if (size.trim() !== '') return [['', Number(size), UNDATED]];
+  }
   const files = new FileList();
-  const add = (file: Listed): void => files.push({ changedAt: 0, uid: 0, gid: 0, mode: 0, ...file });
-  const isFile =
-    volume.name.startsWith('/') &&
-    (await volume.node.exec(['sh', '-c', 'test -f "$0" && echo yes; true', volume.name])).trim() === 'yes';
-  add({ path: '', type: isFile ? 'file' : 'directory', bytes: 0 });
-  if (!isFile)
-    await listFiles({ volume, except }, datedUntil, ({ changedAt = 0, ...file }) =>
-      add({ ...file, changedAt }),
-    );
+  await listFiles({ volume, except }, beganAt, ({ changedAt, ...file }) => {
+    // Nothing has restored such a volume, so a service has generated this file.
+    if (changedAt === undefined && !isByRunbook && !isBindMount) return;
+    files.push({ ...file, changedAt: isByRunbook ? (changedAt ?? 0) : 0, uid: 0, gid: 0, mode: 0 });
+  });
   return iterate(files).map(toRestored);
 }

@@ -84,6 +84,8 @@ test.each([
     /^42 files .* in data\/media are missing or outdated/,
   ],
   ['an earlier key of the same size', edited('key', 60, NOW - 400 * DAY), /outdated/],
+  ['an emptied file in a copy with new times', edited('settings', 0, LATER), /is empty/],
+  ['many files from the middle of a busy directory', tree(without(/acme\/2\d/), 'media/acme'), /^10 files/],
   ['a truncated file', edited('acme/7.jpg', 10), /is damaged: the size differs/],
   ['many truncated files in a copy with new times', edited('acme', 10, LATER), /^40 files .* smaller/],
   [
@@ -101,6 +103,12 @@ describe('between the manifest and the backup', () => {
   test.each<[string, FileEntry[], Night?]>([
     ['nothing happens', tree(FILES)],
     ['two uploads are deleted', tree(without(/acme\/[12]\.jpg/), 'media/acme')],
+    ['the oldest files expire', tree(without(/acme\/3\d/), 'media/acme')],
+    [
+      'a dump is rotated',
+      tree([...FILES, ['keycloak-2.sql', 9, LATER]]),
+      { had: [...FILES, ['keycloak-1.sql', 8, NOW - DAY]] },
+    ],
     ['a file is edited', edited('settings', 10, LATER)],
     [
       'a directory is renamed',
