@@ -74,7 +74,7 @@ function explainByProduction(change: Change, production: Production, { now, befo
   }
   if (kind === 'owners' || kind === 'modes') {
     const had = change.before ?? 0;
-    const isMostlyKept = ((change.now ?? 0) + total(deleted())) * 2 >= had;
+    const isMostlyKept = (change.now ?? 0) * 2 >= had - total(deleted());
     return isMostlyKept ? 'production has deleted or replaced files' : undefined;
   }
   if (kind === 'flaws' && isSentence(name)) return undefined;

@@ -64,7 +64,7 @@ function drainable(shortfall: Shortfall, counts: readonly number[], history: rea
   if (isOftenEmpty && emptiedAt >= 0 && steps.slice(emptiedAt).some((step) => step > 0)) return Infinity;
   // An excluded table is empty in every backup too, so production must have confirmed it.
   const isIdle = history.some((one) => one.belowProduction && countIn(one.amounts, shortfall) === 0);
-  if (isOftenEmpty && isIdle && counts.at(-1) === 0 && shortfall.deleted !== 0) return BATCH;
+  if (isOftenEmpty && isIdle && counts.slice(-3).includes(0) && shortfall.deleted !== 0) return BATCH;
   if (deleted < had && !TRANSIENT.test(name)) return 0;
   if (counts.length < KNOWN_AFTER || isOftenEmpty) return BATCH;
   // A backlog above the usual level may go, and a small table may go entirely.
