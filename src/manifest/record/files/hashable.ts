@@ -1,16 +1,21 @@
 // Decides by its path whether a file may be hashed. The reader also looks at its content.
 import { posix } from 'node:path';
 import { isSecretFile } from '../../secret-files.ts';
+import { isServerData } from '../databases/servers.ts';
 import type { LiveContainer } from '../live.ts';
 import { type LiveMount, pathBelow } from '../mounts.ts';
 
 const ENV_FILES_LABEL = 'com.docker.compose.project.environment_file';
 const SQLITE_JOURNAL = /-(?:wal|shm|journal)$/;
 
-/** @param containers all of them: the secret of one may be in the bind mount of another */
-export function hashableIn(mount: LiveMount, containers: readonly LiveContainer[]): (path: string) => boolean {
-  const secrets = [
+/** @param containers all of them: the secrets or the data directory of one may be in the bind mount of another */
+export function hashableIn(
+  mount: LiveMount,
+  containers: readonly LiveContainer[],
+): (path: string) => boolean {
+  const excluded = [
     ...containers.flatMap(secretsOnHost).map((path) => pathBelow(mount.hostPath, path)),
+    ...containers.flatMap(serverDataOnHost).map((path) => pathBelow(mount.hostPath, path)),
     ...mount.uses.flatMap((use) => secretsInside(use.container).map((path) => pathBelow(use.path, path))),
   ].filter((path) => path !== undefined);
   const roots = [mount.hostPath, ...mount.uses.map(({ path }) => path)];
@@ -18,7 +23,7 @@ export function hashableIn(mount: LiveMount, containers: readonly LiveContainer[
     // A name that is not UTF-8 can't be opened again.
     !path.includes('\uFFFD') &&
     !SQLITE_JOURNAL.test(path) &&
-    !secrets.some((secret) => secret === '' || pathBelow(secret, path) !== undefined) &&
+    !excluded.some((one) => one === '' || pathBelow(one, path) !== undefined) &&
     !roots.some((root) => isSecretFile(posix.join(root, path)));
 }
 
@@ -27,6 +32,11 @@ const secretsOnHost = ({ inspection: { Config, Mounts } }: LiveContainer): strin
   ...(Config.Labels[ENV_FILES_LABEL]?.split(',') ?? []),
   ...Mounts.filter(({ Destination }) => isSecretFile(Destination)).map(({ Source }) => Source),
 ];
+
+const serverDataOnHost = (container: LiveContainer): string[] =>
+  container.inspection.Mounts.filter(({ Destination }) => isServerData(container, Destination)).map(
+    ({ Source }) => Source,
+  );
 
 /** As in `DB_PASSWORD_FILE=/data/db`. */
 const secretsInside = ({ environment }: LiveContainer): string[] =>

@@ -1,5 +1,7 @@
 // Which files a manifest opens, and which it leaves out.
 import { expect, test } from 'vitest';
+import { hashableIn } from '../../../../src/manifest/record/files/hashable.ts';
+import type { LiveContainer } from '../../../../src/manifest/record/live.ts';
 import { hashSample, type Sample, sqliteCandidates } from '../../../../src/manifest/record/files/samples.ts';
 import { outputMatcher } from '../../../../src/manifest/record/output.ts';
 import { isSecretFile } from '../../../../src/manifest/secret-files.ts';
@@ -46,4 +48,17 @@ test('keys, env files and credentials are secret', () => {
 test("a listing leaves out the output, its temporary file and other nodes' manifests", () => {
   const own = ['a/state.gz', 'state.gz.12.tmp', 'manifest-web-2.json.gz'];
   expect([...own, 'estate.gz', 'manifest.json'].filter(outputMatcher('/srv/state.gz'))).toEqual(own);
+});
+
+test("a mount of a whole project has no hash of another service's secrets, env file or data directory", () => {
+  const inspection = {
+    Config: { Image: 'postgres:17', Labels: { 'com.docker.compose.project.environment_file': '/shop/vars' } },
+    Mounts: [
+      { Source: '/shop/db', Destination: '/var/lib/postgresql/data' },
+      { Source: '/shop/login', Destination: '/run/secrets/login' },
+    ],
+  };
+  const db = { service: 'db', environment: {}, inspection } as unknown as LiveContainer;
+  const mayHash = hashableIn({ kind: 'bind', source: '/shop', hostPath: '/shop', uses: [] }, [db]);
+  expect(['db/base/1', 'login', 'vars', 'app.db-wal', 'db.txt'].filter(mayHash)).toEqual(['db.txt']);
 });
