@@ -262,7 +262,7 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
     readonly reports?: string | undefined;
   }) => readonly Check[];
   /** Records how the lab differs from production's manifest. The services have started by then. */
-  recordProduction?(context: { readonly restored: Restored }): Promise<void>;
+  readonly recordProduction?: (context: { readonly restored: R }) => Promise<void>;
   /**
    * Checks that are made last, since they may destroy what was restored.
    * @param context.reports the directory of all runs, which remembers what earlier backups had; undefined: nothing is kept

@@ -71,7 +71,7 @@ export async function itemOf(
   let inside: Promise<Match | undefined> | undefined;
   const item: StoredItem = {
     pointName: point.name,
-    location: { point, file, tar, previous },
+    location: { point, file, tar, previous, below: isDirectory ? below : undefined },
     path: pathOf(match),
     kind: isDirectory ? 'directory' : 'file',
     changedAt: age.at,

@@ -152,6 +152,8 @@ export interface Location {
   readonly file: StoredFile;
   /** The tar that contains the file. `point` is then the inside of that tar. */
   readonly tar?: Location | undefined;
+  /** The listing of a directory, with absolute paths. */
+  readonly below?: Iterable<StoredFile> | undefined;
   /** The previous recovery point of the same job. */
   readonly previous?: RecoveryPoint | undefined;
 }

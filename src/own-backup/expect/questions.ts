@@ -207,12 +207,12 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
 
 /**
  * Counts the files that match the pattern on its input, and finds the newest. Empty ones don't count: the engine leaves one in the volume where a config or secret
- * is mounted into it.
+ * is mounted into it. Production's manifest is always new, so it does not count as the newest.
  */
 export const COUNT = `
-import glob, os, sys
+import fnmatch, glob, os, sys
 found = [p for p in glob.iglob("/volume/" + os.fsdecode(sys.stdin.buffer.read()), recursive=True, include_hidden=True) if os.path.isfile(p) and os.path.getsize(p)]
-print(len(found), max((os.stat(p).st_mtime for p in found), default=""))`;
+print(len(found), max((os.stat(p).st_mtime for p in found if not fnmatch.fnmatch(os.path.basename(p), "*manifest*.json.gz*")), default=""))`;
 
 function countFiles(expectation: Of<'files'>, session: Session, measured: Measured): Question {
   const { files, ...bounds } = expectation;

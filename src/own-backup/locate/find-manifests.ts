@@ -6,13 +6,15 @@ import {
 } from '../../contents/manifest-nodes.ts';
 import { contentsFile, readContents } from '../../contents/remembered.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
-import { NEWEST_FILE } from '../../store/age.ts';
+import { DAY, NEWEST_FILE } from '../../store/age.ts';
 import { utcNow } from '../../support/clock.ts';
 import { findAreas, findPreviousAreas, type RestoredItem, withSameNight } from './manifests/areas.ts';
 import { type FoundManifests, judgeManifests } from './manifests/judge.ts';
 import { type Area, listByName, listByPattern } from './manifests/list-files.ts';
 import { describeProblem, readClosest, type ReadFile } from './manifests/read-files.ts';
 import { proposeManifestLine } from './manifests/advice.ts';
+import type { Contents } from '../../model/contents.ts';
+import type { StoredItem } from '../../store/store.ts';
 
 export type { FoundManifests };
 
@@ -92,7 +94,7 @@ async function openMemory({ history, at, setting }: ManifestOptions) {
     // After `manifest: false`, the previous backup must not bring a retired node back.
     nodes: nodes ?? (known?.setting === false ? [] : undefined),
     hasDrilledPrevious: ({ target, item }: RestoredItem): boolean =>
-      contents[target.name]?.some(({ backup }) => backup === item.location?.previous?.name) ?? false,
+      contents[target.name]?.some((one) => isPrevious(one, item)) ?? false,
     async save(current: string[]): Promise<void> {
       const isChanged = known
         ? known.setting !== setting || String(nodes) !== String(current)
@@ -101,4 +103,10 @@ async function openMemory({ history, at, setting }: ManifestOptions) {
         await rememberManifestNodes(file, { writtenAt: utcNow(), setting, nodes: current });
     },
   };
+}
+
+/** A plain directory has no named backups, so the previous night counts. */
+function isPrevious({ backup, takenAt }: Contents, { location, changedAt }: StoredItem): boolean {
+  const gap = Number(changedAt) - Date.parse(takenAt);
+  return location?.previous ? backup === location.previous.name : gap > 0 && gap < 1.5 * DAY;
 }

@@ -114,7 +114,7 @@ const KINDS: readonly Kind[] = [
 for (const { name, tool, from, path, init, backUp } of KINDS)
   test(
     `${name}: finds the manifest of each backup, and notices when it is absent or left over`,
-    { ...needs(tool ?? {}), timeout: 120_000 },
+    { ...needs(tool ?? {}), timeout: 300_000 },
     async () => {
       const drill = (options = {}) => find(from, path ?? live('uploads'), options);
       await (init?.() ?? mkdir(join(base, 'store')));

@@ -34,13 +34,18 @@ export async function findAreas(stored: readonly RestoredItem[], isExpected: boo
 
 function areasOf(item: StoredItem, location: Location | undefined = item.location): Area[] {
   if (!location) return [];
-  const { point, file, tar } = location;
+  const { point, file, tar, below } = location;
   const container = tar?.file ?? file;
   // The time in a name may be in another time zone, but no backup is newer than its file.
   const times = point.takenAt
     ? [Number(point.takenAt), ...point.evidence.flatMap(({ at, within }) => (within === 0 ? at : []))]
     : [Number(item.changedAt), container.type === 'file' ? container.changedAt : Infinity];
-  const area = { point, prefix: tar?.file.path ?? '', restored: [file], takenAt: Math.min(...times) };
+  const area = {
+    point,
+    prefix: tar?.file.path ?? '',
+    restored: [{ ...file, below }],
+    takenAt: Math.min(...times),
+  };
   return [area, ...(tar ? areasOf(item, tar) : [])];
 }
 

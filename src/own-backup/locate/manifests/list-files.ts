@@ -5,7 +5,7 @@ import { openInside, splitAtTar } from '../../../store/archives/inside.ts';
 import { findIn, partsOf, pathOf } from '../../../store/find.ts';
 import { isNamedAsManifest } from '../../../store/manifest-name.ts';
 import { newestIn } from '../../../store/match.ts';
-import type { RecoveryPoint, StoredFile } from '../../../store/store.ts';
+import type { Location, RecoveryPoint, StoredFile } from '../../../store/store.ts';
 import { iterate } from '../../../support/backports/backports.ts';
 import { HOUR, readNames } from '../../../support/dates-in-names.ts';
 
@@ -14,7 +14,7 @@ export interface Area {
   readonly point: RecoveryPoint;
   /** The path of the tar; otherwise empty. */
   readonly prefix: string;
-  readonly restored: readonly StoredFile[];
+  readonly restored: readonly (StoredFile & Pick<Location, 'below'>)[];
   /** When this backup was made, in ms. */
   readonly takenAt: number;
 }
@@ -48,15 +48,22 @@ export async function listByName(area: Area): Promise<Candidate[]> {
       changedAt > takenAt - 7 * DAY);
   // A plain directory may also contain the backups of other days and machines.
   const summary = point.takenAt || point.isSlow ? await point.summary?.() : undefined;
-  const files = summary ? summary.manifests.filter(isLikely) : await listNear(point, near);
+  const files = summary ? summary.manifests.filter(isLikely) : await listNear(area, near);
   return files.map((file) => ({ ...area, file }));
 }
 
-async function listNear(point: RecoveryPoint, near: ReadonlySet<string>): Promise<StoredFile[]> {
-  const list = async (paths: readonly string[]): Promise<StoredFile[]> => {
+async function listNear({ point, restored }: Area, near: ReadonlySet<string>): Promise<StoredFile[]> {
+  const list = async (wanted: readonly string[]): Promise<StoredFile[]> => {
+    // A restored directory may have a million entries, and is already listed.
+    const known = restored.filter(({ path, below }) => below && wanted.includes(path));
+    const paths = wanted.filter((path) => !known.some((one) => one.path === path));
     // On a local disk, an unreadable directory must not hide the others.
     const batches = point.localPath ? paths.map((path) => [path]) : [paths];
-    const lists = await Promise.all(batches.map((batch) => point.list(batch).catch(skipForbidden)));
+    const lists: Iterable<StoredFile>[] = await Promise.all(
+      batches.map((batch) => point.list(batch).catch(skipForbidden)),
+    );
+    for (const { path, below = [] } of known)
+      lists.push(iterate(below).filter((one) => posix.dirname(one.path) === path));
     return lists.flatMap((files) =>
       iterate(files)
         .filter(({ path }) => JOB_OUTPUT.test(posix.basename(path)))
