@@ -81,6 +81,8 @@ export interface DatabaseFiles {
 export interface CountedFile {
   readonly tables: readonly LiveTable[];
   readonly walBytes?: number;
+  /** Whether a consistent copy was read in time. Anything without a count is then unreadable. */
+  readonly isConclusive?: boolean;
   readonly unknown?: string;
 }
 

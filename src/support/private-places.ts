@@ -7,7 +7,7 @@ import { ownerOf } from './owner.ts';
 import { sha256 } from './sha256.ts';
 
 /** Types of file systems in memory, as statfs(2) has them. */
-const IN_MEMORY = [0x01_02_19_94, 0x85_84_58_f6];
+export const IN_MEMORY = [0x01_02_19_94, 0x85_84_58_f6];
 /** In bytes: a key ring has some thousands. */
 const NEEDED = 1024 * 1024;
 const STICKY = 0o1000;

@@ -5,7 +5,9 @@ import type { ContainerProcess } from '../../lab/engine/start-process.ts';
 
 /** How long a statement waits for a lock. */
 export const LOCK_TIMEOUT = seconds(1);
-/** The longest that one statement can delay a schema change. */
+/** A schema change waits for a count, and writers queue behind the schema change. */
+const COUNT_TIMEOUT = seconds(10);
+/** For queries of the catalog. */
 export const STATEMENT_TIMEOUT = seconds(60);
 export const OVER_BUDGET = 'counting exceeded the time budget';
 
@@ -81,7 +83,7 @@ export async function countOrEstimate(
   deadline: number,
 ): Promise<Rows> {
   const began = monotonic();
-  const timeout = Math.min(STATEMENT_TIMEOUT, deadline - began);
+  const timeout = Math.min(COUNT_TIMEOUT, deadline - began);
   if (timeout <= 0) return { rows: estimate, estimated: OVER_BUDGET };
   const [rows = ''] = await session.query(statement(Math.ceil(timeout * 1000)));
   if (/^\d+$/.test(rows)) return { rows: Number(rows) };

@@ -25,6 +25,7 @@ const OPTIONS = Object.entries({
   statement_timeout: STATEMENT_TIMEOUT * 1000,
   // Fails instead of counting only the visible rows.
   row_security: 'off',
+  max_parallel_workers_per_gather: 0,
   search_path: 'pg_catalog',
 })
   .map(([name, value]) => `-c ${name}=${value}`)

@@ -1,9 +1,11 @@
 // Copies an SQLite database that may be in use, without a lock.
 import { createWriteStream } from 'node:fs';
 import { rm, statfs } from 'node:fs/promises';
+import { freemem } from 'node:os';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { IN_MEMORY } from '../../support/private-places.ts';
 import type { DatabaseFiles } from '../database.ts';
 
 /** The logs come after the main file: they then contain every page that changed while it was read. */
@@ -25,9 +27,8 @@ export async function copyLive(
     await Promise.all(SUFFIXES.map((suffix) => rm(copy + suffix, { force: true })));
     const before = await statAll();
     if (!before[0]) return { unknown: 'the file no longer exists' };
-    const { bavail, bsize } = await statfs(dirname(copy));
-    if (before.reduce((sum, one) => sum + (one?.bytes ?? 0), 0) > (bavail * bsize) / 2)
-      return { unknown: 'a copy would take more than half of the free space in TMPDIR' };
+    if (before.reduce((sum, one) => sum + (one?.bytes ?? 0), 0) > (await usableBytes(dirname(copy))))
+      return { unknown: 'a copy would take too much of the free space in TMPDIR' };
     const walBytes = before[1]?.bytes ?? 0;
     const header = walBytes > 0 ? await readWalHeader(files, path) : undefined;
     try {
@@ -47,6 +48,12 @@ export async function copyLive(
       (header !== undefined && header === (await readWalHeader(files, path)));
     if (isConsistent || attempt === ATTEMPTS) return { isConsistent, walBytes };
   }
+}
+
+/** A tmpfs takes its space from production's memory. */
+async function usableBytes(directory: string): Promise<number> {
+  const { bavail, bsize, type } = await statfs(directory);
+  return Math.min((bavail * bsize) / 2, IN_MEMORY.includes(type) ? freemem() / 4 : Infinity);
 }
 
 async function readWalHeader(files: DatabaseFiles, path: string): Promise<string | undefined> {

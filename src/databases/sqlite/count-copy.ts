@@ -35,8 +35,11 @@ export async function countCopy(
     if ('unknown' in copy) return unknown(copy.unknown);
     const tables = await countTables(run, file, signal);
     const estimated = 'the file kept changing while it was copied';
-    if (!tables) return unknown(copy.isConsistent ? 'SQLite cannot read the file' : estimated);
+    const isConclusive = copy.isConsistent && !signal.aborted;
+    if (!tables)
+      return { ...unknown(copy.isConsistent ? 'SQLite cannot read the file' : estimated), isConclusive };
     return {
+      isConclusive,
       tables: copy.isConsistent ? tables : tables.map((table) => ({ ...table, estimated })),
       walBytes: copy.walBytes,
     };

@@ -79,12 +79,14 @@ async function pairAmongFiles(
   if (!found) return undefined;
   const { files, path, takenAt } = found;
   const counted = await countDatabaseFile(files, path, { deadline, signal: currentSignal() });
-  if (counted.unknown !== undefined) return unknown(counted.unknown);
-  const uncounted = new Set(
-    counted.tables.filter((one) => one.estimated !== undefined).map((one) => one.name),
+  if (!counted.isConclusive)
+    return unknown(counted.unknown ?? 'the file kept changing, or counting timed out');
+  // A table that is readable only in production is missing.
+  const tables = Object.fromEntries(
+    counted.tables.flatMap((one) => (one.rows === null ? [] : [[one.name, one.rows] as const])),
   );
-  const tables = Object.fromEntries(counted.tables.map((one) => [one.name, one.rows ?? 0]));
-  const comparable = record.tables.map((one) => (uncounted.has(one.name) ? { ...one, rows: null } : one));
+  const listed = new Set(counted.tables.map((one) => one.name));
+  const comparable = record.tables.filter((one) => one.rows !== null || !listed.has(one.name));
   const isExact = await lacksOnlyWal(manifest, record, files, path);
   return {
     ...toPair(

@@ -16,6 +16,9 @@ export async function recordSqlite(
     stat: async (name: string) => (path === '' && name !== '' ? undefined : files.stat(name)),
     read: (name: string) => files.read(name),
   };
-  const counted = await countDatabaseFile(reachable, path, { deadline: monotonic() + counting, signal });
+  const { isConclusive: _, ...counted } = await countDatabaseFile(reachable, path, {
+    deadline: monotonic() + counting,
+    signal,
+  });
   return { record: 'sqlite', mount: files.source, path, countedAt, ...counted };
 }
