@@ -1,0 +1,89 @@
+// Backups that load without an error and lack data: with a manifest, each gap is red on the first night. One drill has them all.
+import { readFile } from 'node:fs/promises';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Report } from '../../../src/report/schema.ts';
+import { sha256 } from '../../../src/support/sha256.ts';
+import { needs } from '../../support/needs.ts';
+import {
+  dailyRows,
+  DATABASE,
+  dumpOf,
+  openRecordedShop,
+  outcomeOf,
+  type RecordedShop,
+  SEARCH_DATABASE,
+  serverRecord,
+} from '../support/recorded-shop.ts';
+import { daysAgo } from '../support/shop.ts';
+
+const media = dailyRows(60, (index) => sha256(`${index}`).slice(0, 24).replaceAll(/\d/g, 'X'));
+const mediaFiles = media.map(({ name, at }) => ({ name: name.replace(/(..)(..)/, '$1/$2/'), at }));
+const migrations = dailyRows(20, (index) => `step ${index}`);
+
+describe('an incomplete backup with a manifest', needs('root'), () => {
+  let project: RecordedShop;
+  let report: Report;
+
+  beforeAll(async () => {
+    project = await openRecordedShop(['store', 'notes', 'settings', 'search'], ['db', 'accounts']);
+    const { shop, at } = project;
+    await project.writeFiles('store', mediaFiles);
+    await project.writeFiles(
+      'notes/uploads',
+      dailyRows(60, (index) => `part${Math.floor(index / 20)}/${index}.txt`),
+    );
+    for (const name of ['settings/.key', 'settings/flows', 'search/readme.txt', 'notes/media/1.txt'])
+      await shop.write(`srv/${name}`, name, daysAgo(9));
+    await execa('sqlite3', [at('search/app.db'), SEARCH_DATABASE]);
+    await shop.write('srv/search/app.db', (await readFile(at('search/app.db'))).fill(0, 2 * 4096, 3 * 4096));
+    await shop.write('srv/dumps/db.sql', dumpOf({ media }));
+    await shop.write('srv/dumps/accounts.sql', dumpOf({ migrations, users: [] }));
+    await project.writeManifest(
+      serverRecord('db', DATABASE, { media }),
+      serverRecord('accounts', 'shop', { migrations, users: dailyRows(50, (index) => `user ${index}`) }),
+    );
+    const excluded = [
+      'notes/uploads/part1',
+      'notes/media/*',
+      'settings/.key',
+      ...mediaFiles.slice(-21).map(({ name }) => `store/${name}`),
+    ];
+    await project.restic('init');
+    await project.restic('backup', shop.data, ...excluded.map((path) => `--exclude=${at(path)}`));
+    report = await project.drill({ expect: [] });
+  });
+  afterAll(() => project.shop[Symbol.asyncDispose]());
+
+  test('is not recovered', () => {
+    expect(report.verdict, report.reason).toBe('not-recovered');
+  });
+
+  test.for([
+    ['the files of the last three weeks', 'store', /^fail: .*store/],
+    ['a subdirectory with old files', 'notes', /^fail: .*uploads/],
+    ['a hidden key file', 'settings', /^fail: .*key/],
+    ['the rows, if the dump is of a fresh database', 'databases', /^fail: .*users/],
+    ['the database, if the dump was loaded into another', 'databases', /^fail: .*shop_production/],
+  ] as const)('lacks %s', ([, subject, outcome]) => {
+    expect(outcomeOf(report, 'matches-production', subject)).toMatch(outcome);
+  });
+
+  test('names the column whose ids of letters have no files', () => {
+    expect(outcomeOf(report, 'rows-find-files')).toMatch(/^fail: the newest 21 of 60 files that media\.name/);
+  });
+
+  test('advises the database that the application has created', () => {
+    expect(outcomeOf(report, 'no-new-database')).toMatch(/^unproven: .*`database: shop_production`/);
+  });
+
+  test('does not excuse an empty or stale directory that has files in production', () => {
+    expect(outcomeOf(report, 'places-have-data')).toMatch(/^unproven: notes\/media/);
+    expect(outcomeOf(report, 'folders-in-use')).toMatch(/^unproven: store got files/);
+  });
+
+  test('fails for a damaged page beside a partial search index, although production has the same file', () => {
+    expect(outcomeOf(report, 'matches-production', 'search')).toMatch(/^pass/);
+    expect(outcomeOf(report, 'files-whole')).toMatch(/^fail: 1 of 1 SQLite databases of search/);
+  });
+});
