@@ -12,6 +12,8 @@ import { initDrill } from '../../src/own-backup/init/init.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { daysAgo } from '../own-backup/support/shop.ts';
+import { manifestBytes } from '../support/manifest-bytes.ts';
+import { adviseOnDraft } from '../../src/own-backup/init/manifest-advice.ts';
 
 let project: string;
 beforeEach(async () => {
@@ -57,6 +59,18 @@ async function validate(restore: object, more = {}): Promise<string> {
     return describeError(error);
   }
 }
+
+test('a manifest is proposed beside the dump, and is then neither a dump nor unused', async () => {
+  await compose({ db });
+  await write(`bk/sql/shop-${day()}.sql.gz`, gzipSync(dumpOfShop()));
+  const before = await init();
+  const advise = () => adviseOnDraft(at('drills/shop.drill.yml'));
+  expect((await advise())?.command).toContain(at('bk/sql/manifest.json.gz'));
+  await write('bk/sql/shop-backup-manifest.json.gz', await manifestBytes(new Date()));
+  expect(await init()).toEqual(before);
+  expect(await advise()).toBeUndefined();
+  expect(await validate(before.restore)).toBe('');
+});
 
 describe('a server with several databases', () => {
   const wiki = { image: 'wiki:1', environment: { DATABASE_URL: 'postgres://wiki:x@db/wiki' } };

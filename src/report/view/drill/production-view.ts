@@ -26,10 +26,12 @@ export function buildProduction({ checks, production }: Report) {
 const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);
 
 /** Returns the sentences below the verdict. A green verdict has its basis in its own sentence. */
-export function describeGrounds({ basis, verdict, production }: Report): string[] {
+export function describeGrounds({ basis, verdict, production, checks }: Report): string[] {
+  const accept = listFindings(checks.filter(isAboutProduction))[0]?.accept;
   const images = production?.otherImages.length ?? 0;
   return [
     ...(basis && verdict !== 'recovered' ? [`${capitalize(describeBasis(basis))}.`] : []),
+    ...(accept === undefined ? [] : [`If the first difference is intended, run \`${accept}\`.`]),
     ...(production?.advice && basis?.comparedWith !== 'production'
       ? [describeAdvice(production.advice)]
       : []),
