@@ -10,6 +10,7 @@ export type ManifestAdvice = Fact<typeof ManifestAdvice>;
 
 export const ProductionFact = z.object({
   manifests: z.array(z.object({ node: z.string(), path: z.string(), recordedAt: z.iso.datetime() })),
+  nodesWithoutManifest: z.array(z.string()).optional().describe("active nodes of production's swarm"),
   otherImages: z
     .array(z.object({ service: z.string(), production: z.string(), lab: z.string() }))
     .describe('services that ran another image than in production, with both image IDs; only a warning'),

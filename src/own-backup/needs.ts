@@ -87,7 +87,8 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   return [
     ...ofStacks,
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
-    ...checkGaps(found, unused, request),
+    // A manifest decides whether a directory may be empty.
+    ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
     ...(drill.expect.length === 0
       ? [unproven('expect', 'none', 'Add an expectation that only the data can meet.')]
       : []),

@@ -37,8 +37,8 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const actual = measureActuals(events, marks);
   const objectives = plan?.objectives ?? { rtoSeconds: null, rpoSeconds: null };
   const checks = selectEvents(events, 'check').map(({ check }) => check);
-  const basis = plan?.namesBasis && findBasis(checks, plan.stored === true);
   const production = selectFacts(events, 'production').at(-1);
+  const basis = plan?.namesBasis && findBasis(checks, plan.stored === true, production?.nodesWithoutManifest);
   const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');

@@ -8,7 +8,8 @@ type ComparedWith = z.infer<typeof ComparedWith>;
 
 export const Basis = z.object({
   comparedWith: ComparedWith.describe('the strongest comparison that was made'),
-  isPartial: z.boolean().describe('whether some of the subjects had only a weaker one'),
+  isPartial: z.boolean().describe('whether it did not cover everything'),
+  except: z.array(z.string()).optional().describe('what it did not cover'),
   subjects: z
     .array(z.object({ name: z.string(), comparedWith: ComparedWith }))
     .optional()
@@ -20,7 +21,11 @@ const strongest = (all: readonly ComparedWith[]): ComparedWith =>
   ComparedWith.options.find((one) => all.includes(one)) ?? 'nothing';
 
 /** @param isStored a TypeScript drill of a stored backup is recognised by its checks instead */
-export function findBasis(checks: readonly CheckResult[], isStored: boolean): Basis {
+export function findBasis(
+  checks: readonly CheckResult[],
+  isStored: boolean,
+  nodesWithoutManifest: readonly string[] = [],
+): Basis {
   const comparing = checks.filter(({ kind }) => kind === 'has-all' || kind === 'matches-production');
   if (!isStored && comparing.length === 0)
     return {
@@ -34,7 +39,17 @@ export function findBasis(checks: readonly CheckResult[], isStored: boolean): Ba
     comparedWith: strongest(comparing.filter(({ subject }) => subject === name).map(basisOfCheck)),
   }));
   const comparedWith = strongest(subjects.map((one) => one.comparedWith));
-  return { comparedWith, isPartial: subjects.some((one) => one.comparedWith !== comparedWith), subjects };
+  const gaps = [
+    ...comparing
+      .filter(({ kind, excluded }) => kind === 'matches-production' && excluded.length > 0)
+      .map(({ subject }) => `part of ${subject}`),
+    ...nodesWithoutManifest.map((node) => `node ${node}`),
+  ];
+  const except = [
+    ...subjects.filter((one) => one.comparedWith !== comparedWith).map(({ name }) => name),
+    ...(comparedWith === 'production' ? gaps : []),
+  ];
+  return { comparedWith, isPartial: except.length > 0, except, subjects };
 }
 
 function basisOfCheck({ kind, result, comparison }: CheckResult): ComparedWith {
@@ -46,10 +61,9 @@ function basisOfCheck({ kind, result, comparison }: CheckResult): ComparedWith {
 const SHOWN_NAMES = 3;
 
 /** Returns e.g. `compared with earlier backups, not compared with production`. */
-export function describeBasis({ comparedWith, subjects }: Basis): string {
+export function describeBasis({ comparedWith, subjects, except: others = [] }: Basis): string {
   if (!subjects) return `compared with ${comparedWith}`;
   if (comparedWith === 'nothing') return 'not compared with production or earlier backups';
-  const others = subjects.filter((one) => one.comparedWith !== comparedWith).map(({ name }) => name);
   const more = others.length > SHOWN_NAMES ? ` and ${others.length - SHOWN_NAMES} more` : '';
   const except = others.length === 0 ? '' : ` (except ${others.slice(0, SHOWN_NAMES).join(', ')}${more})`;
   return comparedWith === 'production'

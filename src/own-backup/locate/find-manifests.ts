@@ -66,7 +66,7 @@ async function search(stored: readonly RestoredItem[], options: ManifestOptions)
   const readPreviousNodes = async (): Promise<string[]> => {
     const previous = await findPreviousAreas(stored.filter((one) => !memory.hasDrilledPrevious(one)));
     const until = Math.max(...previous.map(({ takenAt }) => takenAt));
-    return judgeManifests(await read(previous, until), { nodes: [], until }).usable.map(
+    return judgeManifests(await read(previous, until), { nodes: [], until: undefined }).usable.map(
       ({ manifest }) => manifest.node,
     );
   };

@@ -8,6 +8,8 @@ import type { FoundManifests } from '../locate/find-manifests.ts';
 import { findOtherImages } from './images.ts';
 
 export async function reportProduction(session: Session, { usable, advice }: FoundManifests): Promise<void> {
+  const members = new Set(usable.flatMap(({ manifest }) => manifest.swarmNodes ?? []));
+  for (const { manifest } of usable) members.delete(manifest.node);
   const fact: ProductionFact = {
     manifests: usable.map(({ manifest, path }) => ({
       node: manifest.node,
@@ -21,6 +23,7 @@ export async function reportProduction(session: Session, { usable, advice }: Fou
             session,
             usable.map(({ manifest }) => manifest),
           ),
+    ...(members.size > 0 && { nodesWithoutManifest: [...members] }),
     ...(advice && { advice }),
   };
   reportFact({ event: 'production', ...fact });

@@ -143,7 +143,7 @@ test(
     await restic(2, live('other'));
     await restic(1, live('sql'), live('uploads'));
     expect((await find(RESTIC, live('sql/*.sql'))).advice?.command).toBe(
-      `swarm-drill manifest --output ${live('sql/manifest.json.gz')}`,
+      `swarm-drill manifest --output ${live('sql/manifest.json.gz')} || true`,
     );
     expect((await find(RESTIC, live('uploads'))).advice?.note).toBe('Add /srv/dumps to the backup.');
     expect((await find(RESTIC, live('uploads'), { setting: live('other/*.gz') })).ages).toEqual([2]);
@@ -160,14 +160,15 @@ describe('beside dated dumps', () => {
   });
 
   test('takes the dated manifest of the same night, and never takes it for the dump', async () => {
-    for (const hours of [25, 1]) await record(`dumps/manifest-${stamp(hours)}.json.gz`, hours);
+    for (const hours of [27, 1]) await record(`dumps/manifest-${stamp(hours)}.json.gz`, hours);
     expect(await drill()).toMatchObject({ ages: [1], problems: '', item: { changedAt: ago(2) } });
-    expect((await drill({ at: ago(20).toISOString() })).ages).toEqual([25]);
+    expect((await drill({ at: ago(20).toISOString() })).ages).toEqual([27]);
   });
 
   test('does not compare an older backup with the manifest that replaced its own', async () => {
+    await put(`dumps/shop-${stamp(3)}.sql.gz`, 3);
     await record(MANIFEST, 2);
-    expect(await drill({ at: ago(20).toISOString() })).toMatchObject({ ages: [], problems: '' });
+    expect(await drill({ at: ago(2.5).toISOString() })).toMatchObject({ ages: [], problems: '' });
   });
 
   test('decrypts it with the key of the backup', async () => {

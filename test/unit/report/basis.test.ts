@@ -64,6 +64,13 @@ test.for<[string, Part[], string, boolean]>([
   expect(basis).toMatchObject({ comparedWith, isPartial });
 });
 
+test('a partial listing and a node without a manifest make the basis partial', () => {
+  const checks = [matches('uploads', { excluded: [{ what: 'timed out', count: 1 }] }), hasAll('uploads')];
+  const { reason, basis } = reportOf(checks, { nodesWithoutManifest: ['web-2'] });
+  expect(reason).toContain('compared with production (except part of uploads, node web-2)');
+  expect(basis?.isPartial).toBe(true);
+});
+
 test('a drill that seeds its data compares with fixtures, and an older journal keeps its sentence', () => {
   const old = buildReport(recoveredSample());
   expect(old).not.toHaveProperty('basis');

@@ -9,7 +9,8 @@ import { DOCUMENTED } from './list-files.ts';
 
 const NAME = 'manifest.json.gz';
 const COMMAND = 'swarm-drill manifest --output';
-const commandFor = (directory: string): string => `${COMMAND} ${commandLine([posix.join(directory, NAME)])}`;
+const commandFor = (directory: string): string =>
+  `${COMMAND} ${commandLine([posix.join(directory, NAME)])} || true`;
 
 export const DEFAULT_ADVICE: ManifestAdvice = {
   command: commandFor(DOCUMENTED),
@@ -36,7 +37,7 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   const isDated = !posix.join(startOf(target.path).start, '/').startsWith(posix.join(directory, '/'));
   if (point.isSlow ?? (isDated || !(point.takenAt ?? point.localPath)))
     return {
-      command: `${COMMAND} "$backup_dir/${NAME}"`,
+      command: `${COMMAND} "$backup_dir/${NAME}" || true`,
       note: `Set \`backup_dir\` to the directory that becomes ${directory} in ${point.name}.`,
     };
   // Docker's own directories are no place for it, and borgmatic deletes its own after each run.

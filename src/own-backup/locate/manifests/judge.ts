@@ -26,6 +26,9 @@ interface Expected {
   readonly until: number | undefined;
 }
 
+/** In ms. A job may run every quarter of an hour. */
+const LATER_RUN = 5 * 60_000;
+
 const REMEDY =
   'Run `swarm-drill manifest` right before each backup and include its file, or set `manifest: false` in the drill.';
 
@@ -37,10 +40,13 @@ export function judgeManifests(
   const ageOf = ({ takenAt, writtenAt }: ReadFile): number => Math.min(takenAt, until) - writtenAt;
   const isStale = (file: ReadFile): boolean => ageOf(file) > MAX_GAP;
   // A later backup has overwritten the manifest of the requested one.
-  const isLater = ({ writtenAt }: ReadFile): boolean => writtenAt > until + MAX_GAP;
+  const isLater = ({ manifest, writtenAt }: ReadFile): boolean =>
+    (manifest ? Date.parse(manifest.startedAt) : writtenAt) > until + LATER_RUN;
   const complete = files.flatMap(({ manifest, ...file }) => (manifest ? { ...file, manifest } : []));
   const byNode = groupBy(complete, ({ manifest }) => manifest.node);
-  const best = [...byNode.values()].flatMap((own) => own.find((one) => !isStale(one)) ?? own.slice(0, 1));
+  const best = [...byNode.values()].flatMap(
+    (own) => own.find((one) => !isStale(one) && !isLater(one)) ?? own.slice(0, 1),
+  );
   const usable = best.filter((one) => !isStale(one) && !isLater(one));
 
   const members = usable.flatMap(({ manifest }) => manifest.swarmNodes ?? []);

@@ -22,12 +22,12 @@ export function buildChanges({ checks }: Pick<Report, 'checks'>) {
       days.length > 0
         ? `the backup of ${days.at(-1)}`
         : counted.length > 0
-          ? 'production counted its data'
+          ? 'production was recorded'
           : 'the first backup',
     basis:
       [
         ...(backups > 0 ? [pluralize(backups, 'earlier backup')] : []),
-        ...(counted.length > 0 ? [`what production counted of ${counted.join(', ')}`] : []),
+        ...(counted.length > 0 ? [`production (${counted.join(', ')})`] : []),
       ].join(' and ') || 'no earlier backup',
   };
 }
