@@ -73,8 +73,8 @@ type Named = Pick<Change, 'kind' | 'name'>;
 const has = (those: readonly Named[], { kind, name }: Named): boolean =>
   those.some((one) => one.kind === kind && one.name === name);
 
-const findShortfalls = ({ production, now, before }: Compared): Change[] =>
-  production ? compareWithProduction(production, now, before).filter(({ isLoss }) => isLoss) : [];
+const findShortfalls = ({ production, now, before }: Compared): readonly Change[] =>
+  production ? compareWithProduction(production, now, before) : [];
 
 /** Losses first. */
 export function listChanges(compared: Compared): Change[] {
@@ -82,7 +82,7 @@ export function listChanges(compared: Compared): Change[] {
   const own = accepted.filter((one) => one.of === of);
   const isLeftOut = (change: Change): boolean =>
     own.some((one) => one.ofProduction && has([one], change) && partMissing(change) <= partMissing(one) * 2);
-  const shortfalls = findShortfalls(compared);
+  const shortfalls = findShortfalls(compared).filter(({ isLoss }) => isLoss);
   const missing = shortfalls.filter((one) => !inManifest.includes(one.kind) && !isLeftOut(one));
   const guesses = compareContents(before, now, own)
     .filter((change) => !has(missing, change))
@@ -109,5 +109,9 @@ export const withFindings = (compared: Compared, changes: readonly Change[]): Co
       now,
       ...(ofProduction && { ofProduction }),
     })),
-  ...(compared.production && { belowProduction: findShortfalls(compared).map(({ name }) => name) }),
+  ...(compared.production && {
+    belowProduction: findShortfalls(compared).flatMap(({ name, isLoss, now }) =>
+      isLoss || !now ? name : [],
+    ),
+  }),
 });

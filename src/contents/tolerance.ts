@@ -39,7 +39,7 @@ export function explainShortfall(
 ): string | undefined {
   const { kind, name, had, has, isEstimate } = shortfall;
   if (isEstimate && has * 2 >= had) return "production's number is an estimate";
-  if (isExact) return undefined;
+  if (isExact || (has === 0 && isAlwaysMissing(shortfall, before))) return undefined;
   const history = before
     .filter(({ losses }) => !losses?.some((loss) => loss.kind === kind && loss.name === name))
     .filter(({ belowProduction }) => !belowProduction?.includes(name));
@@ -50,6 +50,11 @@ export function explainShortfall(
     ? 'production changed between the count and the backup'
     : undefined;
 }
+
+/** A queue does not drain just before every backup of a week: such a table is excluded. */
+const isAlwaysMissing = ({ name }: Shortfall, before: readonly Contents[]): boolean =>
+  before.length >= KNOWN_AFTER &&
+  before.slice(-KNOWN_AFTER).every(({ belowProduction }) => belowProduction?.includes(name));
 
 /** A directory without files is not listed. */
 const countIn = (amounts: Contents['amounts'], { kind, name }: Shortfall): number | undefined =>
@@ -65,7 +70,8 @@ function drainable(shortfall: Shortfall, counts: readonly number[], history: rea
   // An excluded table is empty in every backup too, so production must have confirmed it.
   const isIdle = history.some((one) => one.belowProduction && countIn(one.amounts, shortfall) === 0);
   if (isOftenEmpty && isIdle && counts.slice(-3).includes(0) && shortfall.deleted !== 0) return BATCH;
-  if (deleted < had && !TRANSIENT.test(name)) return 0;
+  const isNamedSo = TRANSIENT.test(name) && (shortfall.has > 0 || shortfall.deleted !== 0);
+  if (deleted < had && !isNamedSo) return 0;
   if (counts.length < KNOWN_AFTER || isOftenEmpty) return BATCH;
   // A backlog above the usual level may go, and a small table may go entirely.
   return Math.min(BATCH, Math.max(20, had - Math.min(...counts) / 2));

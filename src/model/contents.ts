@@ -71,7 +71,7 @@ export const Contents = z.object({
   ...Counted.shape,
   /** What the drill of it has found missing. */
   losses: z.array(Loss).optional(),
-  /** The tables or directories that had less than production, without an explanation. Undefined if production was not counted. */
+  /** The tables or directories that had less than production: without an explanation, or nothing at all. Undefined if production was not counted. */
   belowProduction: z.array(z.string()).optional(),
   /** By top directory, the bytes that edits have removed from files since the previous backup. */
   edited: numbers.optional(),

@@ -94,6 +94,7 @@ test('a small queue may drain on the first night, unless production wrote nothin
   expect(isLost(['outbox', 40_000, 0], { tables })).toBe(true);
   expect(isLost(['outbox', 40, 39], { tables, isExact: true })).toBe(true);
   expect(isLost(['objectcache', 40, 0])).toBe(false);
+  expect(isLost(['filecache', 900, 0], { tables: { filecache: { deleted: 0 } } })).toBe(true);
 });
 
 test('a table that is empty in every backup is a queue only if production had it empty too', () => {

@@ -142,3 +142,15 @@ test.for([
   const deletions = findDeletedTogether(both, (table) => table === 'remote');
   expect(both.flatMap((one) => lossesOf({ ...one, deletions }))).toEqual(expected);
 });
+
+test('an excluded table that looks like a queue is red after a week', () => {
+  const before: Contents[] = [];
+  for (let day = 1; day <= 9; day++) {
+    const compared = {
+      ...comparing(before, night(day, { tables: { jobs: 0 } }), { tables: { jobs: 90 } }),
+      inManifest: [],
+    };
+    before.push(withFindings(compared, listChanges(compared)));
+  }
+  expect(before.map(({ losses }) => losses?.length)).toEqual([0, 0, 0, 0, 0, 0, 0, 1, 1]);
+});
