@@ -11,8 +11,12 @@ async function start(): Promise<void> {
   const { programFrom } = await import('../src/support/project.ts');
   const program = programFrom(process.cwd());
   await runCommandLine(process.argv.slice(2), {
-    description: 'The part of swarm-drill for production hosts: records a manifest, and backs up and restores the state of a swarm.',
-    commands: { manifest: async () => (await import('../src/cli/commands/manifest.ts')).manifestSubcommand, swarm: async () => (await import('../src/cli/commands/swarm/swarm.ts')).swarmSubcommand },
+    description:
+      'The part of swarm-drill for production hosts: records a manifest, and backs up and restores the state of a swarm.',
+    commands: {
+      manifest: async () => (await import('../src/cli/commands/manifest.ts')).manifestSubcommand,
+      swarm: async () => (await import('../src/cli/commands/swarm/swarm.ts')).swarmSubcommand,
+    },
     reword: (text) => text.replaceAll(/swarm-drill(?= (?:swarm|manifest))/g, () => program),
   });
 }

@@ -31,16 +31,24 @@ export const manifestSubcommand = new Command('manifest')
   .description("record production's files and row counts, for drills to compare the backup with")
   .argument('[project...]', 'Compose projects or stacks (default: all)')
   .requiredOption('--output <file>', 'the file to write or replace; - for standard output')
-  .option('--engine <host>', 'unix://…, tcp://…, ssh://user@host, or a docker context (default: as the docker CLI)')
+  .option(
+    '--engine <host>',
+    'unix://…, tcp://…, ssh://user@host, or a docker context (default: as the docker CLI)',
+  )
   .addOption(timeoutOption('--timeout', 'record whatever is left after this time as unknown', '10m'))
-  .addOption(timeoutOption('--count-timeout', 'time for the exact row counts of each server or SQLite file', '1m'))
+  .addOption(
+    timeoutOption('--count-timeout', 'time for the exact row counts of each server or SQLite file', '1m'),
+  )
   .option('--no-hashes', 'do not hash a sample of the files')
   .option('--strict', 'exit with code 2 after a failure or a warning')
   .addHelpText('after', examples)
   .action(async (projects: readonly string[], { strict = false, ...options }: Options) => {
-    const isPiped = [STANDARD_OUTPUT, "/dev/stdout"].includes(options.output);
+    const isPiped = [STANDARD_OUTPUT, '/dev/stdout'].includes(options.output);
     if (isPiped && process.stdout.isTTY)
-      throw usage('manifest: the output is compressed, and standard output is a terminal', 'Redirect it, or name a file.');
+      throw usage(
+        'manifest: the output is compressed, and standard output is a terminal',
+        'Redirect it, or name a file.',
+      );
     const warn = (text: string): void => {
       console.error(audienceOf(process.stderr).show(`swarm-drill: warning: ${text}`));
       if (strict) process.exitCode = EXIT.inconclusive;

@@ -30,7 +30,8 @@ function describe(
   { Name: name, Source, Destination }: ContainerInspection['Mounts'][number],
   { HostConfig }: ContainerInspection,
 ): Omit<LiveMount, 'uses'> {
-  if (!name) return { kind: 'bind', source: posix.resolve('/', Source), hostPath: posix.resolve('/', Source) };
+  if (!name)
+    return { kind: 'bind', source: posix.resolve('/', Source), hostPath: posix.resolve('/', Source) };
   const settings = HostConfig.Mounts?.find(({ Target }) => posix.resolve('/', Target) === Destination);
   const subpath = settings?.VolumeOptions?.Subpath || undefined;
   return {

@@ -40,9 +40,14 @@ export class Summary {
   #addDatabase(name: string, tables: readonly Table[], unknown: string | undefined): void {
     this.#numbers.database++;
     this.#numbers.table += tables.length;
-    this.#estimated += tables.filter(({ rows, estimated }) => rows !== null && estimated !== undefined).length;
+    this.#estimated += tables.filter(
+      ({ rows, estimated }) => rows !== null && estimated !== undefined,
+    ).length;
     const uncounted = tables.filter(({ rows }) => rows === null).length;
-    this.#warn(name, unknown ?? (uncounted > 0 ? `no row count for ${count(uncounted, 'table')}` : undefined));
+    this.#warn(
+      name,
+      unknown ?? (uncounted > 0 ? `no row count for ${count(uncounted, 'table')}` : undefined),
+    );
   }
 
   #warn(name: string, unknown: string | undefined): void {

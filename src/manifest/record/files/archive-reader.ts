@@ -14,12 +14,19 @@ import { MOUNT_POINT } from './helper.ts';
 import { type MountReader, SQLITE_MAGIC } from './reader.ts';
 
 /** @param helper never one of production's containers: the engine locks it for the whole transfer */
-export function archiveReader(source: string, engine: Engine, helper: string, signal: AbortSignal): MountReader {
+export function archiveReader(
+  source: string,
+  engine: Engine,
+  helper: string,
+  signal: AbortSignal,
+): MountReader {
   const sqliteFiles = new Set<string>();
 
   async function* entriesOf(path: string): AsyncIterable<readonly [Header, Content]> {
     signal.throwIfAborted();
-    const tar = await orAborted(signal, () => engine.containers.readArchive(helper, posix.join(MOUNT_POINT, path)));
+    const tar = await orAborted(signal, () =>
+      engine.containers.readArchive(helper, posix.join(MOUNT_POINT, path)),
+    );
     const entries = extract();
     addAbortSignal(signal, tar).on('error', (error) => entries.destroy(error));
     tar.pipe(entries);
@@ -48,7 +55,8 @@ export function archiveReader(source: string, engine: Engine, helper: string, si
     for await (const [{ name, type, size, mtime }, content] of entriesOf('')) {
       const [path, time] = [name.replaceAll(/^[^/]*\/?|\/$/g, ''), Math.floor(Number(mtime) / 1000)];
       let head = '';
-      for await (const chunk of content) head += chunk.toString('latin1', 0, SQLITE_MAGIC.length - head.length);
+      for await (const chunk of content)
+        head += chunk.toString('latin1', 0, SQLITE_MAGIC.length - head.length);
       if (pathBelow(prune, path) !== undefined) continue;
       if (head === SQLITE_MAGIC) sqliteFiles.add(path);
       if (type === 'link') hardLinks.push([path, time]);

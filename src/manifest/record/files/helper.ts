@@ -23,7 +23,12 @@ export const createHelper = (engine: Engine, image: string, mount: LiveMount): P
     { image, argv: ['sh', '-c', WAIT] },
     {
       // An image that Compose built would pass on the label of its project.
-      Labels: { [TOOL_LABEL]: '', [HELPER_LABEL]: '', [OWNER_LABEL]: ownerOf(process.pid), [PROJECT_LABEL]: '' },
+      Labels: {
+        [TOOL_LABEL]: '',
+        [HELPER_LABEL]: '',
+        [OWNER_LABEL]: ownerOf(process.pid),
+        [PROJECT_LABEL]: '',
+      },
       Healthcheck: { Test: ['NONE'] },
       WorkingDir: '/',
       HostConfig: {
