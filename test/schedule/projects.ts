@@ -159,6 +159,12 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   'node-versions': { when: 'saturday', files: ['node-versions/*'], workers: 1, limit: 900 },
   // Real Gitea, MediaWiki and DokuWiki: two good nights, and each damage on a first night.
   'applications-more': { when: 'sunday', files: ['applications/more/*'], workers: 1 },
+  // Real applications with a manifest: five good nights, and each faulty backup job on a first night.
+  'applications-manifest': {
+    when: ['monday', 'wednesday', 'saturday'],
+    files: ['applications/manifest/*'],
+    workers: 1,
+  },
   // The other backups of the data stores, cut and lacking ones, and physical backups.
   'stores-more': { when: 'sunday', files: ['stores/more/*'], workers: 1 },
   // Tests of the other projects that take long and rarely break, and what every release wrote.

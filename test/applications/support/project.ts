@@ -2,15 +2,10 @@
 import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { parseDocument } from 'yaml';
-import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
-import type { Report } from '../../../src/report/schema.ts';
-import { outcome } from '../../compose/support/projects.ts';
-import { writeImageArchive } from '../../support/image-archive.ts';
-import { MAIN } from '../../support/program.ts';
 import type { Application } from './application.ts';
 import type { Damage } from './damages.ts';
+import { initDrill, runDrill } from './drill.ts';
 import { copyNight, makeNights, type NightName } from './nights.ts';
 
 export class Project implements AsyncDisposable {
@@ -39,7 +34,7 @@ export class Project implements AsyncDisposable {
     );
     await project.#writeClone();
     await project.backUp('first', damage);
-    await project.#writeDrill();
+    await initDrill(project.path, application);
     return project;
   }
 
@@ -61,16 +56,7 @@ export class Project implements AsyncDisposable {
 
   /** Runs the drill, which the project remembers for the next one. @returns `verdict: reason` */
   async drill(): Promise<string> {
-    const { all } = await execa(process.execPath, [MAIN, 'run'], {
-      cwd: this.path,
-      reject: false,
-      all: true,
-    });
-    const file = join(this.path, 'reports/latest', this.#application.name, 'report.json');
-    const text = await readFile(file, 'utf8').catch((cause: unknown) => {
-      throw new Error(`the drill has no report:\n${all}`, { cause });
-    });
-    return outcome(JSON.parse(text) as Report);
+    return (await runDrill(this.path, this.#application.name)).outcome;
   }
 
   async #writeClone(): Promise<void> {
@@ -78,22 +64,6 @@ export class Project implements AsyncDisposable {
     const compose = join(import.meta.dirname, '..', this.#application.name, 'compose.yml');
     await copyFile(compose, join(this.path, 'compose.yml'));
     await this.#application.prepare?.(this.path, this.nights);
-    const git = (...args: string[]) => execa('git', args, { cwd: this.path });
-    await git('init');
-    await git('add', '.');
-    await git('-c', 'user.name=Owner', '-c', 'user.email=owner@example.org', 'commit', '--message', 'Begin');
-  }
-
-  /** Only fills in the placeholders of what `init` writes, and adds the images. */
-  async #writeDrill(): Promise<void> {
-    const { name, images, store, fillIn = {} } = this.#application;
-    await execa(process.execPath, [MAIN, 'init', 'compose.yml', '--compose', ...store], { cwd: this.path });
-    const archive = await cached(`test-images/${name}@${keyOf(images)}`, (path) =>
-      writeImageArchive(images, path),
-    );
-    const proposed = await readFile(this.drillFile, 'utf8');
-    const drill = proposed.replaceAll(/TODO-[\w-]+/g, (placeholder) => fillIn[placeholder] ?? placeholder);
-    await writeFile(this.drillFile, `${drill}images: ${archive}\n`);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,0 +1,30 @@
+// Describes an application for these tests. To add one, write its image and compose file, production/<name>.sh and <name>.test.ts.
+import type { Application } from '../../support/application.ts';
+
+/** A faulty backup job, and what its first drill has to say. */
+export interface Fault {
+  /** A function of production/common.sh, and its arguments after the repository. */
+  readonly job:
+    | readonly ['exclude', pattern: string]
+    | readonly ['stale_files' | 'other_database']
+    | readonly ['undeclared_volume', service: string, mount: string, directory: string];
+  /** Matches the first sentence of the verdict. */
+  readonly reason: RegExp;
+  /** A path below a top directory: `--in-full` names it, and the report doesn't. */
+  readonly path?: string;
+}
+
+export interface Scenario extends Pick<Application, 'name' | 'images' | 'fillIn'> {
+  readonly tool: 'restic' | 'tar';
+  /** A file in the application's directory. Default `compose.yml`. */
+  readonly compose?: string;
+  /** Shell code that overrides parts of the application's script. */
+  readonly overrides?: string;
+  /** Default `NIGHTS`. */
+  readonly nights?: number;
+  /** By the name of their tests. */
+  readonly faults: Readonly<Record<string, Fault>>;
+}
+
+export const NIGHTS = 5;
+export const RESTIC_PASSWORD = 'backup-secret';

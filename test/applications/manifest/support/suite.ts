@@ -1,0 +1,63 @@
+// The tests that each application gets: good nights in a row, and a first night for each faulty backup job.
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished, test } from 'vitest';
+import { needs } from '../../../support/needs.ts';
+import { initDrill, runDrill } from '../../support/drill.ts';
+import { record, repositoryOf } from './record.ts';
+import { NIGHTS, RESTIC_PASSWORD, type Scenario } from './scenario.ts';
+
+export function testWithManifest(scenario: Scenario): void {
+  const options = needs('root', 'restic');
+
+  test('raises no false alarm while users write and delete, and its clean-up jobs run', options, async () => {
+    const drill = await openProject(scenario);
+    for (let night = 1; night <= (scenario.nights ?? NIGHTS); night++) {
+      const { outcome } = await drill(`night-${night}`);
+      expect.soft(outcome, `night ${night}`).toMatch(/^recovered: .*(?<!not )compared with production/);
+    }
+  });
+
+  for (const [title, fault] of Object.entries(scenario.faults))
+    test(`is red on a first night with ${title}`, options, async () => {
+      const drill = await openProject(scenario);
+      const { outcome, report, inFull } = await drill(repositoryOf(fault));
+      expect(outcome).toMatch(/^not-recovered: /);
+      expect(outcome.split('. ')[0]).toMatch(fault.reason);
+      if (fault.path === undefined) return;
+      expect(inFull).toContain(fault.path);
+      expect(report).not.toContain(fault.path);
+    });
+}
+
+/** Returns a function that drills a recorded repository, and runs `init` on the first one. A failed test keeps the project and its logs. */
+async function openProject(scenario: Scenario) {
+  const recorded = await record(scenario);
+  const home = await mkdtemp(join(tmpdir(), `swarm-drill-manifest-${scenario.name}-`));
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state === 'fail') process.stderr.write(`kept ${home}\n`);
+    else await rm(home, { recursive: true });
+  });
+  const project = join(home, scenario.name);
+  await execa('cp', ['--archive', join(recorded, 'clone'), project]);
+  await writeFile(join(home, 'backup.env'), `RESTIC_PASSWORD=${RESTIC_PASSWORD}\n`, { mode: 0o600 });
+  const store = ['--from', '../backup', ...(scenario.tool === 'restic' ? ['--env', '../backup.env'] : [])];
+  let initialized: Promise<void> | undefined;
+
+  return async (repository: string) => {
+    await execa('cp', [
+      '--archive',
+      '--no-target-directory',
+      join(recorded, repository),
+      join(home, 'backup'),
+    ]);
+    await (initialized ??= initDrill(project, { ...scenario, store }));
+    const log = join(home, `${repository}.in-full.log`);
+    const result = await runDrill(project, scenario.name, '--in-full', log);
+    await writeFile(join(home, `${repository}.log`), result.output);
+    if (process.env['SHOW']) process.stderr.write(`${repository}:\n${result.output}\n`);
+    return { ...result, inFull: await readFile(log, 'utf8') };
+  };
+}
