@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { needs } from '../../../support/needs.ts';
+import { replaceIn } from '../../support/damages.ts';
 import { initDrill, runDrill } from '../../support/drill.ts';
 import { record, repositoryOf } from './record.ts';
 import { NIGHTS, RESTIC_PASSWORD, type Scenario } from './scenario.ts';
@@ -22,7 +23,8 @@ export function testWithManifest(scenario: Scenario): void {
 
   for (const [title, fault] of Object.entries(scenario.faults))
     test(`is red on a first night with ${title}`, options, async () => {
-      const drill = await openProject(scenario);
+      // Expectations that hold would only cost a second start on empty volumes. With another database, they may compete for the first sentence.
+      const drill = await openProject(scenario, { hasExpectations: fault.job[0] === 'other_database' });
       const { outcome, report, inFull } = await drill(repositoryOf(fault));
       expect(outcome).toMatch(/^not-recovered: /);
       expect(outcome.split('. ')[0]).toMatch(fault.reason);
@@ -33,7 +35,7 @@ export function testWithManifest(scenario: Scenario): void {
 }
 
 /** Returns a function that drills a recorded repository, and runs `init` on the first one. A failed test keeps the project and its logs. */
-async function openProject(scenario: Scenario) {
+async function openProject(scenario: Scenario, { hasExpectations = true } = {}) {
   const recorded = await record(scenario);
   const home = await mkdtemp(join(tmpdir(), `swarm-drill-manifest-${scenario.name}-`));
   onTestFinished(async ({ task }) => {
@@ -44,6 +46,11 @@ async function openProject(scenario: Scenario) {
   await execa('cp', ['--archive', join(recorded, 'clone'), project]);
   await writeFile(join(home, 'backup.env'), `RESTIC_PASSWORD=${RESTIC_PASSWORD}\n`, { mode: 0o600 });
   const store = ['--from', '../backup', ...(scenario.tool === 'restic' ? ['--env', '../backup.env'] : [])];
+  const init = async (): Promise<void> => {
+    await initDrill(project, { ...scenario, store });
+    const file = join(project, `drills/${scenario.name}.drill.yml`);
+    if (!hasExpectations) await replaceIn(file, /^expect:.*\n(?: .*\n)+/m, '');
+  };
   let initialized: Promise<void> | undefined;
 
   return async (repository: string) => {
@@ -53,7 +60,7 @@ async function openProject(scenario: Scenario) {
       join(recorded, repository),
       join(home, 'backup'),
     ]);
-    await (initialized ??= initDrill(project, { ...scenario, store }));
+    await (initialized ??= init());
     const log = join(home, `${repository}.in-full.log`);
     const result = await runDrill(project, scenario.name, '--in-full', log);
     await writeFile(join(home, `${repository}.log`), result.output);
