@@ -64,6 +64,8 @@ export interface RecoveryPoint {
   readonly label?: string | undefined;
   /** Whether all of it has to be read to list it. */
   readonly isSlow?: boolean;
+  /** The directory that contains this archive, if there is a manifest in it. */
+  readonly beside?: RecoveryPoint | undefined;
   /** For the files in it that are encrypted themselves. */
   readonly keys?: Keys | undefined;
   /** Set while a dump of this database is looked for: newer ones that say that they are of another one don't count. */

@@ -5,9 +5,11 @@ import type { Readable } from 'node:stream';
 import { z } from 'zod';
 import { type DatedName, readNames } from '../../support/dates-in-names.ts';
 import { FILE_TIME, says } from '../age.ts';
+import { DIRECTORY } from '../directory/directory.ts';
 import { matches } from '../find.ts';
 import { COMMON_FIELDS, sourceText, type StoreKind } from '../kind.ts';
 import { listedPoints } from '../listing.ts';
+import { isNamedAsManifest } from '../manifest-name.ts';
 import { isRemote, placeOfAddress } from '../rclone.ts';
 import type { Keys, RecoveryPoint, Store, StoredFile } from '../store.ts';
 import { readToolEnvironment, resolvePath } from '../tool.ts';
@@ -60,7 +62,11 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
   const { dir, base: last } = posix.parse(linked || source.archives);
   const address = isPattern ? dir : source.archives;
   const location = await findLocation(address, base, environment);
-  const listed = (await location.list()).filter(({ name }) => matches(isPattern ? last : '*', name));
+  const files = await location.list();
+  const [directory] = files.some(({ name }) => isNamedAsManifest(name))
+    ? await (await DIRECTORY.open({ directory: address, env: source.env }, base)).points()
+    : [];
+  const listed = files.filter(({ name }) => matches(isPattern ? last : '*', name));
   // Zips beside tars are those of another job, unless the pattern leaves out the tars.
   const isArchive = listed.some(({ name }) => isTar(name)) ? isTar : isCalledZip;
   const found = listed.filter(({ name }) => isArchive(name));
@@ -100,6 +106,7 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
         evidence,
         series,
         isSlow: true,
+        beside: directory && { ...directory, keys },
         open: (file) =>
           inWords(open().then((tar) => (file.type === 'directory' ? tar : readFromTar(tar, file)))),
         packed: async ({ path }) => packedIn(path, await point.listAll('/')),

@@ -221,3 +221,16 @@ test('a new manifest does not make a stale directory look fresh', async () => {
   await record('uploads/manifest.json.gz', 1);
   expect(await find(DIRECTORY, '/uploads')).toMatchObject({ ages: [1], item: { changedAt: ago(500) } });
 });
+
+test('finds the manifest beside the archive of a volume, and proposes that directory', async () => {
+  const drill = (options = {}) => find({ archives: 'store/all-*' }, '/', options);
+  await mkdir(join(base, 'store'));
+  await put('1.jpg', 99);
+  for (const hours of [25, 1]) await tar(hours);
+  expect((await drill()).advice?.note).toContain('the directory that contains archive all-');
+  await record(`../store/manifest-${stamp(26)}.json.gz`, 26);
+  expect((await drill()).problems).toContain('older than the backup');
+  await record(`../store/manifest-${stamp(2)}.json.gz`, 2);
+  expect(await drill()).toMatchObject({ ages: [2], problems: '' });
+  expect(await drill({ at: ago(24).toISOString() })).toMatchObject({ ages: [26], problems: '' });
+});

@@ -35,10 +35,11 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   const { point, file } = item.location.tar ?? item.location;
   const directory = posix.dirname(file.path);
   const isDated = !posix.join(startOf(target.path).start, '/').startsWith(posix.join(directory, '/'));
+  const isWholeArchive = 'archives' in target.from && file.path === '/';
   if (point.isSlow ?? (isDated || !(point.takenAt ?? point.localPath)))
     return {
       command: `${COMMAND} "$backup_dir/${NAME}" || true`,
-      note: `Set \`backup_dir\` to the directory that becomes ${directory} in ${point.name}.`,
+      note: `Set \`backup_dir\` to the directory that ${isWholeArchive ? 'contains' : `becomes ${directory} in`} ${point.name}.`,
     };
   // Docker's own directories are no place for it, and borgmatic deletes its own after each run.
   if (point.takenAt && (directory === '/' || /\/docker\/volumes\b|\/\.?borgmatic\//.test(directory)))

@@ -46,7 +46,9 @@ function areasOf(item: StoredItem, location: Location | undefined = item.locatio
     restored: [{ ...file, below }],
     takenAt: Math.min(...times),
   };
-  return [area, ...(tar ? areasOf(item, tar) : [])];
+  if (tar) return [area, ...areasOf(item, tar)];
+  const archive = { ...file, type: 'file', path: `/${point.id}` } as const;
+  return point.beside ? [area, { ...area, point: point.beside, restored: [archive] }] : [area];
 }
 
 const merge = (areas: readonly Area[]): Area[] =>
