@@ -51,6 +51,7 @@ export async function compareFiles(
   const sample: HashedFile[] = [];
   const sums = { folders: new Map<string, number>(), bytes: new Map<string, number>() };
   let [compared, missing, oldest] = [0, 0, listedAt];
+  let [keepsTimes, rewritten] = [false, 0];
   for await (const batch of production.entries())
     for (const [path, bytes, mtime] of batch) {
       if (bytes === null) continue;
@@ -64,6 +65,8 @@ export async function compareFiles(
       if (!copy) missing++;
       if (!copy || mtime > cutoff) continue;
       const cause = compareVersions({ bytes, mtime }, copy, listedAt);
+      keepsTimes ||= copy.mtime === mtime && mtime < listedAt - SETTLED;
+      if (cause === 'smaller' && copy.bytes > 0 && mtime > listedAt - DORMANT) rewritten++;
       const hash = hashes?.get(path);
       if (cause) differences.add({ cause, id: cause, pattern: path, files: 1, bytes });
       else if (hash !== undefined && copy.mtime === mtime && mtime < listedAt - SETTLED)
@@ -71,12 +74,11 @@ export async function compareFiles(
     }
   const deleted =
     missing > 0 ? await sortMissing({ ...production, restored, index, cutoff, oldest }, differences) : [];
+  // An edit may shorten a file, but not many at once, unless they are in constant use like those of an index.
+  const edits = Math.max(5, compared / 100) + (keepsTimes ? rewritten : 0);
   return {
     compared,
-    // An edit may shorten a file, but not many files at once.
-    differences: differences
-      .list()
-      .filter(({ cause, files }) => cause !== 'smaller' || files > Math.max(5, compared / 100)),
+    differences: differences.list().filter(({ cause, files }) => cause !== 'smaller' || files > edits),
     deleted,
     sample,
     amounts: { folders: Object.fromEntries(sums.folders), bytes: Object.fromEntries(sums.bytes) },

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { FileEntry } from '../../manifest/format.ts';
 import { isSecretFile } from '../../manifest/secret-files.ts';
 import { type Difference, type Differences, merge } from './differences.ts';
-import { type FileIndex, keyOf, type RestoredFile } from './file-index.ts';
+import { type FileIndex, keyOf, type RestoredFile, UNDATED } from './file-index.ts';
 import { kindOf, levelOf, parentOf } from './paths.ts';
 
 interface Listings {
@@ -38,6 +38,8 @@ const RUNTIME_FILE = /\.pid$|(?:^|\/)\.?lock$/i;
 /** So many files of a kind, or this share of them, may be deleted in between. */
 const FEW = 3;
 const SHARE = 0.01;
+/** A directory with at most so many files of a kind, such as the thumbnails of an upload, is one deletion. */
+const SMALL_DIRECTORY = 10;
 /** A compaction leaves at least this share of the bytes in new files. */
 const COMPACTED = 0.25;
 const HOUR = 3600;
@@ -50,6 +52,7 @@ export async function sortMissing(listings: Listings, differences: Differences):
   const changed = groups.filter(({ directory }) => !directories.has(keyOf(directory)));
   const files = new Tally();
   const bytes = new Tally();
+  const deletions = new Tally();
   for (const {
     directory,
     difference,
@@ -57,6 +60,9 @@ export async function sortMissing(listings: Listings, differences: Differences):
   } of changed) {
     files.add(kindOf(path), difference.files);
     bytes.add(scopeOf(directory, path), difference.bytes);
+    const isOne =
+      directory !== parentOf(path) && difference.cause === 'directory' && difference.files <= SMALL_DIRECTORY;
+    deletions.add(`${directory}\0${kindOf(path)}`, isOne ? 1 : difference.files);
   }
   const isOrdinary = ({ directory, difference, newest, oldest: [path, , mtime] }: Group): boolean => {
     const left = index.kinds.get(kindOf(path)) ?? 0;
@@ -68,7 +74,15 @@ export async function sortMissing(listings: Listings, differences: Differences):
       added.bytes.of(scopeOf(directory, path)) > bytes.of(scopeOf(directory, path)) * COMPACTED;
     const survivor = index.oldestIn(parentOf(path));
     const hasExpired = newest < survivor && survivor < Math.floor(listedAt) && files.of(kindOf(path)) <= left;
-    return difference.cause !== 'key' && (isTemporary || (left > 0 && (isFew || isReplaced || hasExpired)));
+    // If the backup preserves the times of directories, each changed one is evidence of its own.
+    const isFewHere =
+      directories.size > 0 &&
+      index.timeOf(directory) !== UNDATED &&
+      deletions.of(`${directory}\0${kindOf(path)}`) <= FEW;
+    return (
+      difference.cause !== 'key' &&
+      (isTemporary || (left > 0 && (isFew || isFewHere || isReplaced || hasExpired)))
+    );
   };
   const ordinary = new Set(changed.filter(isOrdinary));
   const deleted: Deleted[] = [];

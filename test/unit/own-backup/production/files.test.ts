@@ -98,11 +98,24 @@ test.each([
 });
 
 const BLOCKS = series(12, (index) => `01B${index}/chunks/000001`);
+const THUMBNAILS = series(40, (index) => `thumbnails/${index % 10}/id/${index}`);
+const indexFiles = (bytes: number, mtime: number) =>
+  series(12, (index) => `index/${index}`).map(([path]): FileEntry => [path, bytes, mtime]);
 
 describe('between the manifest and the backup', () => {
   test.each<[string, FileEntry[], Night?]>([
     ['nothing happens', tree(FILES)],
     ['two uploads are deleted', tree(without(/acme\/[12]\.jpg/), 'media/acme')],
+    [
+      'uploads are deleted with their directories of thumbnails',
+      tree(without(/s\/[1-4]\//, THUMBNAILS), ...[1, 2, 3, 4].map((one) => `thumbnails/${one}`)),
+      { had: THUMBNAILS },
+    ],
+    [
+      'an index is rebuilt',
+      tree([...FILES, ...indexFiles(50, LATER)]),
+      { had: [...FILES, ...indexFiles(60, NOW - DAY)] },
+    ],
     ['the oldest files expire', tree(without(/acme\/3\d/), 'media/acme')],
     [
       'a dump is rotated',
@@ -141,6 +154,15 @@ describe('between the manifest and the backup', () => {
     ],
   ])('%s: no loss', async (_, restored, night) => {
     expect((await judge(restored, night)).faults).toEqual([]);
+  });
+
+  test('a copy with new times is no evidence of deletions or edits', async () => {
+    const copied = (files: FileEntry[]) =>
+      tree(files).map(([path, bytes]): FileEntry => [path, bytes, LATER]);
+    expect((await judge(copied(without(/s\/1\//, THUMBNAILS)), { had: THUMBNAILS })).faults).toHaveLength(1);
+    expect((await judge(copied(indexFiles(50, 0)), { had: indexFiles(60, NOW - DAY) })).faults).toHaveLength(
+      1,
+    );
   });
 
   test('a file that the next manifest still lists was not deleted', async () => {
