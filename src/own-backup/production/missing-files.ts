@@ -62,7 +62,8 @@ export async function sortMissing(listings: Listings, differences: Differences):
     bytes.add(scopeOf(directory, path), difference.bytes);
     const isOne =
       directory !== parentOf(path) && difference.cause === 'directory' && difference.files <= SMALL_DIRECTORY;
-    deletions.add(`${directory}\0${kindOf(path)}`, isOne ? 1 : difference.files);
+    for (const scope of [kindOf(path), `${directory}\0${kindOf(path)}`])
+      deletions.add(scope, isOne ? 1 : difference.files);
   }
   const isOrdinary = ({ directory, difference, newest, oldest: [path, , mtime] }: Group): boolean => {
     const left = index.kinds.get(kindOf(path)) ?? 0;
@@ -78,7 +79,8 @@ export async function sortMissing(listings: Listings, differences: Differences):
     const isFewHere =
       directories.size > 0 &&
       index.timeOf(directory) !== UNDATED &&
-      deletions.of(`${directory}\0${kindOf(path)}`) <= FEW;
+      deletions.of(`${directory}\0${kindOf(path)}`) <= FEW &&
+      deletions.of(kindOf(path)) <= left;
     return (
       difference.cause !== 'key' &&
       (isTemporary || (left > 0 && (isFew || isFewHere || isReplaced || hasExpired)))

@@ -156,6 +156,12 @@ describe('between the manifest and the backup', () => {
     expect((await judge(restored, night)).faults).toEqual([]);
   });
 
+  test('most files of a kind are not deleted, however scattered they are', async () => {
+    const had = series(10, (index) => `media/${index}/a.jpg`);
+    const restored = tree(had.slice(0, 2), ...had.slice(2).map(([path]) => parentOf(path)));
+    expect((await judge(restored, { had })).faults).not.toEqual([]);
+  });
+
   test('a copy with new times is no evidence of deletions or edits', async () => {
     const copied = (files: FileEntry[]) =>
       tree(files).map(([path, bytes]): FileEntry => [path, bytes, LATER]);
