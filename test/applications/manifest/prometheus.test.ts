@@ -8,11 +8,11 @@ testWithManifest({
   tool: 'restic',
   fillIn: { 'TODO-page': 'api/v1/label/__name__/values', 'TODO-text': 'humidity' },
   faults: {
-    'an excluded subdirectory': { job: ['exclude', 'wal'], reason: /wal/ },
-    'files that are three weeks old': { job: ['stale_files'], reason: /tsdb/ },
+    'an excluded subdirectory': { job: ['exclude', 'wal'], reason: /the directory tsdb\/wal is missing/ },
+    'files that are three weeks old': { job: ['stale_files'], reason: /in tsdb are missing or outdated/ },
     'an undeclared volume': {
       job: ['undeclared_volume', 'prometheus', '/prometheus', 'wal'],
-      reason: /moved/,
+      reason: /the volume prometheus_moved is not restored/,
     },
   },
 });

@@ -11,15 +11,21 @@ testWithManifest({
   faults: {
     'an excluded subdirectory': {
       job: ['exclude', 'media_store/local_content'],
-      reason: /media_store/,
+      reason: /the directory \.\/data\/media_store\/… is missing/,
       path: 'media_store/local_content',
     },
-    'files that are three weeks old': { job: ['stale_files'], reason: /media_store/ },
-    'a missing key file': { job: ['exclude', '*.key'], reason: /key/, path: 'matrix.test.signing.key' },
-    'the dump of another database': { job: ['other_database'], reason: /table/ },
+    'files that are three weeks old': {
+      job: ['stale_files'],
+      reason: /in \.\/data\/media_store are missing or outdated/,
+    },
+    'a missing key file': {
+      job: ['exclude', '*.key'],
+      reason: /file \.\/data\/matrix\.test\.signing\.key is missing/,
+    },
+    'the dump of another database': { job: ['other_database'], reason: /table \w+ \(db\): .*production had/ },
     'an undeclared volume': {
       job: ['undeclared_volume', 'synapse', '/data', 'media_store'],
-      reason: /moved/,
+      reason: /the volume synapse_moved is not restored/,
     },
   },
 });
