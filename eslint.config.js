@@ -58,6 +58,7 @@ const ROOMS = [
   'check',
   'store',
   'contents',
+  'manifest',
   'drill',
   'ownBackup',
   'report',

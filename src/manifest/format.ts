@@ -95,8 +95,11 @@ const ServerRecord = z.object({
 });
 export type ServerRecord = Fact<typeof ServerRecord>;
 
+// eslint-disable-next-line no-restricted-syntax -- a tag of the file format
+export const SQLITE_RECORD = 'sqlite';
+
 const SqliteRecord = z.object({
-  record: z.literal('sqlite'),
+  record: z.literal(SQLITE_RECORD),
   /** The `source` of its mount. */
   mount: z.string(),
   /** Relative to the mount. */

@@ -11,6 +11,7 @@ import {
   ManifestRecord,
   type Mount,
   type MountRecord,
+  SQLITE_RECORD,
 } from './format.ts';
 import { LIMITS, type Limits, readElements, tooLarge } from './lines.ts';
 
@@ -140,7 +141,7 @@ class Reader {
       services: this.#records.filter((one) => one.record === 'service'),
       mounts: this.#mounts,
       servers: this.#records.filter((one) => one.record === 'server'),
-      sqlite: this.#records.filter((one) => one.record === 'sqlite'),
+      sqlite: this.#records.filter((one) => one.record === SQLITE_RECORD),
       async *entries({ source }) {
         for (const batch of batches.get(source) ?? [])
           yield JSON.parse(decompressInMemory(batch).toString()) as FileEntry[];

@@ -9,6 +9,7 @@ export const RARELY: Readonly<Record<string, string>> = {
   'cli/merge-runs': 'is about shards; `unit/report/merge.test.ts` covers how they are merged',
   'cli/thousand-runs': 'measures speed',
   'cli/tunnel': 'is about ssh, and one file that nothing else touches',
+  'programs/manifest/servers': 'starts two database servers, and waits for their lock timeouts',
   'nights/damaged-repositories': 'mostly waits until restic takes a file for lost',
   'nights/killed-with-keys': 'kills drills at random moments; `secrets.test.ts` kills one for each change',
   'nights/nights': 'mostly waits for runs that overlap; `lost.test.ts` has failed nights for each change',

@@ -1,6 +1,6 @@
 // Sums up a manifest while it is written, for the log of the backup job. It names no file.
 import { count } from '../../support/count.ts';
-import type { ManifestRecord, Table } from '../format.ts';
+import { type ManifestRecord, type Table, SQLITE_RECORD } from '../format.ts';
 
 export class Summary {
   /** One for each thing that the manifest lacks. */
@@ -22,7 +22,7 @@ export class Summary {
         this.#numbers.file += record.files;
         this.#warn(this.#mount, record.unknown);
         break;
-      case 'sqlite':
+      case SQLITE_RECORD:
         this.#addDatabase(`a SQLite database in ${this.#mount}`, record.tables, record.unknown);
         break;
       case 'server':

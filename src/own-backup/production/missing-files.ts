@@ -60,8 +60,7 @@ export async function sortMissing(listings: Listings, differences: Differences):
   } of changed) {
     files.add(kindOf(path), difference.files);
     bytes.add(scopeOf(directory, path), difference.bytes);
-    const isOne =
-      directory !== parentOf(path) && difference.cause === 'directory' && difference.files <= SMALL_DIRECTORY;
+    const isOne = directory !== parentOf(path) && isOneItem(difference, path, index);
     for (const scope of [kindOf(path), `${directory}\0${kindOf(path)}`])
       deletions.add(scope, isOne ? 1 : difference.files);
   }
@@ -104,6 +103,12 @@ export async function sortMissing(listings: Listings, differences: Differences):
   }
   return deleted;
 }
+
+/** The directory of one item is small, and is either nested deeply or one of many. Any other may be a whole category of data. */
+const isOneItem = ({ cause, files }: Difference, path: string, { kinds }: FileIndex): boolean =>
+  cause === 'directory' &&
+  files <= SMALL_DIRECTORY &&
+  (path.split('/').length > 3 || files * 10 <= (kinds.get(kindOf(path)) ?? 0));
 
 class Tally {
   readonly #sums = new Map<number, number>();

@@ -125,6 +125,6 @@ export function outcomeOf({ checks, reason }: Report, kind: string, subject?: st
   const check = checks.find((one) => one.kind === kind && one.subject === subject);
   if (!check) throw new Error(`the drill has no such check, and ended with: ${reason}`);
   const { result, detail, findings = [], comparison } = check;
-  const changes = comparison?.changes.map(({ name, because }) => `${name}: ${because}`) ?? [];
+  const changes = comparison?.changes.map(({ text }) => text) ?? [];
   return `${result}: ${[detail, ...findings.map(({ text }) => text), ...changes].join('; ')}`;
 }

@@ -1,7 +1,7 @@
 // Records the tables of an SQLite file in production.
 import { countDatabaseFile } from '../../../databases/all.ts';
 import { monotonic, utcNow } from '../../../support/clock.ts';
-import type { SqliteRecord } from '../../format.ts';
+import { type SqliteRecord, SQLITE_RECORD } from '../../format.ts';
 import type { Budget, MountFiles } from '../live.ts';
 
 /** A failure becomes the record's `unknown`. */
@@ -20,5 +20,5 @@ export async function recordSqlite(
     deadline: monotonic() + counting,
     signal,
   });
-  return { record: 'sqlite', mount: files.source, path, countedAt, ...counted };
+  return { record: SQLITE_RECORD, mount: files.source, path, countedAt, ...counted };
 }

@@ -212,3 +212,8 @@ test.each([
   const mount = { kind: 'volume', source: 'shop_logs', uses: [{ project: 'shop' }] } as unknown as Mount;
   expect(findExclusions(drill, { mount, names: ['logs', 'shop_logs'], services: ['web'] })).toEqual(paths);
 });
+
+test('one of two small directories is a loss, even if its parent has changed', async () => {
+  const had = ['invoices', 'contracts'].flatMap((name) => series(8, (index) => `files/${name}/${index}.pdf`));
+  expect((await judge(tree(without(/invoices/, had), 'files'), { had })).faults).toHaveLength(1);
+});
