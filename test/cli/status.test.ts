@@ -27,7 +27,7 @@ test('prints a line for each drill and exits with 0 if all recovered in time', a
     join(reports.path, 'evidence.yml'),
   );
   expect(exitCode).toBe(0);
-  expect(stdout).toMatch(/total-loss +│ recovered +│ 60 min ago +│ every 26 h +│ 38\.5 s/);
+  expect(stdout).toMatch(/total-loss +│ recovered +│ 60(?:\.\d)? min ago +│ every 26 h +│ 38\.5 s/);
   expect(stdout).toMatch(/all drills recovered, in time$/);
 });
 

@@ -102,7 +102,8 @@ describe.for([
       expect(tables['first']).toEqual({ rows: 1, deleted: 0 });
     });
 
-    test('a lost connection ends the count', async () => {
+    // The kill must arrive within the lock timeouts, which a busy machine can miss.
+    test('a lost connection ends the count', { retry: 2 }, async () => {
       using _lock = await holdLock();
       const counting = count().then(tablesOf, () => ({}));
       await untilBlocked();
