@@ -27,7 +27,7 @@ export async function pairDatabases(
   );
   const servers = [...byService.values()].map(async (records) => {
     // A service that has moved leaves a stopped container on its previous node.
-    const record = records.find(({ databases }) => databases.length > 0) ?? records[0];
+    const record = (records.find(({ databases }) => databases.length > 0) ?? records[0]) as ServerRecord;
     const stack = projects.get(record.project);
     return stack ? pairService(record, stack, restored) : [];
   });

@@ -28,7 +28,7 @@ export async function recordServers(
   const records: ServerRecord[] = [];
   // One server at a time, to limit the load on production.
   for (const replicas of groupBy(containers, ({ project, service }) => `${project}/${service}`).values()) {
-    const container = replicas.find(isRunning) ?? replicas[0];
+    const container = (replicas.find(isRunning) ?? replicas[0]) as LiveContainer;
     const { project, service } = container;
     const database = databaseOf(
       describe(
