@@ -1,6 +1,6 @@
 // The nightly drills of an undamaged year, in which somebody accepts each false alarm the next morning.
 import type { Compared } from '../../src/contents/compared.ts';
-import { listChanges, withFindings } from '../../src/contents/judge.ts';
+import { kindsIn, listChanges, withFindings } from '../../src/contents/judge.ts';
 import { compareWithProduction } from '../../src/contents/production.ts';
 import type { Accepted, Contents } from '../../src/model/contents.ts';
 import { findDiffering } from './listings.ts';
@@ -79,7 +79,7 @@ export class Drills {
       // What is accepted in the morning after a night is known from the next one on.
       accepted: this.#accepted.filter(({ takenAt }) => takenAt < now.takenAt),
       production: (this.#basis === 'counts' ? night : manifest)?.production[part],
-      inManifest: Object.keys(manifest?.production[part].amounts ?? {}),
+      inManifest: kindsIn(manifest?.production[part]),
     };
     const losses = listChanges(compared).filter(({ isLoss }) => isLoss);
     if (!night || !manifest) return { compared, losses, shortfalls: [] };

@@ -51,6 +51,7 @@ export function recordManifests(nights: readonly Night[], random: Random): Recor
       database: {
         amounts: { tables: undo(tables, rows) },
         flaws: {},
+        definitions: backup.database.definitions,
         tables: Object.fromEntries(facts),
         gap,
       },

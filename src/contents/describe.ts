@@ -94,6 +94,8 @@ export function describeChange(
   const { kind, name, before, now, since, because } = change;
   const [then, today] = datesOf(since, takenAt);
   const reason = because === undefined ? '' : ` (${because})`;
+  if (kind === 'definitions' && since === takenAt)
+    return `${name} (${of}) is missing: production had it${reason}`;
   if (kind === 'definitions')
     return now === null
       ? `${name} (${of}) is gone: it was there on ${then}, but not on ${today}${reason}`

@@ -5,7 +5,7 @@ import { count } from '../support/count.ts';
 import { compareContents, partMissing } from './compare.ts';
 import type { Compared } from './compared.ts';
 import { describeChanges, isSentence } from './describe.ts';
-import { compareWithProduction } from './production.ts';
+import { compareWithProduction, type Production } from './production.ts';
 import { settleChanges } from './settle.ts';
 
 const REPORTED = 'see the comparison with production';
@@ -76,6 +76,12 @@ const has = (those: readonly Named[], { kind, name }: Named): boolean =>
 const findShortfalls = ({ production, now, before }: Compared): readonly Change[] =>
   production ? compareWithProduction(production, now, before) : [];
 
+/** Returns the kinds of change that production's numbers can show. */
+export const kindsIn = (production: Production | undefined): string[] => [
+  ...Object.keys(production?.amounts ?? {}),
+  ...(production?.definitions ? ['definitions'] : []),
+];
+
 /** Losses first. */
 export function listChanges(compared: Compared): Change[] {
   const { of, now, before, accepted, inManifest = [] } = compared;
@@ -84,10 +90,10 @@ export function listChanges(compared: Compared): Change[] {
     own.some((one) => one.ofProduction && has([one], change) && partMissing(change) <= partMissing(one) * 2);
   const shortfalls = findShortfalls(compared).filter(({ isLoss }) => isLoss);
   const missing = shortfalls.filter((one) => !inManifest.includes(one.kind) && !isLeftOut(one));
-  const guesses = compareContents(before, now, own)
-    .filter((change) => !has(missing, change))
-    .map((change) => (has(shortfalls, change) ? { ...change, isLoss: false, because: REPORTED } : change));
-  const since = settleChanges(guesses, compared);
+  const guesses = compareContents(before, now, own).filter((change) => !has(missing, change));
+  const since = settleChanges(guesses, compared).map((change) =>
+    has(shortfalls, change) ? { ...change, isLoss: false, because: REPORTED } : change,
+  );
   // Some flaws need no comparison: the next insert fails.
   const faults = Object.entries(now.flaws)
     .map(([name, number]) => ({ kind: 'flaws' as const, name, before: 0, now: number }))
@@ -110,8 +116,15 @@ export const withFindings = (compared: Compared, changes: readonly Change[]): Co
       ...(ofProduction && { ofProduction }),
     })),
   ...(compared.production && {
-    belowProduction: findShortfalls(compared).flatMap(({ name, isLoss, now }) =>
-      isLoss || !now ? name : [],
+    belowProduction: findShortfalls(compared).flatMap(({ kind, name, isLoss, now }) =>
+      kind !== 'definitions' && (isLoss || !now) ? name : [],
+    ),
+  }),
+  ...(compared.production?.tables && {
+    deleted: Object.fromEntries(
+      Object.entries(compared.production.tables).flatMap(([name, { deleted }]) =>
+        deleted === undefined ? [] : [[name, deleted]],
+      ),
     ),
   }),
 });

@@ -6,6 +6,8 @@ import { explainShortfall, type TableFacts, type Timing } from './tolerance.ts';
 
 export interface Production extends Counted, Timing {
   readonly tables?: Readonly<Record<string, TableFacts>>;
+  /** Definitions of the server itself, and of databases that this entry need not restore. */
+  readonly otherDefinitions?: Counted['definitions'];
 }
 
 /**
@@ -47,7 +49,37 @@ export function compareWithProduction(
       });
     }
   }
-  return changes.sort(largestFirst);
+  return [...changes.sort(largestFirst), ...findMissingDefinitions(production, now)];
+}
+
+/** Roles, grants and owners. Many good dumps omit or alter them on purpose. */
+export const isPrivilege = (definition: string): boolean =>
+  /^(?:role|account|user|grants?|owner) /.test(definition);
+
+/** Compares names only: a server prints the same view or constraint differently after a dump and restore. */
+function findMissingDefinitions(
+  production: Production,
+  { definitions, amounts, takenAt }: Contents,
+): Change[] {
+  if (!definitions) return [];
+  const gone = new Set(
+    Object.keys(production.amounts.tables ?? {}).filter((name) => !Object.hasOwn(amounts.tables ?? {}, name)),
+  );
+  const isOfMissingTable = (name: string): boolean =>
+    name.startsWith('sequence ')
+      ? [...gone].some((table) => name.startsWith(`sequence ${table}_`))
+      : gone.has(name.split(' of ').at(-1) ?? '');
+  return Object.keys(production.definitions ?? {})
+    .filter((name) => !Object.hasOwn(definitions, name) && !isPrivilege(name) && !isOfMissingTable(name))
+    .map((name) => ({
+      kind: 'definitions',
+      name,
+      before: null,
+      now: null,
+      since: takenAt,
+      isLoss: true,
+      ofProduction: true,
+    }));
 }
 
 const summed = (numbers: Numbers): Numbers => ({ [ALL]: total(numbers) });

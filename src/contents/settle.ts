@@ -3,7 +3,7 @@ import type { Change, Contents, Numbers } from '../model/contents.ts';
 import type { Compared } from './compared.ts';
 import { ALL, decreases, total } from './count-files.ts';
 import { DUMP, isSentence } from './describe.ts';
-import type { Production } from './production.ts';
+import { isPrivilege, type Production } from './production.ts';
 import { KNOWN_AFTER, stepsOf } from './series.ts';
 
 const AS_MANY = 'production has as many';
@@ -12,7 +12,8 @@ const AS_MANY = 'production has as many';
 export function settleChanges(changes: readonly Change[], compared: Compared): Change[] {
   const { production, before, deletions = [] } = compared;
   return changes.map((change) => {
-    if (!change.isLoss) return change;
+    const settled = change.kind === 'definitions' ? settleDefinition(change, compared) : undefined;
+    if (settled || !change.isLoss) return settled ?? change;
     const { kind, name, since } = change;
     const because =
       (production && explainByProduction(change, production, compared)) ??
@@ -22,6 +23,18 @@ export function settleChanges(changes: readonly Change[], compared: Compared): C
       ? { ...change, because: 'production has lost them too, although their number normally grows' }
       : { ...change, isLoss: false, because };
   });
+}
+
+/** Production's own definitions overrule the guess that a migration has dropped one. Returns undefined if they don't decide. */
+function settleDefinition(change: Change, { production, now }: Compared): Change | undefined {
+  if (!production?.definitions) return undefined;
+  const hash = production.definitions[change.name] ?? production.otherDefinitions?.[change.name];
+  if (change.now === null)
+    return hash === undefined
+      ? { ...change, isLoss: false, because: 'production has dropped it' }
+      : { ...change, isLoss: true, because: 'production still has it' };
+  const isSame = hash === now.definitions?.[change.name];
+  return isSame ? { ...change, isLoss: false, because: 'production has changed it' } : undefined;
 }
 
 /** Whether production has counted most of the tables or directories of the backup. A `*.counts` file may name only a few. */
@@ -52,9 +65,6 @@ function isDropped(production: Production, kind: Kind, name: string, { amounts }
   return countsMost(production, kind, siblings);
 }
 
-/** An option of a dump can alter these. It can only omit any other definition. */
-const PRIVILEGES = /^(?:role|account|user|grants?|owner) /;
-
 function explainByProduction(change: Change, production: Production, { now, before }: Compared) {
   const { kind, name } = change;
   const then = before.findLast(({ takenAt }) => takenAt <= change.since)?.amounts ?? {};
@@ -66,7 +76,7 @@ function explainByProduction(change: Change, production: Production, { now, befo
   if (kind === 'objects') return isCounted(production, kind, name) ? AS_MANY : undefined;
   if (!isCovered(production, now)) return undefined;
   if (kind === 'definitions') {
-    if (change.now !== null) return PRIVILEGES.test(name) ? undefined : 'a backup does not rewrite it';
+    if (change.now !== null) return isPrivilege(name) ? undefined : 'a backup does not rewrite it';
     const table = Object.keys(then.tables ?? {}).find(
       (one) => name.includes(`${one}_`) && isDropped(production, 'tables', one, now),
     );

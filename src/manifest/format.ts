@@ -81,6 +81,14 @@ export type Table = Fact<typeof Table>;
 const Database = z.object({ name: z.string(), tables: z.array(Table), unknown });
 export type Database = Fact<typeof Database>;
 
+/** As in `databases/common/definition.ts`. */
+const Definition = z.object({
+  database: z.string(),
+  label: z.string(),
+  object: z.string(),
+  hash: z.string(),
+});
+
 const ServerRecord = z.object({
   record: z.literal('server'),
   ...ServiceName.shape,
@@ -91,12 +99,17 @@ const ServerRecord = z.object({
   defaultDatabase: z.string().optional(),
   /** A data store without SQL has one, with an empty name. */
   databases: z.array(Database),
+  /** Absent unless all of them could be read. */
+  definitions: z.array(Definition).optional(),
   unknown,
 });
 export type ServerRecord = Fact<typeof ServerRecord>;
 
 // eslint-disable-next-line no-restricted-syntax -- a tag of the file format
 export const SQLITE_RECORD = 'sqlite';
+
+/** The suffix of a file that belongs to the SQLite database next to it. */
+export const SQLITE_LOG = /-(?:wal|shm|journal)$/;
 
 const SqliteRecord = z.object({
   record: z.literal(SQLITE_RECORD),

@@ -73,6 +73,8 @@ export const Contents = z.object({
   losses: z.array(Loss).optional(),
   /** The tables or directories that had less than production: without an explanation, or nothing at all. Undefined if production was not counted. */
   belowProduction: z.array(z.string()).optional(),
+  /** By table, about how many rows production had ever deleted, according to its manifest. */
+  deleted: numbers.optional(),
   /** By top directory, the bytes that edits have removed from files since the previous backup. */
   edited: numbers.optional(),
   retained: Retained.optional(),

@@ -67,12 +67,12 @@ describe('databases compared with production', needs('root'), () => {
     await machine.root.ok('docker load --input /mnt/valkey.tar; cd /srv/shop; docker compose up --detach');
     await until(machine, `test -e ${VOLUMES}/shop_own/_data/1.txt; ${PSQL} -c 'create database wiki'`);
     await machine.root
-      .ok(`${PSQL} -c 'create table orders as select 1; create unlogged table scratch as select 1' -c '\\c wiki' -c 'create table pages as select 1'
+      .ok(`${PSQL} -c 'create table orders as select 1; create unlogged table scratch as select 1; create view sales as table orders' -c '\\c wiki' -c 'create table pages as select 1'
 { seq 100 | sed 's/.*/set kept& 1/'; seq 200 | sed 's/.*/setex brief& 9999 1/'; } | ${VALKEY} >/dev/null
 swarm-drill manifest --strict --output /srv/manifest.json.gz
 ${VALKEY} del kept1 brief{1..200}
 ${backUp('good')}
-${PSQL} -c 'drop database wiki'; ${VALKEY} del kept{2..90}
+${PSQL} -c 'drop database wiki' -c 'drop view sales'; ${VALKEY} del kept{2..90}
 ${backUp('bad')}
 rm */app.db-{wal,shm}; truncate --size 5000 packed/archive.db`);
   });
@@ -90,13 +90,20 @@ cd /srv/shop; swarm-drill restore shop --yes`);
     expect(exitCode, said).toBe(0);
   });
 
-  test('a missing database, missing keys, a truncated file and a single row in a missing WAL are losses', async () => {
+  test('a missing database and view, missing keys, a truncated file and a single row in a missing WAL are losses', async () => {
     const { exitCode, said } = await restore('bad');
     expect(exitCode, said).toBe(1);
     const report = await machine.root.ok('cat /srv/shop/reports/restores/*-shop/report.json');
     const { checks } = JSON.parse(report) as { checks: CheckResult[] };
     const losses = checks.find(({ name }) => name.startsWith('no database,'))?.differences.join('\n');
-    for (const lost of ['the database wiki', 'keys in db0', 'media_notes', 'own_notes', 'letters'])
+    for (const lost of [
+      'the database wiki',
+      'view sales (db) is missing',
+      'keys in db0',
+      'media_notes',
+      'own_notes',
+      'letters',
+    ])
       expect(losses).toContain(lost);
   });
 });

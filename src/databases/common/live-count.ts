@@ -2,6 +2,7 @@
 import { createInterface } from 'node:readline';
 import { monotonic, seconds } from '../../support/clock.ts';
 import type { ContainerProcess } from '../../lab/engine/start-process.ts';
+import type { Definition } from './definition.ts';
 
 /** How long a statement waits for a lock. */
 export const LOCK_TIMEOUT = seconds(1);
@@ -31,6 +32,8 @@ export interface LiveServer {
   readonly databases: readonly LiveDatabase[];
   /** The database that the image created. */
   readonly defaultDatabase?: string | undefined;
+  /** Of all databases, or undefined: a partial list would say that production has dropped the rest. */
+  readonly definitions?: readonly Definition[] | undefined;
   readonly unknown?: string;
 }
 
@@ -73,6 +76,10 @@ export function openSession(
   };
 }
 
+/** Returns the server-side timeout for a statement that may take locks, in milliseconds; 0 or less after the deadline. */
+export const timeoutUntil = (deadline: number): number =>
+  Math.ceil(Math.min(COUNT_TIMEOUT, deadline - monotonic()) * 1000);
+
 type Rows = Pick<LiveTable, 'rows' | 'estimated'>;
 
 /** @param statement returns SQL that counts with a server-side timeout, in milliseconds */
@@ -83,11 +90,11 @@ export async function countOrEstimate(
   deadline: number,
 ): Promise<Rows> {
   const began = monotonic();
-  const timeout = Math.min(COUNT_TIMEOUT, deadline - began);
+  const timeout = timeoutUntil(deadline);
   if (timeout <= 0) return { rows: estimate, estimated: OVER_BUDGET };
-  const [rows = ''] = await session.query(statement(Math.ceil(timeout * 1000)));
+  const [rows = ''] = await session.query(statement(timeout));
   if (/^\d+$/.test(rows)) return { rows: Number(rows) };
-  const isLate = monotonic() - began >= timeout;
+  const isLate = (monotonic() - began) * 1000 >= timeout;
   return { rows: estimate, estimated: isLate ? OVER_BUDGET : 'the table is locked or unreadable' };
 }
 

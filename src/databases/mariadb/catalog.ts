@@ -37,8 +37,16 @@ const checksIn = (names: string): string =>
 
 /** Reads what is in these databases, and all accounts with their privileges, never a password. */
 export async function readCatalog(server: MariadbServer, databases: readonly string[]): Promise<Part[]> {
+  return parseCatalog([
+    ...(await query(server, `${selectCatalog(databases).join(';\n')};`)),
+    ...(await query(server, MEMBERS, IF_IT_EXISTS)),
+  ]);
+}
+
+/** Returns the statements for everything but `MEMBERS`. */
+export function selectCatalog(databases: readonly string[]): string[] {
   const names = databases.map(quoteText).join(', ');
-  const statements = [
+  return [
     ...OBJECTS.trim()
       .split('\n')
       .map((line) => {
@@ -52,10 +60,9 @@ export async function readCatalog(server: MariadbServer, databases: readonly str
           FROM information_schema.${of} WHERE replace(substring_index(grantee, '@', 1), '''', '') NOT IN (${OWN_ACCOUNTS}, 'PUBLIC', '')`,
     ),
   ];
-  const lines = [
-    ...(await query(server, `${statements.join(';\n')};`)),
-    ...(await query(server, MEMBERS, IF_IT_EXISTS)),
-  ];
+}
+
+export function parseCatalog(lines: readonly string[]): Part[] {
   const parts = lines.map((line) => {
     const [database = '', kind = '', name = '', table = '', text = ''] = line
       .split('\t')
@@ -74,6 +81,6 @@ const PRIVILEGES = [
 ] as const;
 
 /** Who has which role: a server has one of these tables, and not every user may read it. */
-const MEMBERS = `
+export const MEMBERS = `
   SELECT '', 'role', concat(user, '@', host), '', concat('in ', role) FROM mysql.roles_mapping WHERE user NOT IN (${OWN_ACCOUNTS});
   SELECT '', 'role', concat(to_user, '@', to_host), '', concat('in ', from_user) FROM mysql.role_edges WHERE to_user NOT IN (${OWN_ACCOUNTS});`;

@@ -1,5 +1,6 @@
 // Counts every database of a MariaDB or MySQL server in production: read-only, with one transaction per table.
 import type { ServiceRef } from '../../containers/task.ts';
+import type { Definition } from '../common/definition.ts';
 import {
   countOrEstimate,
   deletedBySerial,
@@ -10,8 +11,11 @@ import {
   LOCK_TIMEOUT,
   openSession,
   STATEMENT_TIMEOUT,
+  timeoutUntil,
 } from '../common/live-count.ts';
+import { MEMBERS, parseCatalog, selectCatalog } from './catalog.ts';
 import { USER_TABLES } from './counted.ts';
+import { toDefinitions } from './definitions.ts';
 import { clientCommand, findServer, isMariadb, type MariadbServer, SCRIPT_OPTIONS } from './server.ts';
 import { quoteName } from './sql.ts';
 
@@ -66,8 +70,30 @@ export async function countLiveMariadb(
   return {
     databases: [...databases].map(([name, tables]) => ({ name, tables })),
     defaultDatabase: server.database,
-    ...(server.user !== 'root' && { unknown: 'the account is not root, and may not see every database' }),
+    ...(server.user === 'root'
+      ? { definitions: await readDefinitions(session, server, [...databases.keys()], deadline) }
+      : { unknown: 'the account is not root, and may not see every database' }),
   };
+}
+
+async function readDefinitions(
+  session: LiveSession,
+  server: MariadbServer,
+  databases: readonly string[],
+  deadline: number,
+): Promise<Definition[] | undefined> {
+  let lines: string[] = [];
+  for (const statement of selectCatalog(databases)) {
+    const timeout = timeoutUntil(deadline);
+    if (timeout <= 0) return undefined;
+    // The catalog skips a locked table with only a warning.
+    const rows = await session.query(
+      `${setTimeoutSql(server, timeout)} ${statement}; SELECT @@warning_count;`,
+    );
+    if (rows.pop() !== '0') return undefined;
+    lines = lines.concat(rows);
+  }
+  return toDefinitions(parseCatalog(lines.concat(await session.query(MEMBERS))));
 }
 
 async function connect(server: MariadbServer, signal: AbortSignal): Promise<LiveSession> {

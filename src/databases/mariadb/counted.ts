@@ -1,9 +1,10 @@
 // What the databases of a MariaDB or MySQL server contain, in numbers: a drill compares it with the backups before.
 import type { Counted, Numbers } from '../../model/contents.ts';
+import { nameOfDefinition } from '../common/definition.ts';
 import { unescapePrinted } from '../common/row-source.ts';
 import { quoteName, quoteText, SYSTEM_DATABASES } from './sql.ts';
-import { sha256 } from '../../support/sha256.ts';
 import { readCatalog, type Part } from './catalog.ts';
+import { toDefinitions } from './definitions.ts';
 import { findMissingCalls } from './missing-calls.ts';
 import { findServer, IF_IT_EXISTS, query, type MariadbServer, type MariadbService } from './server.ts';
 
@@ -51,16 +52,6 @@ export async function countDatabases(
   const tables = parts.filter(({ kind }) => kind === 'table');
   const qualified = ({ database, name }: Part): string => `${quoteName(database)}.${quoteName(name)}`;
   const rows = await countRows(server, databases);
-  const isTable = new Set(tables.map(({ database, name }) => named(database, name)));
-  const definitions = new Map<string, string[]>();
-  for (const { database, kind, name, table, text } of parts) {
-    const of = table === '' ? '' : named(database, table);
-    // Views have columns, too.
-    if (kind === 'table' || (kind === 'columns' && !isTable.has(of))) continue;
-    const label = of === '' && !isOfServer(kind) ? named(database, name) : name;
-    const key = [kind, label, of && 'of', of].filter(Boolean).join(' ');
-    definitions.set(key, [...(definitions.get(key) ?? []), isOfServer(kind) ? `${database} ${text}` : text]);
-  }
   return {
     amounts: {
       tables: Object.fromEntries(
@@ -71,11 +62,11 @@ export async function countDatabases(
       ),
     },
     flaws: await findMissingCalls(server, parts, named),
-    definitions: Object.fromEntries([...definitions].map(([name, texts]) => [name, hashOf(texts)])),
+    definitions: Object.fromEntries(
+      toDefinitions(parts).map((one) => [
+        nameOfDefinition(one, (name) => named(one.database, name)),
+        one.hash,
+      ]),
+    ),
   };
 }
-
-/** Accounts belong to no database. */
-const isOfServer = (kind: string): boolean => kind === 'role' || kind === 'grants to';
-
-const hashOf = (texts: readonly string[]): string => sha256(texts.toSorted().join('\n')).slice(0, 12);

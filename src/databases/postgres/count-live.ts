@@ -1,6 +1,7 @@
 // Counts every database of a Postgres server in production: read-only, with one transaction per table.
 import type { ServiceRef } from '../../containers/task.ts';
 import { quoteIdentifier } from '../../support/sql.ts';
+import type { Definition } from '../common/definition.ts';
 import {
   countOrEstimate,
   type LiveDatabase,
@@ -11,9 +12,11 @@ import {
   LOCK_TIMEOUT,
   openSession,
   STATEMENT_TIMEOUT,
+  timeoutUntil,
   unreadable,
 } from '../common/live-count.ts';
 import { USER_DATABASES } from './counted.ts';
+import { selectDefinitions } from './definitions.ts';
 import { HAS_CHUNKS, TABLES } from './dump-contents.ts';
 import { connectionTo, findServer, type PostgresServer, withImageAccount } from './server.ts';
 
@@ -50,9 +53,17 @@ interface Listed {
 export async function countLivePostgres(service: ServiceRef, limits: LiveLimits): Promise<LiveServer> {
   const server = await findServer(await withImageAccount(service));
   const databases: LiveDatabase[] = [];
-  for (const name of await listDatabases(server, limits))
-    databases.push(await countDatabase(server, name, limits).catch(() => unreadable(name)));
-  return { databases, defaultDatabase: server.service.database };
+  const definitions: (readonly Definition[] | undefined)[] = [];
+  for (const name of await listDatabases(server, limits)) {
+    const read = await readDatabase(server, name, limits).catch(() => undefined);
+    databases.push(read ? { name, tables: read.tables } : unreadable(name));
+    definitions.push(read?.definitions);
+  }
+  return {
+    databases,
+    defaultDatabase: server.service.database,
+    ...(definitions.every((one) => one !== undefined) && { definitions: definitions.flat() }),
+  };
 }
 
 async function connect(
@@ -75,17 +86,34 @@ async function listDatabases(server: PostgresServer, limits: LiveLimits): Promis
   return JSON.parse(names) as string[];
 }
 
-async function countDatabase(
-  server: PostgresServer,
-  name: string,
-  limits: LiveLimits,
-): Promise<LiveDatabase> {
+async function readDatabase(server: PostgresServer, name: string, limits: LiveLimits) {
   using session = await connect(server, name, limits);
   await session.query("SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'jit';");
   const [listed = ''] = await session.query(LIST);
   const tables: LiveTable[] = [];
   for (const table of JSON.parse(listed) as Listed[]) tables.push(await countTable(session, table, limits));
-  return { name, tables };
+  return { tables, definitions: server.isLimited ? undefined : await readDefinitions(session, name, limits) };
+}
+
+/** Stands for the database in a name, so that the name can be split there. */
+const MARKER = '\u0001';
+
+async function readDefinitions(
+  session: LiveSession,
+  database: string,
+  { deadline }: LiveLimits,
+): Promise<Definition[] | undefined> {
+  const timeout = timeoutUntil(deadline);
+  if (timeout <= 0) return undefined;
+  const select = selectDefinitions(MARKER, { withRoles: true });
+  const lines = await session.query(`SET statement_timeout = ${timeout}; ${select}`);
+  // A statement that fails returns no rows.
+  if (lines.length === 0) return undefined;
+  return lines.map((line) => {
+    const [name, hash] = JSON.parse(line) as [string, string];
+    const [label = '', object = ''] = name.split(` ${MARKER}.`);
+    return { database: object === '' ? '' : database, label, object, hash };
+  });
 }
 
 async function countTable(session: LiveSession, table: Listed, { deadline }: LiveLimits): Promise<LiveTable> {

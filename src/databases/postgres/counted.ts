@@ -57,7 +57,7 @@ export async function countDatabase(
   const input = [
     SESSION,
     counts,
-    selectDefinitions(other, { withRoles: !server.isLimited }),
+    selectDefinitions(other, { withRoles: isOwn && !server.isLimited }),
     selectFlaws(other),
   ].join('\n');
   const lines = await readLines<Count | Definition | Finding>(server, database, input);

@@ -19,10 +19,13 @@ const isOwn = (catalog: string, oid: string, partOf = `'e'`): string =>
  * @param other as of `beforeName`
  * @param options.withRoles only a superuser may read them
  */
-export function selectDefinitions(other: string | undefined, { withRoles = true } = {}): string {
+export function selectDefinitions(
+  other: string | undefined,
+  { withRoles }: { readonly withRoles: boolean },
+): string {
   const prefix = other === undefined ? `''` : quoteLiteral(`${other}.`);
   const schema = beforeName(other);
-  const statements = [...RELATIONS, ...OBJECTS, ...(other === undefined && withRoles ? ROLES : [])];
+  const statements = [...RELATIONS, ...OBJECTS, ...(withRoles ? ROLES : [])];
   return `
     WITH relation AS (
       SELECT c.oid, c.relkind AS kind, c.relowner AS owner, c.relacl AS acl, c.relrowsecurity, c.relforcerowsecurity, ${schema} || c.relname AS name
@@ -54,9 +57,10 @@ const RELATIONS = [
   `SELECT CASE c.contype WHEN 'p' THEN 'primary key ' WHEN 'f' THEN 'foreign key ' WHEN 'u' THEN 'unique rule ' WHEN 'c' THEN 'check ' ELSE 'exclusion ' END
       || c.conname || ' of ' || r.name, pg_get_constraintdef(c.oid)
     FROM relation r JOIN pg_constraint c ON c.conrelid = r.oid WHERE c.contype IN ('p', 'f', 'u', 'c', 'x') AND c.conislocal`,
+  // A failed CREATE INDEX CONCURRENTLY leaves an invalid index, which no dump contains.
   `SELECT 'index ' || c.relname || ' of ' || r.name, pg_get_indexdef(i.indexrelid)
     FROM relation r JOIN pg_index i ON i.indrelid = r.oid JOIN pg_class c ON c.oid = i.indexrelid
-    WHERE NOT EXISTS (SELECT FROM pg_constraint o WHERE o.conindid = i.indexrelid AND o.contype IN ('p', 'u', 'x'))
+    WHERE (i.indisvalid OR r.kind = 'p') AND NOT EXISTS (SELECT FROM pg_constraint o WHERE o.conindid = i.indexrelid AND o.contype IN ('p', 'u', 'x'))
       AND NOT EXISTS (SELECT FROM pg_inherits h WHERE h.inhrelid = i.indexrelid)`,
   `SELECT 'trigger ' || t.tgname || ' of ' || r.name, concat_ws(' ', t.tgenabled, pg_get_triggerdef(t.oid))
     FROM relation r JOIN pg_trigger t ON t.tgrelid = r.oid WHERE NOT t.tgisinternal`,

@@ -2,7 +2,7 @@
 import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
 import type { Compared } from '../../contents/compared.ts';
 import { findDeletedTogether } from '../../contents/deleted-together.ts';
-import { listChanges, observeChanges, withFindings } from '../../contents/judge.ts';
+import { kindsIn, listChanges, observeChanges, withFindings } from '../../contents/judge.ts';
 import type { Production } from '../../contents/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../../contents/remembered.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
@@ -67,7 +67,7 @@ async function compareAll(
       before,
       accepted,
       production: production.get(of),
-      inManifest: Object.keys(inManifest.get(of)?.amounts ?? {}),
+      inManifest: kindsIn(inManifest.get(of)),
       deletions: deletions.filter((one) => one.of === of),
     };
     const {

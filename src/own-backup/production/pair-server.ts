@@ -1,5 +1,8 @@
 // Assigns each database of a production server to the entry that restored it.
+import type { Production } from '../../contents/production.ts';
 import { DATABASES } from '../../databases/all.ts';
+import { nameOfDefinition } from '../../databases/common/definition.ts';
+import type { SqlServer } from '../../databases/sql-server.ts';
 import type { Database, ServerRecord, Table } from '../../manifest/format.ts';
 import { type DatabasePair, emptyPair, toProduction } from './database-pair.ts';
 import type { ServerSource } from './server-sources.ts';
@@ -27,9 +30,10 @@ export function pairServer(
       ? record.defaultDatabase
       : database;
   const locate = (database: Database) => {
-    if (!sql) return sources.map((source) => ({ source, tables: database.tables })).at(-1);
+    if (!sql) return sources.map((source) => ({ source, prefix: undefined, tables: database.tables })).at(-1);
     const named = (source: ServerSource, prefix?: string) => ({
       source,
+      prefix,
       tables: database.tables.map((table) => ({ ...table, name: sql.countedName(table.name, prefix) })),
     });
     return [
@@ -48,11 +52,13 @@ export function pairServer(
     const { counted, uncounted, takenAt, isDump } = source;
     if (uncounted !== undefined)
       return { ...emptyPair(source.name), unknown: `not counted after the restore: ${uncounted}` };
-    const tables = located
-      .flatMap(({ found }) => (found?.source === source ? found.tables : []))
-      .filter(({ isVolatile }) => isDump || !isVolatile);
+    const own = located.flatMap(({ database, found }) =>
+      found?.source === source ? { ...found, name: database.name } : [],
+    );
+    const tables = own.flatMap((one) => one.tables).filter(({ isVolatile }) => isDump || !isVolatile);
     const production = {
       ...toProduction(tables, record.countedAt, takenAt, count?.kind),
+      ...(sql && record.definitions && nameDefinitions(record.definitions, own, sql)),
       ...(counted.words && { words: counted.words }),
     };
     return {
@@ -79,6 +85,23 @@ export function pairServer(
     ...others,
     ...unreadable,
   ];
+}
+
+/** Gives production's definitions the names that restored ones have. @param databases those that the source has restored */
+function nameDefinitions(
+  definitions: NonNullable<ServerRecord['definitions']>,
+  databases: readonly { readonly name: string; readonly prefix: string | undefined }[],
+  { countedName }: SqlServer,
+): Pick<Production, 'definitions' | 'otherDefinitions'> {
+  const prefixes = new Map(databases.map(({ name, prefix }) => [name, prefix]));
+  const own: Record<string, string> = {};
+  const others: Record<string, string> = {};
+  for (const one of definitions) {
+    const isOwn = prefixes.has(one.database);
+    const prefix = isOwn ? prefixes.get(one.database) : one.database;
+    (isOwn ? own : others)[nameOfDefinition(one, (name) => countedName(name, prefix))] = one.hash;
+  }
+  return { definitions: own, otherDefinitions: others };
 }
 
 const sumRows = (tables: readonly Table[]): number => tables.reduce((sum, { rows }) => sum + (rows ?? 0), 0);

@@ -9,8 +9,9 @@ import { needs } from '../../support/needs.ts';
 const COMMON = `CREATE TABLE first (id serial, n int); INSERT INTO first (n) VALUES (1);
   CREATE TABLE orders (id serial, n int); INSERT INTO orders (n) VALUES (1), (2), (3), (4), (5); DELETE FROM orders WHERE n < 3;
   CREATE TABLE paid AS SELECT * FROM orders; CREATE TABLE sent AS SELECT * FROM orders;
-  CREATE VIEW recent AS SELECT * FROM orders; CREATE DATABASE wiki;`;
-const PAGES = 'CREATE TABLE pages AS SELECT 1 AS n;';
+  CREATE VIEW recent AS SELECT * FROM orders; CREATE DATABASE wiki;
+  CREATE USER reader; GRANT SELECT ON orders TO reader;`;
+const PAGES = 'CREATE TABLE pages AS SELECT 1 AS n; CREATE INDEX by_n ON pages (n);';
 
 describe.for([
   {
@@ -72,7 +73,7 @@ describe.for([
     }, 120_000);
     afterAll(() => database[Symbol.asyncDispose]());
 
-    test('every database has the same tables and rows as a drill counts', async () => {
+    test('every database has the same tables, rows and definitions as a drill counts', async () => {
       const [live, counted] = [await count(), await sql.count(database.service)];
       const [pair] = pairServer(
         { record: 'server', project: 'shop', service: 'db', product, countedAt: utcNow(), ...live },
@@ -84,6 +85,22 @@ describe.for([
         },
       );
       expect(pair?.production.amounts.tables).toEqual(counted.amounts.tables);
+      // Production also lists who owns the public schema of the drill's own database.
+      const { 'owner of schema public': _, ...definitions } = {
+        ...pair?.production.definitions,
+        ...pair?.production.otherDefinitions,
+      };
+      expect(definitions).toEqual(counted.definitions);
+      expect(Object.keys(definitions)).toEqual(
+        expect.arrayContaining(
+          [
+            /^view recent$/,
+            /^index by_n of wiki\.(?:public\.)?pages$/,
+            /^role reader/,
+            /^grants to reader.* of orders$/,
+          ].map((name) => expect.stringMatching(name)),
+        ),
+      );
       expect(pair?.missingDatabases).toEqual([]);
       expect(tablesOf(live)['orders']).toEqual({ rows: 3, deleted: 2 });
       expect(tablesOf(live)).toMatchObject({ cache, pages: { rows: 1 } });
@@ -94,7 +111,13 @@ describe.for([
       const counting = count();
       await untilBlocked();
       run(write);
-      const tables = tablesOf(await counting);
+      const live = await counting;
+      const tables = tablesOf(live);
+      // A list without the locked tables' definitions would say that production has dropped them.
+      if (live.definitions)
+        expect(live.definitions).toContainEqual(
+          expect.objectContaining({ label: 'columns of', object: expect.stringMatching(/orders$/) }),
+        );
       expect(tables['orders']).toMatchObject({
         rows: expect.any(Number),
         estimated: 'the table is locked or unreadable',
@@ -112,7 +135,9 @@ describe.for([
     });
 
     test('after the time budget, tables are estimated', async () => {
-      expect(tablesOf(await count(0))['orders']).toMatchObject({
+      const live = await count(0);
+      expect(live.definitions).toBeUndefined();
+      expect(tablesOf(live)['orders']).toMatchObject({
         rows: expect.any(Number),
         estimated: 'counting exceeded the time budget',
       });

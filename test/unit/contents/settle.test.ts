@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Compared } from '../../../src/contents/compared.ts';
 import { findDeletedTogether } from '../../../src/contents/deleted-together.ts';
 import { describeChanges } from '../../../src/contents/describe.ts';
-import { listChanges, withFindings } from '../../../src/contents/judge.ts';
+import { kindsIn, listChanges, withFindings } from '../../../src/contents/judge.ts';
 import type { Contents } from '../../../src/model/contents.ts';
 
 type Amounts = Contents['amounts'];
@@ -153,4 +153,35 @@ test('an excluded table that looks like a queue is red after a week', () => {
     before.push(withFindings(compared, listChanges(compared)));
   }
   expect(before.map(({ losses }) => losses?.length)).toEqual([0, 0, 0, 0, 0, 0, 0, 1, 1]);
+});
+
+describe("with production's definitions", () => {
+  const definitions = { 'role app': 'a', 'grants to app of orders': 'a', 'trigger audit of orders': 'a' };
+  const tables = (migrations: number) => ({ tables: { orders: 100, migrations } });
+  const changed = (inBackup: object, inProduction: object, migrations = 5) => {
+    const merged = (changes: object) => JSON.parse(JSON.stringify({ ...definitions, ...changes }));
+    const production = { amounts: tables(migrations), flaws: {}, definitions: merged(inProduction) };
+    const now = night(11, tables(migrations), { definitions: merged(inBackup) });
+    return lossesOf({
+      ...comparing(
+        history(() => tables(5), { definitions }),
+        now,
+      ),
+      production,
+      inManifest: kindsIn(production),
+    });
+  };
+
+  test('what production has dropped or changed is no loss', () => {
+    const changes = { 'trigger audit of orders': undefined, 'role app': 'b' };
+    expect(changed(changes, changes)).toEqual([]);
+  });
+
+  test('a role that only the backup has changed is a loss', () => {
+    expect(changed({ 'role app': 'b' }, {})).toEqual(['role app']);
+  });
+
+  test('a migration does not explain a grant that production still has', () => {
+    expect(changed({ 'grants to app of orders': undefined }, {}, 6)).toEqual(['grants to app of orders']);
+  });
 });

@@ -19,6 +19,9 @@ import type { ServerRecord } from '../../format.ts';
 import type { Budget, LiveContainer } from '../live.ts';
 import { countDataStore } from './data-store.ts';
 
+/** More could exceed the limit for one line of a manifest. */
+const MOST_DEFINITIONS = 50_000;
+
 /** Returns one record per service that is a database server. A failure becomes its `unknown`. */
 export async function recordServers(
   engine: Engine,
@@ -39,8 +42,17 @@ export async function recordServers(
     if (!database) continue;
     const countedAt = utcNow();
     const counted = await countServer(engine, container, database, budget);
-    if (counted)
-      records.push({ record: 'server', project, service, product: database.name, countedAt, ...counted });
+    if (!counted) continue;
+    const { definitions, ...rest } = counted;
+    records.push({
+      record: 'server',
+      project,
+      service,
+      product: database.name,
+      countedAt,
+      ...rest,
+      ...(definitions && definitions.length <= MOST_DEFINITIONS && { definitions }),
+    });
   }
   return records;
 }
