@@ -14,7 +14,7 @@ export async function contents(): Promise<void> {
       const { falseAlarms, noticed, alarms, missed } = await measure(shops, basis);
       const losses = basis === 'earlier backups' ? 'a tenth or more' : 'any kind';
       console.log(`${isRough ? 'rough' : 'friendly'} shop, ${basis}:`);
-      console.log(`  ${falseAlarms.toFixed(1)} nights with a false alarm in a year: ${mostFrequent(alarms)}`);
+      console.log(`  ${falseAlarms.toFixed(2)} nights with a false alarm in a year: ${mostFrequent(alarms)}`);
       console.log(
         `  ${noticed.toFixed(1)} of 100 losses of ${losses} noticed; missed: ${mostFrequent(missed)}`,
       );

@@ -25,9 +25,18 @@ interface Shortfall extends TableFacts {
   readonly has: number;
 }
 
+/** What earlier backups show of the table, oldest first. */
+interface Past {
+  readonly counts: readonly number[];
+  /** The rows that production deleted from each manifest to the next; undefined until a week of them is known. */
+  readonly deletions: readonly number[] | undefined;
+}
+
 /** Rows that a worker or a clean-up job may remove at any moment. */
 const BATCH = 1000;
 const DAY = 86_400;
+/** A table gets no tolerance if one of its deletions is expected in the gap less often than in one backup of so many: twenty years of nights. */
+const RARE = 20 * 365;
 /** Not every database counts deletions. Without a history, the name is then all that tells a drained queue from an excluded table. */
 const TRANSIENT = /cache|queue|(?:^|[._])(?:job|session|lock)s?$/i;
 
@@ -44,9 +53,10 @@ export function explainShortfall(
     .filter(({ losses }) => !losses?.some((loss) => loss.kind === kind && loss.name === name))
     .filter(({ belowProduction }) => !belowProduction?.includes(name));
   const counts = history.flatMap(({ amounts }) => countIn(amounts, shortfall) ?? []);
-  if (had - has <= drainable(shortfall, counts, history)) return 'it drains like a queue or a cache';
+  const past = { counts, deletions: deletionsOf(shortfall, before) };
+  if (had - has <= drainable(shortfall, past, history)) return 'it drains like a queue or a cache';
   // An excluded table is empty, and a fresh installation has a row or two: however small the table is, ordinary writes leave half of it.
-  return has * 2 >= had && had - has <= writable(shortfall, counts, gap)
+  return has * 2 >= had && had - has <= writable(shortfall, past, gap)
     ? 'production changed between the count and the backup'
     : undefined;
 }
@@ -60,8 +70,19 @@ const isAlwaysMissing = ({ name }: Shortfall, before: readonly Contents[]): bool
 const countIn = (amounts: Contents['amounts'], { kind, name }: Shortfall): number | undefined =>
   amounts[kind]?.[name] ?? (kind === 'folders' && amounts.folders ? 0 : undefined);
 
+/** The server's counter starts again after a crash, and that counts as a deletion. */
+function deletionsOf({ name, deleted }: Shortfall, before: readonly Contents[]): Past['deletions'] {
+  const totals = before.flatMap((one) => one.deleted?.[name] ?? []);
+  return deleted === undefined || totals.length < KNOWN_AFTER
+    ? undefined
+    : stepsOf([...totals, deleted]).map(Math.abs);
+}
+
+const median = (numbers: readonly number[]): number =>
+  numbers.toSorted((one, other) => one - other)[Math.floor(numbers.length / 2)] ?? 0;
+
 /** Returns how much may go at once, even if nothing is left. */
-function drainable(shortfall: Shortfall, counts: readonly number[], history: readonly Contents[]): number {
+function drainable(shortfall: Shortfall, { counts, deletions }: Past, history: readonly Contents[]): number {
   const { name, had, deleted = 0 } = shortfall;
   const steps = stepsOf(counts);
   const isOftenEmpty = counts.filter((count) => count === 0).length * 3 > counts.length;
@@ -71,14 +92,17 @@ function drainable(shortfall: Shortfall, counts: readonly number[], history: rea
   const isIdle = history.some((one) => one.belowProduction && countIn(one.amounts, shortfall) === 0);
   if (isOftenEmpty && isIdle && counts.slice(-3).includes(0) && shortfall.deleted !== 0) return BATCH;
   const isNamedSo = TRANSIENT.test(name) && (shortfall.has > 0 || shortfall.deleted !== 0);
-  if (deleted < had && !isNamedSo) return 0;
+  const turnsOver = deletions
+    ? median(deletions) >= Math.max(1, Math.min(had, median(counts)))
+    : deleted >= had;
+  if (!turnsOver && !isNamedSo) return 0;
   if (counts.length < KNOWN_AFTER || isOftenEmpty) return BATCH;
   // A backlog above the usual level may go, and a small table may go entirely.
   return Math.min(BATCH, Math.max(20, had - Math.min(...counts) / 2));
 }
 
 /** Returns how much ordinary writes can change in the gap. A gap of more than a day excuses nothing more: the dump is stale. */
-function writable({ had, deleted }: Shortfall, counts: readonly number[], gap: number | undefined): number {
+function writable({ had, deleted }: Shortfall, { counts, deletions }: Past, gap: number | undefined): number {
   const days = Math.min(1, Math.abs(gap ?? 0) / DAY);
   // If the count came first, only deletions make the backup smaller.
   const isCountFirst = gap !== undefined && gap >= 0;
@@ -87,6 +111,10 @@ function writable({ had, deleted }: Shortfall, counts: readonly number[], gap: n
   const usual = daily * Math.min(2, 0.02 + 6 * days);
   if (counts.length < KNOWN_AFTER)
     return Math.max(gap === undefined ? 3 : 10, had * (0.01 + days / 4), usual, Math.min(deleted ?? 0, 100));
-  const isAppendOnly = isCountFirst && deleted === 0 && days < 1 / 24;
-  return isAppendOnly ? usual : Math.max(3, had * 0.001, usual);
+  if (!isCountFirst || !deletions) return Math.max(3, had * 0.001, usual);
+  // One more than were seen, because a table without deletions may have its first.
+  const share = (deletions.filter((rows) => rows > 0).length + 1) / (deletions.length + 1);
+  if (share * days * RARE < 1) return 0;
+  // A daily clean-up job may run at the same time as the backup.
+  return Math.max(3, had * 0.001, usual, Math.min(BATCH, 1.5 * median(deletions)));
 }

@@ -6,7 +6,7 @@ test.for([
   { shop: 'friendly', basis: 'earlier backups', falseAlarms: 2, noticed: 90 },
   { shop: 'rough', basis: 'earlier backups', falseAlarms: 10, noticed: 90 },
   { shop: 'rough', basis: 'counts', falseAlarms: 5, noticed: 95 },
-  { shop: 'rough', basis: 'manifest', falseAlarms: 2, noticed: 97 },
+  { shop: 'rough', basis: 'manifest', falseAlarms: 1, noticed: 99 },
 ] as const)(
   'losses are noticed in the $shop shop with few false alarms: $basis',
   { timeout: 300_000 },

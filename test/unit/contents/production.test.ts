@@ -1,5 +1,5 @@
 // A backup must have what production had, except for what was written in that minute.
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { compareWithProduction, type Production } from '../../../src/contents/production.ts';
 import type { Contents, Counted, Numbers } from '../../../src/model/contents.ts';
 import { parseCounts } from '../../../src/contents/counts-file.ts';
@@ -122,4 +122,55 @@ test('the keys of a data store have the tolerance of rows', () => {
   const keys = (number: number): Contents => ({ ...backup({}), amounts: { objects: { keys: number } } });
   expect(compareWithProduction(keys(500), keys(499))).toMatchObject([{ isLoss: false }]);
   expect(compareWithProduction(keys(500), keys(100))).toMatchObject([{ isLoss: true }]);
+});
+
+describe("with a week of production's deletion counters", () => {
+  /** @param daily the rows that were deleted on each of ten days */
+  const isLostAfter = (daily: (day: number) => number, had: number, has: number, gap = 60): boolean => {
+    let deleted = 5000;
+    const history = Array.from({ length: 10 }, (_, day) => ({
+      ...backup({ items: had }, 10 + day),
+      deleted: { items: (deleted += daily(day)) },
+    }));
+    const tables = { items: { deleted: deleted + daily(10) } };
+    return isLost(['items', had, has], { tables, gap }, history);
+  };
+
+  test('a table without recent deletions may lack no row, unless the gap is long', () => {
+    expect(isLostAfter(() => 0, 40, 39)).toBe(true);
+    expect(isLostAfter(() => 0, 40, 39, 3600)).toBe(false);
+  });
+
+  test('one purge does not make a table a queue', () => {
+    expect(isLostAfter((day) => (day === 3 ? 4000 : 0), 800, 450)).toBe(true);
+  });
+
+  test("a daily clean-up job may run in the gap, and delete about a day's rows", () => {
+    expect(isLostAfter(() => 200, 6000, 5750)).toBe(false);
+    expect(isLostAfter(() => 200, 6000, 5500)).toBe(true);
+  });
+
+  test('a table whose rows are replaced every day drains like a queue', () => {
+    expect(isLostAfter(() => 900, 15, 0)).toBe(false);
+  });
+});
+
+test('a definition that production had is a loss on the first night, unless it is a privilege or part of a missing table', () => {
+  const names = [
+    'view sales',
+    'index day of orders',
+    'role app',
+    'grants to app of orders',
+    'index id of carts',
+    'sequence carts_id_seq',
+  ];
+  const production = {
+    ...counted({ orders: 5, carts: 0 }),
+    definitions: Object.fromEntries(names.map((name) => [name, 'a'])),
+  };
+  const now = { ...backup({ orders: 5 }), definitions: { 'view sales': 'printed differently' } };
+  expect(compareWithProduction(production, now).map(({ name }) => name)).toEqual([
+    'carts',
+    'index day of orders',
+  ]);
 });
