@@ -4,7 +4,7 @@ import type { FileEntry } from '../../manifest/format.ts';
 import type { Numbers } from '../../model/contents.ts';
 import { type Difference, Differences } from './differences.ts';
 import { FileIndex, type RestoredFile, UNDATED } from './file-index.ts';
-import { type Deleted, sortMissing } from './missing-files.ts';
+import { type Deleted, findExcludedEmpty, sortMissing } from './missing-files.ts';
 
 /** All times are in seconds since 1970. */
 export interface ProductionFiles {
@@ -49,12 +49,16 @@ export async function compareFiles(
   const cutoff = findCutoff(production, index);
   const differences = new Differences();
   const sample: HashedFile[] = [];
+  const tops: FileEntry[] = [];
   const sums = { folders: new Map<string, number>(), bytes: new Map<string, number>() };
   let [compared, missing, oldest] = [0, 0, listedAt];
   let [keepsTimes, rewritten] = [false, 0];
   for await (const batch of production.entries())
     for (const [path, bytes, mtime] of batch) {
-      if (bytes === null) continue;
+      if (bytes === null) {
+        if (!path.includes('/')) tops.push([path, bytes, mtime]);
+        continue;
+      }
       const top = folderOf(path);
       sums.folders.set(top, (sums.folders.get(top) ?? 0) + 1);
       sums.bytes.set(top, (sums.bytes.get(top) ?? 0) + bytes);
@@ -74,6 +78,8 @@ export async function compareFiles(
     }
   const deleted =
     missing > 0 ? await sortMissing({ ...production, restored, index, cutoff, oldest }, differences) : [];
+  const empty = tops.filter(([path]) => !sums.folders.has(path));
+  for (const one of findExcludedEmpty(empty, { ...production, index })) differences.add(one);
   // An edit may shorten a file, but not many at once, unless they are in constant use like those of an index.
   const edits = Math.max(5, compared / 100) + (keepsTimes ? rewritten : 0);
   return {

@@ -88,7 +88,7 @@ function identify({ cause, id, pattern, files }: Difference, mount: string): Omi
   return {
     thing: hasPublicName ? inMount(mount, pattern) : `${mount}@${sha256(id).slice(0, 8)}`,
     is: 'fault',
-    number: files,
+    number: Math.max(1, files),
     coveredBy: isExclusion ? 1 : files / 2,
   };
 }
@@ -117,6 +117,7 @@ function describe(
   const kind = mount.kind === 'bind' ? 'bind mount' : 'volume';
   switch (cause) {
     case 'directory':
+      if (files === 0) return `the directory ${path} is missing: production had it, without files so far`;
       if (pattern !== '' || entries.length > 0)
         return `the directory ${path} is missing: production had ${amount} in it`;
       return `the ${kind} ${path} is not restored${isDeclared ? '' : ', and no compose file mentions it'}: production had ${amount} in it`;

@@ -43,6 +43,8 @@ const SMALL_DIRECTORY = 10;
 /** A compaction leaves at least this share of the bytes in new files. */
 const COMPACTED = 0.25;
 const HOUR = 3600;
+/** A clean-up job runs at least once a month, so the files that it deletes in one run are at most so far apart. */
+const CLEANUP_INTERVAL = 31 * 24 * HOUR;
 
 /** Adds the lost files to `differences`, and returns the others. */
 export async function sortMissing(listings: Listings, differences: Differences): Promise<Deleted[]> {
@@ -73,7 +75,11 @@ export async function sortMissing(listings: Listings, differences: Differences):
     const isReplaced =
       added.bytes.of(scopeOf(directory, path)) > bytes.of(scopeOf(directory, path)) * COMPACTED;
     const survivor = index.oldestIn(parentOf(path));
-    const hasExpired = newest < survivor && survivor < Math.floor(listedAt) && files.of(kindOf(path)) <= left;
+    const hasExpired =
+      newest < survivor &&
+      newest - mtime <= CLEANUP_INTERVAL &&
+      survivor < Math.floor(listedAt) &&
+      files.of(kindOf(path)) <= left;
     // If the backup preserves the times of directories, each changed one is evidence of its own.
     const isFewHere =
       directories.size > 0 &&
@@ -102,6 +108,22 @@ export async function sortMissing(listings: Listings, differences: Differences):
     else differences.add(difference);
   }
   return deleted;
+}
+
+/**
+ * Returns the top directories without files that the backup excludes: it lacks them, and the mount has not changed since the manifest.
+ * Whatever production puts there later would be lost. @param directories production's top directories, and the mount itself
+ */
+export function findExcludedEmpty(
+  directories: readonly FileEntry[],
+  { index, listedAt, isIgnored }: Pick<Listings, 'index' | 'listedAt' | 'isIgnored'>,
+): Difference[] {
+  const time = index.timeOf('') ?? UNDATED;
+  if (!directories.some(([path, , mtime]) => path === '' && mtime === time) || time >= Math.floor(listedAt))
+    return [];
+  return directories
+    .filter(([path]) => path !== 'lost+found' && index.timeOf(path) === undefined && !isIgnored?.(path))
+    .map(([path]) => ({ cause: 'directory', id: `//${path}`, pattern: path, files: 0, bytes: 0 }));
 }
 
 /** The directory of one item is small, and is either nested deeply or one of many. Any other may be a whole category of data. */

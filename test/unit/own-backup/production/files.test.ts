@@ -182,6 +182,31 @@ describe('between the manifest and the backup', () => {
   });
 });
 
+describe('a top directory without files', () => {
+  const faultsWith = async (restored: FileEntry[], name = 'spool') => {
+    const entries = () => [[...tree(FILES), [name, null, NOW - 90 * DAY] as const]];
+    const { differences } = await compareFiles({ entries, listedAt: NOW }, restored);
+    return differences.map(({ cause, pattern }) => `${cause} ${pattern}`);
+  };
+
+  test('is a loss if the backup excludes it', async () => {
+    expect(await faultsWith(tree(FILES))).toEqual(['directory spool']);
+    expect(await faultsWith([...tree(FILES), ['spool', null, NOW - 90 * DAY]])).toEqual([]);
+    expect(await faultsWith(tree(FILES), 'lost+found')).toEqual([]);
+  });
+
+  test('is no loss if production may have removed it, or the backup stores no directories', async () => {
+    expect(await faultsWith(tree(FILES, ''))).toEqual([]);
+    expect(await faultsWith(FILES)).toEqual([]);
+  });
+});
+
+test('the files of many months have not expired in one run of a clean-up job', async () => {
+  const had = series(200, (index) => `media/${index}.jpg`);
+  expect((await judge(tree(had.slice(0, 180), 'media'), { had })).faults).toEqual([]);
+  expect((await judge(tree(had.slice(0, 110), 'media'), { had })).faults).toHaveLength(1);
+});
+
 test('only a terminal shows names below the top directories', async () => {
   const judged = await judge(excluding(/acme/));
   expect(JSON.stringify(judged)).not.toContain('acme');
