@@ -4,11 +4,24 @@ import type { Check } from '../../model/check.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import type { RestoredStacks } from '../checks/restored.ts';
 import { selectChecks } from '../checks/select.ts';
+import { findManifests } from '../locate/find-manifests.ts';
 
 export const IN_TYPESCRIPT = { runner: 'typescript', hidesFileNames: true } as const;
 
 /** @throws DrillError a finding for a failed check; another error for a required one that is unproven */
 export async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {
+  try {
+    await runChecks(restored, drillFile);
+  } catch (error) {
+    if (!(error instanceof DrillError && error.code === 'empty-backup')) throw error;
+    // Production's manifest may show that it was empty there too.
+    const { found, drill } = restored;
+    const manifests = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
+    await runChecks({ ...restored, found: { ...found, manifests } }, drillFile);
+  }
+}
+
+async function runChecks(restored: RestoredStacks, drillFile: string): Promise<void> {
   const context = { drillFile, reports: undefined };
   for (const check of selectChecks(restored, { ...context, ...IN_TYPESCRIPT, stages: ['arrival'] })) {
     const seen = withAdvice(check, await check.observe());
