@@ -2,12 +2,11 @@
 import type { Check } from '../../model/check.ts';
 import type { RestoredApplication } from '../application/application.ts';
 import { checkOfDatabases, checksOfData, checksOfServices } from '../application/checks.ts';
-import type { Remembering } from '../application/findings.ts';
 import { describeStored } from '../application/stored.ts';
 import { servicesToStart } from '../deploy/session.ts';
 import { startEmpty } from './empty-stacks.ts';
 import { isAsInProduction } from './matches-production.ts';
-import { answeringServices, type CheckContext, type RestoredStacks } from './restored.ts';
+import { answeringServices, type CheckContext, remembering, type RestoredStacks } from './restored.ts';
 
 /** A watched drill asks the same restored stacks again after each change of an expectation, which changes nothing of what these checks see. */
 const madeOf = {
@@ -52,12 +51,6 @@ export function servicesWork(restored: RestoredStacks, context: CheckContext): C
   madeOf.services.set(restored.data, checks);
   return checks;
 }
-
-const remembering = ({ found }: RestoredStacks, { drillFile, reports }: CheckContext): Remembering => ({
-  drillFile,
-  reports,
-  isAside: found.at !== undefined,
-});
 
 const applicationOf = ({
   session,

@@ -8,6 +8,7 @@ import { groupBy } from '../../support/backports/backports.ts';
 import { once } from '../../support/once.ts';
 import { asWallTime } from '../application/application.ts';
 import { type Judged, type Past, readPast } from '../application/findings.ts';
+import { listMounts } from '../application/folders.ts';
 import { isWithin } from '../places/project.ts';
 import { type ComparedMount, compareMount } from '../production/compare-mount.ts';
 import { type DatabasePair, pairDatabases } from '../production/databases.ts';
@@ -15,7 +16,7 @@ import { judgeDatabases } from '../production/judge-databases.ts';
 import { judgeMounts } from '../production/judge-mount.ts';
 import { type MatchedMount, matchMounts } from '../production/mounts.ts';
 import { judgeProjects, matchProjects } from '../production/projects.ts';
-import type { CheckContext, RestoredStacks } from './restored.ts';
+import { type CheckContext, remembering, type RestoredStacks } from './restored.ts';
 
 /** Several checks need these results. The first one computes them, while the restored data is still there. */
 interface Comparisons {
@@ -31,6 +32,7 @@ function comparisonsOf(restored: RestoredStacks): Comparisons {
   const manifests = found.manifests?.usable.map(({ manifest }) => manifest) ?? [];
   const lab = {
     session: asked,
+    mounts: once(() => listMounts(asked)),
     targets,
     rpo: restored.drill.rpo,
     beganAt: asWallTime(startedAt - seconds),
@@ -51,17 +53,14 @@ function comparisonsOf(restored: RestoredStacks): Comparisons {
 const COMMON = { kind: 'matches-production', required: true, covers: [] } as const;
 
 /** Returns a check for the manifest itself, one for each mount, and one for all databases; none if the backup never had a manifest. */
-export function matchesProduction(restored: RestoredStacks, { drillFile, reports }: CheckContext): Check[] {
+export function matchesProduction(restored: RestoredStacks, context: CheckContext): Check[] {
+  const { drillFile, reports } = context;
   const { found, asked } = restored;
   const { manifests, mounts, databases } = comparisonsOf(restored);
   const problems = found.manifests?.problems ?? [];
   if (manifests.length === 0 && problems.length === 0) return [];
   const observe = async (subject: string, judge: (past: Past) => Judged): Promise<Observation> => {
-    const past = await readPast(`/production/${subject}`, {
-      drillFile,
-      reports,
-      isAside: found.at !== undefined,
-    });
+    const past = await readPast(`/production/${subject}`, remembering(restored, context));
     return past.conclude(judge(past));
   };
   const ofManifest: Check = {

@@ -1,4 +1,5 @@
 // What every check of a restored stack gets.
+import type { Remembering } from '../application/findings.ts';
 import type { Volume } from '../../containers/volume.ts';
 import type { Counted } from '../../model/contents.ts';
 import { monotonic } from '../../support/clock.ts';
@@ -80,3 +81,12 @@ export const answeringServices = ({
     ...queried,
     ...answers.flatMap(({ question }) => question.services.map(({ fullName }) => fullName)),
   ]);
+
+export const remembering = (
+  { found }: RestoredStacks,
+  { drillFile, reports }: CheckContext,
+): Remembering => ({
+  drillFile,
+  reports,
+  isAside: found.at !== undefined,
+});

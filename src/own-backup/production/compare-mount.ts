@@ -1,8 +1,9 @@
 // Compares one volume or bind mount of production with its restored counterpart.
 import { posix } from 'node:path';
 import type { Volume } from '../../containers/volume.ts';
+import { SQLITE_LOG } from '../../manifest/format.ts';
 import { isNamedAsManifest } from '../../store/manifest-name.ts';
-import { listMounts } from '../application/folders.ts';
+import type { listMounts } from '../application/folders.ts';
 import type { Session } from '../deploy/session.ts';
 import type { Target } from '../drill-file/targets.ts';
 import { isWithin } from '../places/project.ts';
@@ -17,16 +18,18 @@ export interface ComparedMount extends MatchedMount, ComparedFiles {
 
 interface Lab extends RestoreRun {
   readonly session: Session;
+  /** What the restored services have mounted. */
+  readonly mounts: () => ReturnType<typeof listMounts>;
   readonly targets: readonly Target[];
   readonly rpo: number | undefined;
 }
 
 export async function compareMount(
   matched: MatchedMount,
-  { session, targets, rpo, ...run }: Lab,
+  { session, mounts, targets, rpo, ...run }: Lab,
 ): Promise<ComparedMount> {
   const { manifest, mount } = matched;
-  const volume = await findVolume(matched, session);
+  const volume = await findVolume(matched, { session, mounts });
   const files = await compareFiles(
     {
       entries: () => manifest.entries(mount),
@@ -43,15 +46,15 @@ export async function compareMount(
 }
 
 /** Returns what the restored services have mounted at the same path. */
-async function findVolume({ uses }: MatchedMount, session: Session): Promise<Volume | undefined> {
-  const found = (await listMounts(session)).find(({ service, target }) =>
+async function findVolume(
+  { uses }: MatchedMount,
+  { session, mounts }: Pick<Lab, 'session' | 'mounts'>,
+): Promise<Volume | undefined> {
+  const found = (await mounts()).find(({ service, target }) =>
     uses.some((use) => use.service?.fullName === service.fullName && use.path === target),
   );
   return found && { swarm: session.swarm, node: found.node, name: found.source };
 }
-
-/** SQLite merges these into its database, which is compared by its tables. */
-const SQLITE_LOG = /-(?:wal|shm|journal)$/;
 
 function ignoredIn(
   { manifest, mount, source, except }: MatchedMount,
@@ -71,5 +74,6 @@ function ignoredIn(
     loaded.includes(path) ||
     isNamedAsManifest(path) ||
     directories.some((directory) => isWithin(path, directory)) ||
+    // SQLite merges its logs into the database, which is compared by its tables.
     (SQLITE_LOG.test(path) && databases.has(path.replace(SQLITE_LOG, '')));
 }

@@ -2,6 +2,7 @@
 import type { Manifest } from '../../manifest/format.ts';
 import type { ProductionFact } from '../../model/production.ts';
 import type { StackFacts } from '../compose/facts.ts';
+import { nameOf } from '../compose/names.ts';
 import { matchProjects } from './projects.ts';
 
 interface LabImage {
@@ -27,7 +28,7 @@ export function findOtherImages(
       const lab = inLab.find((one) => one.fullName === fullName);
       if (!lab || !current[0] || known.some((id) => id === lab.imageId || id === lab.digest)) return [];
       return {
-        service: stacks.length > 1 ? fullName : name,
+        service: nameOf({ name, fullName }, stacks),
         production: current[0].imageId,
         lab: lab.imageId,
       };

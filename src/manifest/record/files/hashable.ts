@@ -1,12 +1,12 @@
 // Decides by its path whether a file may be hashed. The reader also looks at its content.
 import { posix } from 'node:path';
+import { SQLITE_LOG } from '../../format.ts';
 import { isSecretFile } from '../../secret-files.ts';
 import { isServerData } from '../databases/servers.ts';
 import type { LiveContainer } from '../live.ts';
 import { type LiveMount, pathBelow } from '../mounts.ts';
 
 const ENV_FILES_LABEL = 'com.docker.compose.project.environment_file';
-const SQLITE_JOURNAL = /-(?:wal|shm|journal)$/;
 
 /** @param containers all of them: the secrets or the data directory of one may be in the bind mount of another */
 export function hashableIn(
@@ -22,7 +22,7 @@ export function hashableIn(
   return (path) =>
     // A name that is not UTF-8 can't be opened again.
     !path.includes('\uFFFD') &&
-    !SQLITE_JOURNAL.test(path) &&
+    !SQLITE_LOG.test(path) &&
     !excluded.some((one) => one === '' || pathBelow(one, path) !== undefined) &&
     !roots.some((root) => isSecretFile(posix.join(root, path)));
 }
