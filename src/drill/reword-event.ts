@@ -4,7 +4,7 @@
 const SENTENCES =
   /^(?:name|error|because|reason|detail|hint|differences|what|after|checkedBy|excluded|text|warnings)$/;
 /** What is in these is compared with earlier runs, or was typed. */
-const KEPT = /^(?:comparison|subject|accept|command)$/;
+const KEPT = /^(?:subject|accept|command)$/;
 
 export function rewordEvent<T extends { readonly event: string }>(
   event: T,

@@ -80,6 +80,7 @@ test(
 
     const first = await command('run', 'files', '--in-full', 'in-full.log');
     expect(first.exitCode, first.all).toBe(1);
+    expect(first.all).not.toContain('nothing changed');
     const { checks } = JSON.parse(await read('report.json')) as Report;
     const compared = checks.filter(({ kind }) => kind === 'matches-production');
     expect(

@@ -10,8 +10,16 @@ export function buildChanges({ checks }: Pick<Report, 'checks'>) {
   const comparisons = checks.flatMap(({ comparison }) => comparison ?? []);
   if (comparisons.length === 0) return null;
   const all = comparisons.flatMap(({ changes }) => changes.map((change, rank) => ({ ...change, rank })));
+  // "Nothing changed" would contradict the losses that the comparison with production lists.
+  if (
+    all.length === 0 &&
+    checks.some(({ kind, result }) => kind === 'matches-production' && result === 'fail')
+  )
+    return null;
   const rows = all.toSorted((a, b) => Number(b.isLoss) - Number(a.isLoss) || a.rank - b.rank);
   const counted = comparisons.filter(({ production }) => production).map(({ of }) => of);
+  const production =
+    counted.length === comparisons.length ? 'production' : `production (${counted.join(', ')})`;
   const backups = Math.max(...comparisons.map((one) => one.backups));
   const days = [...new Set(comparisons.flatMap(({ last }) => last?.slice(0, 10) ?? []))].sort();
   return {
@@ -27,7 +35,7 @@ export function buildChanges({ checks }: Pick<Report, 'checks'>) {
     basis:
       [
         ...(backups > 0 ? [pluralize(backups, 'earlier backup')] : []),
-        ...(counted.length > 0 ? [`production (${counted.join(', ')})`] : []),
+        ...(counted.length > 0 ? [production] : []),
       ].join(' and ') || 'no earlier backup',
   };
 }
