@@ -12,6 +12,8 @@ import { type Difference, Differences, merge } from './differences.ts';
 const MOST_DIRECTORIES = 20;
 /** So many presumably deleted files are looked for in the next manifest. */
 const MOST_WITNESSES = 200;
+/** Files at the top of a mount may be uploads with private names, but not one such as `wp-config.php` or `app.ini`. */
+const CONFIGURATION = /(?:config|settings)\.(?:php|py|rb|js|json|xml|ya?ml)$|\.(?:cfg|conf|ini|toml)$/i;
 
 /** @param copies the same mount on each node, or in each replica */
 export function judgeMounts(copies: readonly ComparedMount[], past: Pick<Past, 'usual' | 'settle'>): Judged {
@@ -99,7 +101,8 @@ function toFinding(difference: Difference, mount: ComparedMount): Finding {
   const { cause, pattern } = difference;
   const path = pattern.replace(/(?:(?:^|\/)\*)+$/, '');
   const isOneOfMany = path === pattern && cause !== 'directory' && cause !== 'key' && cause !== 'kind';
-  const shown = isOneOfMany && /^[^/]+$/.test(path) ? '…' : path.replace(/\/.*/s, '/…');
+  const isPrivate = isOneOfMany && /^[^/]+$/.test(path) && !CONFIGURATION.test(path);
+  const shown = isPrivate ? '…' : path.replace(/\/.*/s, '/…');
   const text = describe(difference, inMount(mount.name, shown), mount);
   const inFull = describe(difference, inMount(mount.name, path), mount);
   noteGaps(inFull, text);

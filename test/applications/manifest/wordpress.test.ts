@@ -16,7 +16,7 @@ testWithManifest({
     },
     'files that are three weeks old': {
       job: ['stale_files'],
-      reason: /in site\/wp-content are missing or outdated/,
+      reason: /in site\/wp-content\/… are missing or outdated/,
     },
     'a missing key file': { job: ['exclude', 'wp-config.php'], reason: /site\/wp-config\.php is missing/ },
     'the dump of another database': { job: ['other_database'], reason: /table \w+ \(db\): .*production had/ },

@@ -207,6 +207,17 @@ test('the files of many months have not expired in one run of a clean-up job', a
   expect((await judge(tree(had.slice(0, 110), 'media'), { had })).faults).toHaveLength(1);
 });
 
+test('a missing configuration file at the top of a mount is named, and an upload there is not', async () => {
+  const had = ['index.php', 'wp-config.php', 'anna.pdf', 'bob.pdf'].map((name): FileEntry => [
+    name,
+    9,
+    NOW - DAY,
+  ]);
+  const faultsWithout = async (pattern: RegExp) => (await judge(excluding(pattern, had), { had })).faults;
+  expect(await faultsWithout(/config/)).toEqual(['data/wp-config.php is missing: production had it']);
+  expect(await faultsWithout(/anna/)).toEqual(['data/… is missing: production had it']);
+});
+
 test('only a terminal shows names below the top directories', async () => {
   const judged = await judge(excluding(/acme/));
   expect(JSON.stringify(judged)).not.toContain('acme');
