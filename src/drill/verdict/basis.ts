@@ -32,8 +32,10 @@ export function findBasis(
       comparedWith: checks.some(({ compared }) => compared > 0) ? 'fixtures' : 'nothing',
       isPartial: false,
     };
-  // Everything restored has a `has-all` check. Other subjects, such as the manifest itself, count only if data is missing.
-  const ofData = comparing.filter(({ kind, result }) => kind === 'has-all' || result === 'fail');
+  const ofData = selectOfData(
+    comparing,
+    checks.some(({ kind }) => kind === 'runbook-works'),
+  );
   const subjects = [...new Set(ofData.flatMap(({ subject }) => subject ?? []))].map((name) => ({
     name,
     comparedWith: strongest(comparing.filter(({ subject }) => subject === name).map(basisOfCheck)),
@@ -50,6 +52,25 @@ export function findBasis(
     ...(comparedWith === 'production' ? gaps : []),
   ];
   return { comparedWith, isPartial: except.length > 0, except, subjects };
+}
+
+/** Returns the checks whose subject is a database or a mount, or that found data missing. */
+function selectOfData(comparing: readonly CheckResult[], isByRunbook: boolean): CheckResult[] {
+  const ofMounts = comparing.filter(
+    ({ kind, subject, result }) =>
+      kind === 'matches-production' &&
+      result !== 'unproven' &&
+      subject !== 'manifest' &&
+      subject !== 'databases',
+  );
+  // Everything restored has a `has-all` check. After a runbook, one with a path is about the runbook's input, not about a mount.
+  const isInput = ({ subject = '' }: CheckResult): boolean =>
+    isByRunbook && ofMounts.length > 0 && /[/:]/.test(subject);
+  return comparing.filter(
+    (one) =>
+      one.result === 'fail' ||
+      (one.kind === 'has-all' ? !isInput(one) : isByRunbook && ofMounts.includes(one)),
+  );
 }
 
 function basisOfCheck({ kind, result, comparison }: CheckResult): ComparedWith {

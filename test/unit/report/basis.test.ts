@@ -58,6 +58,12 @@ test.for<[string, Part[], string, boolean]>([
     'production',
     true,
   ],
+  [
+    'compared with production',
+    [{ kind: 'runbook-works' }, hasAll('/srv/backup'), matches('manifest'), matches('uploads')],
+    'production',
+    false,
+  ],
 ])('a stored backup: %s', ([sentence, checks, comparedWith, isPartial]) => {
   const { reason, basis } = reportOf(checks);
   expect(reason.split('checks passed; ')[1]).toBe(sentence);
