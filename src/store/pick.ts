@@ -31,6 +31,8 @@ export interface PickOptions {
   readonly database?: string | undefined;
   /** What the caller will look for beside the item, so that one listing does: its whole folder, or a file with its name and this ending. */
   readonly withNear?: 'folder' | `.${string}` | undefined;
+  /** Decides whether a directory without files is a valid backup. Default: it is not. */
+  readonly mayBeEmpty?: ((item: StoredItem) => Promise<boolean>) | undefined;
 }
 
 /**
@@ -109,7 +111,9 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, remedyForLink(match.point));
   if (type !== 'file' && type !== 'directory')
     throw missing(`${path}: neither a file nor a directory in ${place}`);
-  if (type === 'file' ? bytes === 0 : iterate(item.entries).every((entry) => entry.type === 'directory'))
+  const isEmpty =
+    type === 'file' ? bytes === 0 : iterate(item.entries).every((entry) => entry.type === 'directory');
+  if (isEmpty && !(type === 'directory' && (await options.mayBeEmpty?.(item))))
     throw missing(
       `${path}: empty in ${place}`,
       'Look at the log of the backup job, or correct the path. If production has nothing there, write { empty: <why> } in the drill.',

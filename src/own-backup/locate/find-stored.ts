@@ -18,6 +18,7 @@ import { findMountedFile } from './find-mounted-file.ts';
 import { findPart, type FoundPart, type PartMemory } from './find-part.ts';
 import { requireWhole } from './split-dump.ts';
 import { liveFileOf } from './live-file.ts';
+import { wasEmptyInProduction } from './manifests/empty-mount.ts';
 import { dateByOtherDirectories } from './undated-copy.ts';
 import { isCalledZip } from '../../store/archives/zip.ts';
 import { ownDatabaseOf } from '../../databases/recognise.ts';
@@ -74,7 +75,8 @@ export const findItem = async (
     live,
     database,
     withNear,
-  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live' | 'database' | 'withNear'>,
+    mayBeEmpty,
+  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live' | 'database' | 'withNear' | 'mayBeEmpty'>,
 ): Promise<StoredItem> =>
   pickItem(await open(from), pattern, {
     host: from.host,
@@ -84,6 +86,7 @@ export const findItem = async (
     live,
     database,
     withNear,
+    mayBeEmpty,
     now: new Date(),
   });
 
@@ -100,12 +103,15 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
       : target.kind === 'load' || target.file === undefined;
   const database =
     target.kind === 'dump' ? (target.databaseName ?? ownDatabaseOf(target.service)) : undefined;
+  const store = await options.open(from);
   const item = await findItem(from, path, {
     ...options,
     database,
     isWrittenEachTime,
     live: liveFileOf(target, options.bindMounts),
     withNear: database === undefined ? COUNTS : 'folder',
+    mayBeEmpty: async (empty) =>
+      target.kind === 'files' && wasEmptyInProduction({ target, item: empty, store }, options.at),
   });
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
@@ -115,7 +121,6 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
   if (target.kind !== 'files') await requireWhole(target.name, item);
   const pattern = target.kind === 'dump' ? target.roles : undefined;
   const roles = pattern === undefined ? undefined : await findItem(from, pattern, options);
-  const store = await options.open(from);
   const mounted = target.kind === 'files' ? await findMountedFile(target, item, store) : undefined;
   // A mounted file comes back as it is, and a command of the user's gets the file as it is.
   if (!(target.kind === 'load' && isTyped(target.by)) && !mounted)
