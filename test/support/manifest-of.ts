@@ -16,8 +16,9 @@ export async function writeManifestOf(
   file: string,
   volumes: Readonly<Record<string, string>>,
   databases: readonly ManifestPart[] = [],
+  { node = 'server', at = new Date() } = {},
 ): Promise<void> {
-  const now = new Date().toISOString();
+  const now = at.toISOString();
   const web = { project: 'shop', service: 'web' };
   const mounts = Object.entries(volumes).flatMap(([name, directory]): ManifestPart[] => {
     const entries = listDirectory(directory);
@@ -41,7 +42,7 @@ export async function writeManifestOf(
   });
   await writeManifest(
     createWriteStream(file),
-    { 'swarm-drill-manifest': 1, version: '0.3.0', startedAt: now, node: 'server' },
+    { 'swarm-drill-manifest': 1, version: '0.3.0', startedAt: now, node },
     [
       {
         record: 'service',
