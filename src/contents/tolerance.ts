@@ -114,7 +114,7 @@ function writable({ had, deleted }: Shortfall, { counts, deletions }: Past, gap:
   if (!isCountFirst || !deletions) return Math.max(3, had * 0.001, usual);
   // One more than were seen, because a table without deletions may have its first.
   const share = (deletions.filter((rows) => rows > 0).length + 1) / (deletions.length + 1);
-  if (share * days * RARE < 1) return 0;
+  if (median(deletions) === 0 && share * days * RARE < 1) return 0;
   // A daily clean-up job may run at the same time as the backup.
   return Math.max(3, had * 0.001, usual, Math.min(BATCH, 1.5 * median(deletions)));
 }

@@ -147,6 +147,7 @@ describe("with a week of production's deletion counters", () => {
 
   test("a daily clean-up job may run in the gap, and delete about a day's rows", () => {
     expect(isLostAfter(() => 200, 6000, 5750)).toBe(false);
+    expect(isLostAfter(() => 200, 6000, 5999, 2)).toBe(false);
     expect(isLostAfter(() => 200, 6000, 5500)).toBe(true);
   });
 
