@@ -91,16 +91,13 @@ describe.for([
         ...pair?.production.otherDefinitions,
       };
       expect(definitions).toEqual(counted.definitions);
-      expect(Object.keys(definitions)).toEqual(
-        expect.arrayContaining(
-          [
-            /^view recent$/,
-            /^index by_n of wiki\.(?:public\.)?pages$/,
-            /^role reader/,
-            /^grants to reader.* of orders$/,
-          ].map((name) => expect.stringMatching(name)),
-        ),
-      );
+      for (const name of [
+        /^view recent$/,
+        /^index by_n of wiki\.(?:public\.)?pages$/,
+        /^role reader/,
+        /^grants to reader.* of orders$/,
+      ])
+        expect(Object.keys(definitions)).toContainEqual(expect.stringMatching(name));
       expect(pair?.missingDatabases).toEqual([]);
       expect(tablesOf(live)['orders']).toEqual({ rows: 3, deleted: 2 });
       expect(tablesOf(live)).toMatchObject({ cache, pages: { rows: 1 } });

@@ -159,7 +159,8 @@ describe("with production's definitions", () => {
   const definitions = { 'role app': 'a', 'grants to app of orders': 'a', 'trigger audit of orders': 'a' };
   const tables = (migrations: number) => ({ tables: { orders: 100, migrations } });
   const changed = (inBackup: object, inProduction: object, migrations = 5) => {
-    const merged = (changes: object) => JSON.parse(JSON.stringify({ ...definitions, ...changes }));
+    const merged = (changes: object) =>
+      JSON.parse(JSON.stringify({ ...definitions, ...changes })) as Record<string, string>;
     const production = { amounts: tables(migrations), flaws: {}, definitions: merged(inProduction) };
     const now = night(11, tables(migrations), { definitions: merged(inBackup) });
     return lossesOf({
