@@ -49,7 +49,7 @@ export async function fill(
 
   const remarks: string[] = [];
   const onRemark = (remark: string): void => void remarks.push(remark);
-  const { entries, differences } = await restoreData(session, job.found, {
+  const restored = await restoreData(session, job.found, {
     limit,
     onArtifact: ({ name, warnings = [] }) => remarks.push(...warnings.map((text) => `${name}: ${text}`)),
     // They are for the evidence of drills.
@@ -63,7 +63,7 @@ export async function fill(
     for (const { source } of seen.places)
       if (!Object.hasOwn(helper.record.filled, source)) await addCommitted(helper, source);
   await create(isInner);
-  return { entries, differences: [...remarks, ...differences] };
+  return { ...restored, differences: [...remarks, ...restored.differences] };
 }
 
 /** As in the embedded lab, root lets the backup tool write by itself. */
