@@ -124,7 +124,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     seen: seenOn(index),
     complete: complete[index] ?? [],
   }));
-  const { entries, differences } = await fill(plan, { ...session, swarm }, destinations, limit);
+  const { differences, ...data } = await fill(plan, { ...session, swarm }, destinations, limit);
   currentSignal().throwIfAborted();
   begun.loading = undefined;
   for (const [index, helper] of helpers.entries())
@@ -147,7 +147,7 @@ async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Opt
     drill: job.drill,
     found: job.found,
     gaps: whole.gaps,
-    data: { entries, differences: [] },
+    data: { ...data, differences: [] },
     seconds: monotonic() - began,
   };
   const aboutManifests: string[] = [];
