@@ -17,6 +17,7 @@ export async function requireArrived(restored: RestoredStacks, drillFile: string
     // Production's manifest may show that it was empty there too.
     const { found, drill } = restored;
     const manifests = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
+    if (manifests.usable.length === 0) throw error;
     await runChecks({ ...restored, found: { ...found, manifests } }, drillFile);
   }
 }
