@@ -12,6 +12,7 @@ const OWN_BACKUP_ROOMS = [
   'locate',
   'origins',
   'backed-up',
+  'accounting',
   'deploy',
   'copies',
   'restore',

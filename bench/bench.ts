@@ -11,6 +11,7 @@ import { drill } from './drill.ts';
 import { example } from './example.ts';
 import { firstRun } from './first-run.ts';
 import { growth } from './growth.ts';
+import { init } from './init.ts';
 import { jobs } from './jobs.ts';
 import { manifest } from './manifest.ts';
 import { parts } from './parts.ts';
@@ -40,6 +41,7 @@ const WITHOUT_LAB: Readonly<Record<string, () => void | Promise<void>>> = {
   commits,
   example,
   growth,
+  init,
   parts,
   'production-manifest': productionManifest,
   projects,
@@ -54,6 +56,7 @@ const ONLY_BY_NAME = [
   'commits',
   'example',
   'growth',
+  'init',
   'parts',
   'production-manifest',
   'projects',

@@ -24,8 +24,6 @@ export interface Database {
   readonly programs?: Programs;
   /** Where it keeps its own files, which are no backup while it runs. */
   readonly data: RegExp;
-  /** The word in the path of that folder. Default: its kind. */
-  readonly folderName?: string;
   /** Whether that folder alone tells the database. */
   readonly isToldByData?: true;
   /** What is in the name or the command of a service that dumps it. */

@@ -1,6 +1,7 @@
 // How `init` finds the backups of a database among the files of a store.
 import { posix } from 'node:path';
 import type { StoredFile } from '../store/store.ts';
+import { withoutCompression } from '../support/file-extensions.ts';
 import type { Described } from './described.ts';
 
 export interface ListedFile extends Pick<StoredFile, 'path' | 'type' | 'bytes'> {
@@ -19,12 +20,13 @@ export interface BackupInStore {
 /** @param files all that the newest night has @param services of the whole stack */
 export type FindBackups = (files: readonly ListedFile[], services: readonly Described[]) => BackupInStore[];
 
-/** Finds files and folders with such a path. Of a folder and what is in it, the folder is meant. */
+/** Finds files and folders with such a path, also if they are compressed. Of a folder and what is in it, the folder is meant. */
 export const called =
   (name: RegExp): FindBackups =>
   (files) => {
     const named = files.filter(
-      ({ path, type, bytes }) => name.test(path) && (type === 'directory' || bytes > 0),
+      ({ path, type, bytes }) =>
+        [path, withoutCompression(path)].some((one) => name.test(one)) && (type === 'directory' || bytes > 0),
     );
     const paths = new Set(named.map(({ path }) => path));
     return [...paths]
@@ -35,7 +37,7 @@ export const called =
 /** Returns the folders that have such a file, so many levels above it. */
 export function foldersWith(files: readonly ListedFile[], name: RegExp, levels = 1): BackupInStore[] {
   const folders = files.flatMap(({ path }) =>
-    name.test(path) ? (foldersAbove(path)[levels - 1] ?? '/') : [],
+    name.test(withoutCompression(path)) ? (foldersAbove(path)[levels - 1] ?? '/') : [],
   );
   return [...new Set(folders)].map((path) => ({ path }));
 }

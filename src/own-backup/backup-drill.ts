@@ -18,11 +18,13 @@ import { type FoundBackup, restorerOf } from './restorer.ts';
 import { scopeOf } from './scope.ts';
 import { coverageOfStack } from './checks/coverage.ts';
 import type { RestoredStacks } from './checks/restored.ts';
+import { areServicesUp } from './checks/services-up.ts';
 import { selectChecks } from './checks/select.ts';
 import { describeConditions, objectivesOf, tagsOf } from './conditions.ts';
 import { isInParts } from './drill-file/targets.ts';
 import { declareJobDrill, type JobFunctions } from './job/job-drill.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
+import { checkUnfilledLines } from './drill-file/placeholders.ts';
 import { readFields } from './drill-file/read-fields.ts';
 import { storesOf } from './locate/find-stored.ts';
 import { findManifests } from './locate/find-manifests.ts';
@@ -84,6 +86,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       })),
       ...(await restorer.check()),
       ...(await checkNumbers(file, drill)),
+      ...(await checkUnfilledLines(file)),
     ],
     listBackups: ({ at }) => listBackups(read, at),
     async find(context) {
@@ -106,7 +109,11 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       answers: [],
       servers: new Map(),
     }),
-    async answers({ restored: { session, questions, answers, startedAt, runbook } }) {
+    async answers({ restored }) {
+      const { session, questions, answers, startedAt, runbook, found } = restored;
+      // A manifest may prove the data without an expectation. The recovery then ends when the services run.
+      if (questions.length === 0 && found.manifests?.usable[0])
+        return { answered: await areServicesUp(restored) };
       const limit = drill.rto ?? DEFAULT_LIMIT;
       const isByRunbook = runbook !== undefined;
       answers.push(...(await askRestored(session, questions, { limit, startedAt, isByRunbook })));

@@ -10,7 +10,7 @@ import { headersOf } from './expect/header-values.ts';
 import { findRepository, readClone } from './places/clone.ts';
 import { isWithin } from './places/project.ts';
 import type { BackupDrill, Source } from './drill-file/definition.ts';
-import { isCalledZip } from '../store/archives/zip.ts';
+import { isCalledZip } from '../support/file-extensions.ts';
 import { pathsIn } from './drill-file/known-paths.ts';
 import { isInBackup } from './drill-file/in-backup.ts';
 
@@ -42,9 +42,7 @@ async function findNamed(drill: BackupDrill, base: string, stacks: readonly Stac
   ].filter((one) => typeof one === 'object');
   const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
   const named = [
-    ...(typeof drill.env === 'string' || Array.isArray(drill.env)
-      ? [drill.env].flat().filter((one) => !isInBackup(one))
-      : []),
+    ...[drill.env].flat().flatMap((one) => (typeof one === 'string' && !isInBackup(one) ? one : [])),
     // Docker reads them by itself, and git often ignores them.
     ...stacks.flatMap(({ project, files, envFiles, secrets }) => [
       ...(project ? files : []),

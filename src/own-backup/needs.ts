@@ -11,6 +11,7 @@ import { finding, hintOf, reasonOf, usage } from '../support/errors.ts';
 import { runProgram } from '../support/program/command.ts';
 import { openPackedDump } from '../databases/common/dump-in-tar.ts';
 import { openDecrypted } from '../store/archives/decrypt.ts';
+import { environmentIn } from './compose/docker-environment.ts';
 import type { StackFacts } from './compose/facts.ts';
 import { orchestratorOf } from './deploy/orchestrator.ts';
 import type { Session, Stacks } from './deploy/session.ts';
@@ -71,7 +72,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   // To find the symlinks, a tar is read in full, and may turn out to be damaged.
   const links = await observe('restore', () => requireContainedLinks(stacks, found).then(() => ''));
   const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
-  const unused = await findUnused(found, request);
+  const unused = await findUnused(found, { ...request, base: options.base });
   const broughtAlong = { files: [], values: {}, secrets: [] };
   // Only for `validate` and `init`: a run searches later, while its nodes start.
   const manifests = request.onFound && (await findManifests(found, { setting: drill.manifest }));
@@ -89,8 +90,14 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
     ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
     // A manifest decides whether a directory may be empty.
     ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
-    ...(drill.expect.length === 0
-      ? [unproven('expect', 'none', 'Add an expectation that only the data can meet.')]
+    ...(drill.expect.length === 0 && !manifests?.usable[0]
+      ? [
+          unproven(
+            'expect',
+            'none',
+            'Add an expectation that only the data can meet, or a manifest to the backup.',
+          ),
+        ]
       : []),
     ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
     ...needs.flat(),
@@ -202,7 +209,10 @@ async function checkStack(
     'config',
     ...files.flatMap((file) => ['--compose-file', (backedUp?.root ?? '') + file]),
   ];
-  const refusal = await runProgram('docker', argv, { env }).then(() => undefined, reasonOf);
+  const refusal = await runProgram('docker', argv, { env: environmentIn(process.cwd(), env) }).then(
+    () => undefined,
+    reasonOf,
+  );
   // Older versions and Podman have no such command.
   if (
     refusal === undefined ||

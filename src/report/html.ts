@@ -7,6 +7,8 @@ import path from 'node:path';
 import mustache from 'mustache';
 import { splitCode } from './view/code-spans.ts';
 import { buildDrillView } from './view/drill/drill-view.ts';
+import type { Accounting } from '../model/accounting.ts';
+import { buildAccountingView } from './view/run/accounting-view.ts';
 import { buildFailureView } from './view/run/failures-view.ts';
 import { buildRunView } from './view/run/run-view.ts';
 import type { Approval } from '../model/approval.ts';
@@ -81,9 +83,15 @@ export const renderReport = (report: Report, approval?: Approval | null, run?: s
   });
 
 /** @param name of the run @param approval as for `renderReport` */
-export const renderIndex = (run: Run, name: string, approval?: Approval | null): string =>
+export const renderIndex = (
+  run: Run,
+  name: string,
+  approval?: Approval | null,
+  accounting?: Accounting,
+): string =>
   render('index', {
     ...buildRunView(run, name),
+    accounting: accounting && buildAccountingView(accounting),
     approval: approval !== null && buildApproval(approval),
     hasHistory: approval !== null,
   });

@@ -6,8 +6,11 @@ import type { Approval } from '../model/approval.ts';
 import { recordUnstarted, type Cause } from '../drill/verdict/unstarted.ts';
 import { usage } from '../support/errors.ts';
 import { groupBy } from '../support/backports/backports.ts';
+import { type Accounting, ACCOUNTING_FILE } from '../model/accounting.ts';
+import { writeAtomically } from '../support/write-file.ts';
+import { readAccounting } from './accounting.ts';
 import type { Report, Run } from './schema.ts';
-import { JOURNAL_FILE, readDrillReport, requireDrills, writeRunReport } from './write.ts';
+import { JOURNAL_FILE, readDrillReport, requireDrills, toJson, writeRunReport } from './write.ts';
 
 /**
  * Copies the drills of each run into `target`, an empty directory, and writes the reports of the whole. A drill that the runs should
@@ -27,6 +30,12 @@ export async function mergeRuns(
   requireDisjoint(drills);
   for (const { directory, name } of drills)
     await cp(path.join(directory, name), path.join(target, name), { recursive: true });
+  // Each shard has listed the backups that its own drills use.
+  const backups = new Map(
+    directories.flatMap((one) => readAccounting(one)?.backups ?? []).map((one) => [one.name, one]),
+  );
+  const accounting: Accounting = { schema: 'swarm-drill/accounting@1', backups: [...backups.values()] };
+  if (backups.size > 0) await writeAtomically(path.join(target, ACCOUNTING_FILE), toJson(accounting));
   await recordMissing(target, [...planned, ...shards.flatMap(({ selection }) => selection)], {
     reason:
       shards.length > 0 ? `no shard ran it (merged: ${describeShards(shards)})` : 'no merged run ran it',

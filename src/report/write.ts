@@ -8,6 +8,7 @@ import { runNameAt } from '../support/clock.ts';
 import { reasonOf, usage } from '../support/errors.ts';
 import { replaceLink, writeAtomically } from '../support/write-file.ts';
 import { globSync } from '../support/backports/backports.ts';
+import { readAccounting } from './accounting.ts';
 import { FAILURE_PAGES } from './failures.ts';
 import { renderFailure, renderIndex, renderReport } from './html.ts';
 import { parseJournal, selectEvents } from './journal-reader.ts';
@@ -74,7 +75,10 @@ export async function writeRunReport(runDir: string, approval?: Approval | null)
   const run = buildRun(await Promise.all(drills.map((drill) => writeDrillReport(drill, approval))));
   const target = await realpath(runDir);
   await writeAtomically(path.join(runDir, 'run.json'), toJson(run));
-  await writeAtomically(path.join(runDir, 'index.html'), renderIndex(run, path.basename(target), approval));
+  await writeAtomically(
+    path.join(runDir, 'index.html'),
+    renderIndex(run, path.basename(target), approval, readAccounting(runDir)),
+  );
   await writeFailurePages(run, runDir, path.basename(target), approval);
   await writeAtomically(path.join(runDir, 'junit.xml'), renderJunit(run));
   await updateLatestLink(target, run);

@@ -70,11 +70,11 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   const ending = { run, drills, observers: prepared.observe(run), print };
   for (const observer of ending.observers) await observer.begins?.();
   // While the lab opens, one processor is free.
-  const newProjects = once(() => inBackground(() => findNewProjects(drills)));
-  const inLabs = { ...request, checking, onReady: () => void newProjects() };
+  const accounting = once(() => inBackground(() => accountFor(drills, run.directory)));
+  const inLabs = { ...request, checking, onReady: () => void accounting() };
   try {
     await interruption.orStopped(runInLabs(selection, inLabs, run, view, interruption));
-    for (const line of await interruption.orStopped(newProjects())) print(line);
+    for (const line of await interruption.orStopped(accounting())) print(line);
   } catch (error) {
     reportError(error);
     return await finishRun(ending, error);
@@ -82,11 +82,11 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
   return await finishRun(ending);
 }
 
-/** Only for drills that take their compose files from a backup. */
-const findNewProjects = async (drills: readonly Drill[]): Promise<string[]> =>
-  drills.some(({ plan }) => plan.hasFilesInBackup)
-    ? (await import('./new-projects.ts')).describeNewProjects()
-    : [];
+/** Only for drill files of stored backups. */
+async function accountFor(drills: readonly Drill[], directory: string): Promise<string[]> {
+  const stored = drills.filter(({ plan, file }) => 'listBackups' in plan && !/\.ts$/i.test(file));
+  return stored.length === 0 ? [] : (await import('./accounting.ts')).recordAccounting(stored, directory);
+}
 
 type TypeCheck = ReturnType<typeof startTypeCheck>;
 

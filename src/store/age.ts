@@ -5,7 +5,7 @@ import { HOUR, type WrittenDate } from '../support/dates-in-names.ts';
 import { iterate } from '../support/backports/backports.ts';
 import { decrypt } from './archives/decrypt.ts';
 import type { Evidence, RecoveryPoint, StoredFile } from './store.ts';
-import { isCalledZip } from './archives/zip.ts';
+import { isCalledZip } from '../support/file-extensions.ts';
 import { isNamedAsManifest } from './manifest-name.ts';
 
 export type Age = NonNullable<ReturnType<typeof decideAge>>;

@@ -2,13 +2,16 @@
 import { posix } from 'node:path';
 import { nearestName } from '../support/nearest-name.ts';
 import { iterate } from '../support/backports/backports.ts';
-import type { NearFile, RecoveryPoint, StoredFile } from './store.ts';
+import type { RecoveryPoint, StoredFile } from './store.ts';
 
 /** Returns the files and directories that match, newest first, then by name from the last. */
 export async function findIn(point: RecoveryPoint, pattern: string): Promise<readonly StoredFile[]> {
   const { start, rest, isNamed } = startOf(pattern);
   const listed = iterate(await point.list([start], isNamed));
   let found = listed.filter(({ path }) => !isNamed || path === start).toArray();
+  // macOS stores `ä` as `a` and a combining mark.
+  const decomposed = pattern.normalize('NFD');
+  if (found.length === 0 && decomposed !== pattern) return findIn(point, decomposed);
   for (const [index, part] of rest.entries()) {
     const depth = partsOf(start).length + index;
     if (index > 0) {
@@ -79,21 +82,4 @@ export async function describeNearest(point: RecoveryPoint, pattern: string): Pr
     at = posix.join(at, name);
   }
   return at;
-}
-
-/** Finds each path step by step from the folder, so that none leads through a link. */
-export async function lookNear(
-  point: RecoveryPoint,
-  folder: string,
-  paths: readonly string[],
-): Promise<(NearFile | undefined)[]> {
-  const wanted = paths.map((path) => posix.join(folder, path));
-  const isAbove = (path: string): boolean => `${folder}/`.startsWith(posix.join(path, '/'));
-  const look = async (path: string): Promise<StoredFile | undefined> => {
-    const parent = posix.dirname(path);
-    if (!isAbove(parent) && (await look(parent))?.type !== 'directory') return undefined;
-    return iterate(await point.list([parent])).find((one) => one.path === path);
-  };
-  const found = await Promise.all(wanted.map(look));
-  return found.map((file) => file && { file, open: () => point.open(file) });
 }

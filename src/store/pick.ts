@@ -33,6 +33,8 @@ export interface PickOptions {
   readonly withNear?: 'folder' | `.${string}` | undefined;
   /** Decides whether a directory without files is a valid backup. Default: it is not. */
   readonly mayBeEmpty?: ((item: StoredItem) => Promise<boolean>) | undefined;
+  /** Set if the caller follows a symlink itself. */
+  readonly mayBeLink?: boolean | undefined;
 }
 
 /**
@@ -108,6 +110,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const { type, bytes } = match.file;
   const path = pathOf(match);
   const place = match.point.takenAt ? `${describePoint(match.point)} (${name})` : name;
+  if (type === 'symlink' && options.mayBeLink) return item;
   if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, remedyForLink(match.point));
   if (type !== 'file' && type !== 'directory')
     throw missing(`${path}: neither a file nor a directory in ${place}`);

@@ -10,6 +10,11 @@ export interface Store {
   readonly isEncrypted: boolean;
   /** Names of files beside the backups, which the store can't read. */
   readonly others?: readonly string[];
+  /** Set if each recovery point is a file: all files of their directory, and the paths of those that the drill's pattern matches. */
+  readonly archives?: {
+    readonly all: readonly Pick<StoredFile, 'path' | 'changedAt'>[];
+    readonly matched: readonly string[];
+  };
   /**
    * Lists the recovery points, in any order.
    * @param sought what will be looked for in the newest one: a tool that takes long to start can look at the same time
@@ -70,6 +75,8 @@ export interface RecoveryPoint {
   readonly keys?: Keys | undefined;
   /** Set while a dump of this database is looked for: newer ones that say that they are of another one don't count. */
   readonly database?: string | undefined;
+  /** Set if the small files that `readFiles` has read stay in memory, by their paths. */
+  readonly kept?: Map<string, Buffer | Error>;
   /** Lists each of these paths that exists and, if it is a directory, what is directly in it, or all if the drill names the path itself. */
   list(paths: readonly string[], areNamed?: boolean): Promise<Iterable<StoredFile>>;
   /** Lists everything below the directory. */
@@ -163,6 +170,8 @@ export interface Location {
 export interface NearFile {
   readonly file: StoredFile;
   open(): Promise<Readable>;
+  /** Returns the target of a symlink, as it is written; undefined if the store can't tell. */
+  readLink(): Promise<string | undefined>;
 }
 
 /** The file or directory that a drill restores. */

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { diskIsFull } from '../support/breakdown.ts';
 import { monotonic, type Seconds, seconds } from '../support/clock.ts';
-import { readEnvFile } from '../support/env-file.ts';
+import { readEnvFile } from '../support/env-file/env-file.ts';
 import { DrillError, finding, usage } from '../support/errors.ts';
 import { reasonIn } from '../support/program/command-reason.ts';
 import { type CommandOptions, runProgram, streamProgram } from '../support/program/command.ts';

@@ -1,4 +1,5 @@
 // Backups that only the program reads that wrote them. They are named as what they are: "no backup" would lead nowhere.
+import { ENCRYPTION } from '../support/file-extensions.ts';
 import { count } from '../support/count.ts';
 import { type DrillError, finding } from '../support/errors.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -19,7 +20,7 @@ export const isPacked = (path: string): boolean => PACKED.test(path);
 const PACKED = /\.(rar|(?:zip|7z)(?=\.\d))(?:\.\d+)?$/i;
 
 /** A drill decrypts those of GPG and age, and `init` can't look into them. */
-const ENCRYPTED = /\.(?:sql|dump|dmp|psql|bak)(?:\.\w+)?\.(?:gpg|asc|pgp|age|enc)$/i;
+const ENCRYPTED = new RegExp(String.raw`\.(?:sql|dump|dmp|psql|bak)(?:\.\w+)?(?:${ENCRYPTION}|\.enc)$`, 'i');
 
 /** Returns what is there as an object of "has": `3 rar files, which can not be read`; undefined if no file is known to be such a backup. */
 export function describeUnreadable(paths: readonly string[]): string | undefined {

@@ -16,7 +16,8 @@ export interface DatedName {
 }
 
 const YEAR = String.raw`(?<year>20\d\d)`;
-const ZONE = String.raw`(?:\.\d+)?(?<zone>Z|\+\d\d:?\d\d|-(?:0\d|1[0-2]):?[03]0)?`;
+/** Dokploy writes `-` for each `:` and `.` of an ISO time, also in front of the milliseconds. */
+const ZONE = String.raw`(?:\.\d+|[-_,:]\d{3,9}(?=Z))?(?<zone>Z|\+\d\d:?\d\d|-(?:0\d|1[0-2]):?[03]0)?`;
 const TIME = String.raw`(?:[T _.,-]?(?<hour>[01]\d|2[0-3])[-:_.h]?(?<minute>[0-5]\d)(?:[-:_.]?(?<second>[0-5]\d))?m?${ZONE})?`;
 /** The first that matches counts: GitLab writes seconds since 1970, then the date. */
 const FORMS = [

@@ -1,6 +1,6 @@
 // Reads text files as people save them: with a byte order mark, as UTF-16, with lines that end as on Windows.
-import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFileSync, statSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { DrillError, usage } from './errors.ts';
 import { systemReason } from './system-error.ts';
 
@@ -12,26 +12,49 @@ export function onTextRead(listener: (file: string) => void): Disposable {
   return { [Symbol.dispose]: () => (listen = () => {}) };
 }
 
-/** @throws DrillError `usage` for a file that can't be read, and for bytes that are no text */
-export async function readText(file: string): Promise<string> {
+export interface SizeLimit {
+  readonly bytes: number;
+  /** The kind of file, for the message: `an env file`. */
+  readonly of: string;
+}
+
+/** Each kind of text file has a lower limit of its own, in characters. This one keeps a wrong file out of memory. */
+const ANY_TEXT: SizeLimit = { bytes: 16 * 2 ** 20, of: 'a text file' };
+
+/** @throws DrillError `usage` for a file that can't be read or is too large, and for bytes that are no text */
+export async function readText(file: string, limit = ANY_TEXT): Promise<string> {
   listen(file);
-  return decodeText(await readBytes(file), file);
+  return decodeText(await readBytes(file, file, limit), file);
 }
 
 /** The same without waiting. @throws DrillError `usage` */
 export function readTextSync(file: string): string {
   try {
+    requireSize(statSync(file).size, file, ANY_TEXT);
     return decodeText(readFileSync(file), file);
   } catch (error) {
     throw error instanceof DrillError ? error : unreadable(file, error);
   }
 }
 
-/** @param name of the file, for messages @throws DrillError `usage` for a file that can't be read */
-export const readBytes = (file: string, name = file): Promise<Buffer> =>
-  readFile(file).catch((error: unknown) => {
-    throw unreadable(name, error);
-  });
+/** @param name of the file, for messages @throws DrillError `usage` for a file that can't be read, or is too large to try */
+export async function readBytes(file: string, name = file, limit = ANY_TEXT): Promise<Buffer> {
+  try {
+    requireSize((await stat(file)).size, name, limit);
+    return await readFile(file);
+  } catch (error) {
+    throw error instanceof DrillError ? error : unreadable(name, error);
+  }
+}
+
+/** @throws DrillError `usage` */
+export function requireSize(bytes: number, name: string, limit: SizeLimit): void {
+  if (bytes > limit.bytes)
+    throw usage(
+      `${name}: larger than ${limit.bytes / 2 ** 20} MiB, the limit for ${limit.of}`,
+      'Name the right file, or split it.',
+    );
+}
 
 const unreadable = (file: string, error: unknown): DrillError =>
   usage(`${file}: ${systemReason(error)}`, 'Correct the path, or the rights of the file.');

@@ -45,10 +45,12 @@ test('writes a drill with what the compose file tells, and lists the lines that 
   expect(stdout).toContain('swarm-drill manifest --output /srv/dumps/manifest.json.gz');
 });
 
-test('the drill does not start until each of these lines is filled in', async () => {
+test('the drill does not start until each of these lines is filled in, except for its expectations', async () => {
   const file = join(project, 'shop.drill.yml');
   const marked = DRILL.split('\n').flatMap((line, index) =>
-    [...line.matchAll(/TODO-[a-z]+/g)].map(([word]) => `line ${index + 1}: .*: fill in ${word}`),
+    [...line.replace(/^ {2}- .*/, '').matchAll(/TODO-[a-z]+/g)].map(
+      ([word]) => `line ${index + 1}: .*: fill in ${word}`,
+    ),
   );
   expect(marked.length).toBeGreaterThan(3);
   await write('shop.drill.yml', DRILL);

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readPlan } from '../../src/evidence/format/plan.ts';
 import { findCompose } from '../../src/lab/compose-program.ts';
-import { findWithoutDrill } from '../../src/own-backup/backed-up/without-drill.ts';
+import { projectsWithoutDrill } from '../support/accounting.ts';
 import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
 import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
 import { scopeOf } from '../../src/own-backup/scope.ts';
@@ -106,8 +106,7 @@ test(
 
 test('without-drill.yml of ad511642 still exempts its project', async () => {
   await using shop = await openReleasedProject('ad511642');
-  const drill = BackupDrill.parse(parse(await readFile(shop.path('drills/shop.drill.yml'), 'utf8')));
-  const find = () => findWithoutDrill([{ name: 'shop', drill }], shop.path('drills'));
+  const find = () => projectsWithoutDrill(shop.path('drills'));
   expect(await find()).toEqual([]);
   await shop.damage('drills/without-drill.yml', 'whoami', 'another');
   expect(await find()).toEqual(['/opt/stacks/whoami/compose.yaml']);

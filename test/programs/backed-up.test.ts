@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { BackupPlan } from '../../src/drill/plan.ts';
 import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
@@ -91,6 +91,24 @@ describe('compose files in the backup', needs('root'), () => {
     expect(await readFile(hereOf(stack, '/opt/shop/compose.yml'), 'utf8')).toContain('- /opt/shop/web.env');
   });
 
+  test('may name their files with variables, and be symlinks to other files of the backup', async () => {
+    await write({
+      'bk/opt/shared.env': 'DIR=/opt/shop\nHOST=web-1',
+      'bk/opt/shop/web-1/db.yml': { services: { db: { image: 'db:1' } } },
+    });
+    await symlink('/opt/shared.env', join(home, 'bk/opt/shop/.env'));
+    const files = {
+      'compose.yml': { include: ['$HOST/db.yml'], services: { web: { ...web, env_file: '${DIR}/web.env' } } },
+      'web.env': 'A=1',
+    };
+    expect(await outcome(files)).toMatch(/the project reads \/opt\/shared\.env/);
+    const stack = await read(files, { allow: { '/opt/shared.env': 'all projects share it' } });
+    expect(stack.services.map(({ name, environment }) => [name, environment]).sort()).toEqual([
+      ['db', {}],
+      ['web', { A: '1' }],
+    ]);
+  });
+
   test('may be those of a stack, with its variables', async () => {
     const stack = await read(
       {
@@ -146,14 +164,23 @@ describe('compose files in the backup', needs('root'), () => {
       'compose.yml': { services: { web: { ...web, ...fields } }, ...top },
     });
     const lacks = /the project needs/;
-    const noPath = /names a file by a variable, an address, or a path above/;
+    const noPath = /names a file by an address, a nested variable, or a path above/;
     const WAYS: Record<string, () => readonly [Record<string, string | object>, RegExp]> = {
       env_file: () => [withWeb({ env_file: `${home}/private.env` }), lacks],
       'env_file with ../': () => [withWeb({ env_file: up('private.env') }), noPath],
       'env_file with a variable': () => [
         { ...withWeb({ env_file: '${F}' }), '.env': `F=${home}/private.env` },
+        lacks,
+      ],
+      'a variable whose value has another one': () => [
+        { ...withWeb({ env_file: '${F}' }), '.env': `G=${home}/private.env\nF='$G'` },
         noPath,
       ],
+      'a variable that only this machine has': () => [
+        withWeb({ env_file: '$HOME/private.env' }),
+        /by HOME, which has no value/,
+      ],
+      'the home directory': () => [withWeb({ env_file: '~/private.env' }), /by HOME, which has no value/],
       label_file: () => [withWeb({ label_file: `${home}/private.env` }), lacks],
       include: () => [withWeb({}, { include: [`${home}/private.yml`] }), lacks],
       'include in capitals': () => [withWeb({}, { include: [{ PATH: `${home}/private.yml` }] }), lacks],
@@ -197,7 +224,7 @@ describe('compose files in the backup', needs('root'), () => {
     test('a link, or a folder that is one', async () => {
       await symlink(join(home, 'private.env'), join(home, 'bk/opt/shop/link.env'));
       await symlink(home, join(home, 'bk/opt/shop/out'));
-      expect(await outcome(withWeb({ env_file: 'link.env' }))).toMatch(/has a link or a folder in its place/);
+      expect(await outcome(withWeb({ env_file: 'link.env' }))).toMatch(/link\.env in .* is a symbolic link/);
       expect(await outcome(withWeb({ env_file: 'out/private.env' }))).toMatch(/lacks it/);
     });
 
@@ -225,12 +252,24 @@ describe('compose files in the backup', needs('root'), () => {
     });
 
     test('variables that Docker itself would get', async () => {
-      const said = await outcome(
-        { ...withWeb({}), 'stack.env': 'LD_PRELOAD=/x.so' },
-        { env: 'backup:/opt/shop/stack.env' },
+      const fields = { env: 'backup:/opt/shop/stack.env' };
+      const files = { 'stack.env': 'LD_PRELOAD=/x.so\nDOCKER_HOST=unix:///none\nTAG=2' };
+      expect(readOf(await load({ ...withWeb({}), ...files }, fields))?.env).toEqual({ TAG: '2' });
+      expect(await outcome({ ...withWeb({ image: 'web:${LD_PRELOAD:-1}' }), ...files }, fields)).toMatch(
+        /sets LD_PRELOAD/,
       );
-      expect(said).toMatch(/sets LD_PRELOAD/);
     });
+
+    test.for([{}, { stack: { shop: 'backup:/opt/shop/compose.yml' } }])(
+      'an env file that refers to a variable of this process (%j)',
+      async (kind) => {
+        vi.stubEnv('PRIVATE_VALUE', OF_THIS_MACHINE);
+        onTestFinished(() => void vi.unstubAllEnvs());
+        const files = { ...withWeb({ environment: ['LEAK'] }), 'shop.env': 'LEAK=x${PRIVATE_VALUE:-}' };
+        const stack = await read(files, { ...kind, env: 'backup:/opt/shop/shop.env' });
+        expect(stack.services[0]?.environment).toEqual({ LEAK: 'x' });
+      },
+    );
   });
 
   test.for([

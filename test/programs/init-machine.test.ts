@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { findWithoutDrill } from '../../src/own-backup/backed-up/without-drill.ts';
+import { projectsWithoutDrill } from '../support/accounting.ts';
 import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
 import { initMachine } from '../../src/own-backup/init/machine/init-machine.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
@@ -16,7 +16,6 @@ import { fillDirectory, unpackCommand } from '../../src/own-backup/restore/unpac
 import type { StoreSource } from '../../src/store/kinds.ts';
 import { openStore } from '../../src/store/open.ts';
 import { pickItem } from '../../src/store/pick.ts';
-import { readFields } from '../../src/own-backup/drill-file/read-fields.ts';
 
 let home: string;
 beforeEach(async () => {
@@ -37,11 +36,7 @@ async function init(from = 'bk', env?: string) {
 }
 const fileOf = (name: string): string => join(home, `drills/${name}.drill.yml`);
 const drill = async (name: string) => parse(await readFile(fileOf(name), 'utf8')) as Record<string, unknown>;
-const withoutDrill = async (...names: string[]) =>
-  findWithoutDrill(
-    await Promise.all(names.map(async (name) => ({ name, drill: await readFields(fileOf(name)) }))),
-    join(home, 'drills'),
-  );
+const withoutDrill = () => projectsWithoutDrill(join(home, 'drills'));
 
 const db = { image: 'postgres:17', volumes: ['db:/var/lib/postgresql/data'] };
 const web = { image: 'web:1', volumes: ['uploads:/uploads'] };
@@ -76,6 +71,7 @@ describe('init on the backup of a machine', needs('root'), () => {
       wiki: 'no data',
       proxy: 'keeps no data',
       '/opt/stacks/broken/compose.yaml': 'unreadable',
+      '/opt/stacks/notes/compose.yaml': 'unreadable',
     });
     for (const name of ['shop', 'shop-old'])
       expect(await drill(name)).toMatchObject({
@@ -95,10 +91,11 @@ describe('init on the backup of a machine', needs('root'), () => {
     });
 
     await write('bk', { 'opt/stacks/new/compose.yaml': shop });
-    expect(await withoutDrill('shop', 'shop-old', 'wiki', 'blog')).toEqual([
+    expect(await withoutDrill()).toEqual([
       '/opt/stacks/broken/compose.yaml',
       '/opt/stacks/new/compose.yaml',
       '/opt/stacks/notes/compose.yaml',
+      '/opt/stacks/shop/compose.dev.yaml',
     ]);
     expect(await init()).toMatchObject({ shop: 'has a drill', proxy: 'keeps no data', new: 'no data' });
   });
@@ -148,9 +145,9 @@ describe('init on the backup of a machine', needs('root'), () => {
       });
       expect(readOf(await loadDrillFile(fileOf(name)))?.stacks[0]?.services[0]?.image).toBe(`${name}:1`);
     }
-    expect(await withoutDrill('shop', 'wiki')).toEqual([]);
+    expect(await withoutDrill()).toEqual([]);
     await backUp('blog');
-    expect(await withoutDrill('shop', 'wiki')).toEqual([expect.stringContaining('dockhand:name=blog')]);
+    expect(await withoutDrill()).toEqual([expect.stringContaining('__dockhand_stackdir__/compose.yaml')]);
   });
 
   test(

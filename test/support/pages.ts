@@ -17,6 +17,41 @@ import {
 import { NO_WEB_SERVER, storedSampleWith } from './report/stored.ts';
 import { sampleEvidencePages } from './evidence/pages.ts';
 import { daysAfter, drillResult, night, reportsWith, startOf } from './history/ledger.ts';
+import type { Accounting } from '../../src/model/accounting.ts';
+
+const ACCOUNTING: Accounting = {
+  schema: 'swarm-drill/accounting@1',
+  backups: [
+    {
+      name: 'snapshot 35d92d7d of web-1 (restic repository /srv/restic)',
+      restored: { files: 4512, bytes: 2.4e9, drills: ['shop'] },
+      items: [
+        {
+          kind: 'compose file',
+          path: '/opt/stacks/mail/compose.yaml',
+          bytes: 0,
+          status: 'unreadable',
+          note: 'is empty',
+        },
+        {
+          kind: 'directory',
+          path: '/var/lib/docker/volumes/paperless_media_of_the_old_installation',
+          bytes: 8.1e9,
+          status: 'unclaimed',
+          note: '12,004 files',
+        },
+        { kind: 'dump', path: '/srv/dumps/<crm>-*.sql.gz', bytes: 4.3e7, status: 'unclaimed' },
+        {
+          kind: 'directory',
+          path: '/opt/stacks/shop/pg',
+          bytes: 9e8,
+          status: 'excluded',
+          note: 'live files of shop_db, which is restored from its dump',
+        },
+      ],
+    },
+  ],
+};
 
 const START = '2026-06-01T02:00:00.000Z';
 const NIGHTS = 120;
@@ -28,6 +63,10 @@ export async function samplePages(): Promise<ReadonlyMap<string, string>> {
   if (!failure) throw new Error('expected a kind of failure');
   return new Map([
     ['a run', renderIndex(run, '2026-11-23T02-15-07Z')],
+    [
+      'a run whose backup has unclaimed data',
+      renderIndex(run, '2026-11-23T02-15-07Z', undefined, ACCOUNTING),
+    ],
     ['a kind of failure', renderFailure(failure, '2026-11-23T02-15-07Z')],
     ['a drill that recovered', renderReport(buildReport(recoveredSample()))],
     ['a drill that did not recover', renderReport(buildReport(notRecoveredSample()))],

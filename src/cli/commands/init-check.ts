@@ -3,6 +3,7 @@ import { toDrillFile } from '../../drill/file-name.ts';
 import type { CheckedNeed } from '../../drill/plan.ts';
 import { loadDrills } from '../../runner/select/drill-files.ts';
 import { DrillError } from '../../support/errors.ts';
+import { UNFILLED } from '../../own-backup/drill-file/placeholders.ts';
 import { formatFinding } from './doctor.ts';
 import { checkDrill, describeMistake } from './validate.ts';
 import type { ManifestAdvice } from '../../model/production.ts';
@@ -12,6 +13,7 @@ import type { FoundBackup } from '../../own-backup/restorer.ts';
 export async function checkWritten(
   file: string,
   onFound: (found: FoundBackup) => void,
+  { withoutExpectations = false } = {},
 ): Promise<string[] | undefined> {
   const needs: CheckedNeed[] = [];
   try {
@@ -27,7 +29,10 @@ export async function checkWritten(
     if (error instanceof DrillError && error.code === 'unfinished') return undefined;
     needs.push(describeMistake(error as Error));
   }
-  return needs.filter(({ state }) => state !== 'ok').map((need) => formatFinding(need));
+  // `init` has listed the lines with a placeholder itself.
+  const isListed = ({ subject, detail }: CheckedNeed): boolean =>
+    detail === UNFILLED || (withoutExpectations && subject === 'expect');
+  return needs.filter((need) => need.state !== 'ok' && !isListed(need)).map((need) => formatFinding(need));
 }
 
 export function printManifestAdvice({ command, note }: ManifestAdvice): void {

@@ -1,21 +1,33 @@
 // swarm-drill init --from, without a compose file: what it prints about the projects of a backup.
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
+import type { FoundManifests } from '../../own-backup/locate/find-manifests.ts';
+import { shareStores } from '../../own-backup/locate/find-stored.ts';
+import type { Todo } from '../../own-backup/init/drill-text.ts';
 import type { InitOptions } from '../../own-backup/init/init.ts';
-import { type InitialisedProject, initMachine } from '../../own-backup/init/machine/init-machine.ts';
+import {
+  type InitialisedProject,
+  initMachine,
+  type MachineOptions,
+} from '../../own-backup/init/machine/init-machine.ts';
+import { adviseOnDraft } from '../../own-backup/init/manifest-advice.ts';
+import { findSource } from '../../own-backup/init/source.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
-import { audienceOf } from '../../terminal/audience.ts';
+import { audienceOf, hasPerson } from '../../terminal/audience.ts';
+import { EXIT } from '../../terminal/exit-codes.ts';
+import { printAccounting } from './init-accounting.ts';
 import { checkWritten, printManifestAdvice } from './init-check.ts';
-import { adviseOnDraft } from '../../own-backup/init/manifest-advice.ts';
-import type { FoundManifests } from '../../own-backup/locate/find-manifests.ts';
 
 interface Checked extends Omit<InitialisedProject, 'state'> {
-  readonly state: InitialisedProject['state'] | 'not in order';
+  readonly state: InitialisedProject['state'] | 'not in order' | 'proves nothing';
   readonly findings: readonly string[];
 }
 
 const HEADINGS: Readonly<Record<Checked['state'], string>> = {
   ready: 'Ready',
+  'proves nothing':
+    'Ready, and inconclusive until the backup has a manifest or you fill in these expectations',
   'needs an answer': 'Only you know these',
   'not in order': 'Written, but the check has found something',
   'no data': 'The backup has none of their data',
@@ -31,35 +43,75 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
       `${options.counts ? '--counts' : '--name'} is for one project`,
       'Name its compose file, too.',
     );
+  const base = join(options.project, 'drills');
+  using _shared = shareStores(base);
+  const progress = showProgress();
+  const initialised = await initMachine(from, { ...options, progress });
   const projects: Checked[] = [];
   let manifests: FoundManifests | undefined;
-  for (const project of await initMachine(from, options)) {
-    const findings =
-      (project.file && (await checkWritten(project.file, (found) => (manifests ??= found.manifests)))) || [];
-    const isReady = project.state === 'ready';
-    projects.push({
-      ...project,
-      findings,
-      state: isReady && findings.length > 0 ? 'not in order' : project.state,
-    });
+  for (const project of initialised) {
+    const { file, todos } = project;
+    const checked =
+      file &&
+      (await checkWritten(file, (found) => (manifests ??= found.manifests), { withoutExpectations: true }));
+    const findings = checked || [];
+    const lacksProof = todos.some(({ isOptional }) => isOptional) && !manifests?.usable[0];
+    const state = findings.length > 0 ? 'not in order' : lacksProof ? 'proves nothing' : 'ready';
+    projects.push({ ...project, findings, state: project.state === 'ready' ? state : project.state });
+    progress('checking the drills', projects.length, initialised.length);
   }
-  const lines = Object.entries(HEADINGS).flatMap(([state, heading]) => {
-    const own = projects.filter((one) => one.state === state);
-    return own.length === 0 ? [] : ['', `${heading}:`, ...own.flatMap(describe)];
-  });
   const written = projects.filter(({ file }) => file !== undefined).length;
-  console.log(`found ${count(projects.length, 'project')}, and wrote ${count(written, 'drill')}`);
-  console.log(audienceOf(process.stdout).show(lines.join('\n')));
+  const found = projects.reduce((sum, { members }) => sum + (members?.length ?? 1), 0);
+  console.log(`found ${count(found, 'project')}, and wrote ${count(written, 'drill')}`);
+  console.log(audienceOf(process.stdout).show(describeAll(projects).join('\n')));
+  const named = projects.flatMap(({ state, name }) => (state === 'unreadable' ? name : []));
+  await printAccounting(base, { also: findSource(from, options.env, base) }, named);
   // One manifest covers all projects of the machine.
   const first = projects.find(({ file }) => file !== undefined)?.file;
   const advice = manifests ? manifests.advice : first && (await adviseOnDraft(first));
   if (advice) printManifestAdvice(advice);
+  if (projects.every(({ state }) => state === 'unreadable')) process.exitCode = EXIT.inconclusive;
   return projects.some(({ todos }) => todos.length > 0);
 }
 
-const describe = ({ name, file = '', todos, notes, findings }: Checked): string[] => [
-  `  ${name}`,
-  ...todos.map(({ line, where, what }) => `    ${relative(process.cwd(), file)}:${line}  ${where}: ${what}`),
-  ...notes.map((note) => `    note: ${note}`),
-  ...findings.map((text) => text.replaceAll(/^/gm, '    ')),
-];
+/** A terminal gets a counter that overwrites itself, and a log one line for each step. */
+function showProgress(): NonNullable<MachineOptions['progress']> {
+  const isLive = hasPerson(process.stderr);
+  return (doing, done, all) => {
+    if (done === undefined) console.error(doing);
+    else if (isLive) process.stderr.write(`\r${doing}: ${done} of ${all}${done === all ? '\n' : ''}`);
+    else if (done === 1) console.error(`${doing}: ${all}`);
+  };
+}
+
+const placeOf = (file: string, { line }: Todo): string => `${relative(process.cwd(), file)}:${line}`;
+
+/** A question that several drills have in common is printed once, with its lines. */
+function describeAll(projects: readonly Checked[]): string[] {
+  const todos = projects.flatMap(({ file = '', todos: own }) => own.map((todo) => ({ file, todo })));
+  const shared = [...groupBy(todos, ({ todo }) => todo.topic?.key).values()].filter(
+    ([first, second]) => first?.todo.topic && second,
+  );
+  const isShared = new Set(shared.flat().map(({ todo }) => todo));
+  const describe = ({ name, members, file = '', todos: own, notes, findings, state }: Checked): string[] => [
+    `  ${name}${members ? ` (${members.join(', ')}: they share a database server)` : ''}`,
+    ...own
+      .filter((todo) => !isShared.has(todo) && (!todo.isOptional || state === 'proves nothing'))
+      .map((todo) => `    ${placeOf(file, todo)}  ${todo.where}: ${todo.what}`),
+    ...notes.map((note) => `    note: ${note}`),
+    ...findings.map((text) => text.replaceAll(/^/gm, '    ')),
+  ];
+  const ofMachine = shared.flatMap((cases) => [
+    `  ${cases[0]?.todo.topic?.what}`,
+    ...cases.map(({ file, todo }) => `    ${placeOf(file, todo)}  ${todo.where}`),
+  ]);
+  return [
+    ...Object.entries(HEADINGS).flatMap(([state, heading]) => {
+      const own = projects.filter((one) => one.state === state);
+      return own.length === 0 ? [] : ['', `${heading}:`, ...own.flatMap(describe)];
+    }),
+    ...(ofMachine.length === 0
+      ? []
+      : ['', 'Questions for the whole machine (a terminal asks each once):', ...ofMachine]),
+  ];
+}

@@ -1,5 +1,5 @@
 // swarm-drill init: from compose files to a drill of their backup.
-import { relative, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import type { Problem } from '../../own-backup/compose/facts.ts';
 import { initDrill, type InitOptions } from '../../own-backup/init/init.ts';
@@ -7,6 +7,8 @@ import { findNotIgnored } from '../../support/not-ignored.ts';
 import { asReachedHere, DEFAULT_REPORTS, FILES } from '../../support/project.ts';
 import { redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
+import { shareStores } from '../../own-backup/locate/find-stored.ts';
+import { printAccounting } from './init-accounting.ts';
 import { initExample } from './init-example.ts';
 import { initFromBackup } from './init-machine.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
@@ -76,6 +78,8 @@ export const initSubcommand = new Command('init')
         const hasTodos = await initFromBackup(options.from, { project: FILES, ask, ...options });
         return printNext(undefined, { hasTodos, env: options.env });
       }
+      const base = join(FILES, 'drills');
+      using _shared = shareStores(base);
       const { name, drill, file, todos, problems, isEmpty, counts, notes, ...decided } = await initDrill(
         files,
         { project: FILES, ask, ...options },
@@ -98,6 +102,7 @@ export const initSubcommand = new Command('init')
       for (const { line, where, what } of todos)
         console.log(audienceOf(process.stdout).show(`  ${path}:${line}  ${where}: ${what}`));
       const manifests = await printCheck(file);
+      if (options.from !== undefined) await printAccounting(base, { of: new Set([drill]) });
       const advice = manifests
         ? manifests.advice
         : options.from === undefined

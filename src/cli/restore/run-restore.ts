@@ -26,7 +26,7 @@ import {
 import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
 import { type ManagerOptions, withManager } from '../commands/swarm/swarm-manager.ts';
 import { requireYes } from './ask.ts';
-import { toShellExports } from '../../method/stack/git-stack/dotenv.ts';
+import { toShellExports } from '../../method/stack/git-stack/values.ts';
 import { askForBackup } from '../../store/asked.ts';
 
 export interface RestoreOptions extends Omit<ManagerOptions, 'node'>, Selection {

@@ -47,9 +47,7 @@ export const ETCD: DataStore = {
   name: 'etcd',
   images: /^etcd$/,
   data: /etcd/,
-  findBackups: called(
-    /(?:etcd|snapshot)[^/]*\.(?:db|snap|snapshot)(?:\.gz)?$|etcd\/[^/]*\.(?:db|snap|snapshot)$/i,
-  ),
+  findBackups: called(/(?:etcd|snapshot)[^/]*\.(?:db|snap|snapshot)$|etcd\/[^/]*\.(?:db|snap|snapshot)$/i),
   writtenBy: 'etcdctl snapshot save',
   tool: () => SNAPSHOT_RESTORE,
   notReady: /no leader|context deadline exceeded/,

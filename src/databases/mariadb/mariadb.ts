@@ -35,7 +35,6 @@ export const MARIADB = {
     shared: /^MARIADB_(?:DATABASE|USER|PASSWORD)(?:_FILE)?$/,
     alsoOf: 'mysql',
   },
-  folderName: 'mysql',
   dumps: { ...DUMPS, fields: { mariadb: dumpsField, database: databaseField } },
   physical: [BY_MARIADB_BACKUP],
 } as const satisfies Database;

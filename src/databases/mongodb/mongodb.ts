@@ -1,4 +1,5 @@
 // MongoDB, from an archive or a folder of mongodump.
+import { COMPRESSED_TAR, COMPRESSION } from '../../support/file-extensions.ts';
 import { posix } from 'node:path';
 import { type DataStore, listensToOthers } from '../data-store.ts';
 import { called, foldersWith } from '../find-backups.ts';
@@ -87,7 +88,10 @@ const MONGORESTORE: Tool = {
 /** Dokploy calls such an archive `.sql.gz`. */
 const START_OF_ARCHIVE = '\x6d\xe2\x99\x81';
 const ARCHIVES = called(
-  /\.(?:archive|mongodump|agz)(?:\.(?:gz|zst|xz|bz2))?$|mongo[^/]*\.(?:t?gz|zst|tar|dump)$/i,
+  new RegExp(
+    String.raw`\.(?:archive|mongodump|agz)$|mongo[^/]*(?:\.tar|\.dump|${COMPRESSED_TAR}|${COMPRESSION})$`,
+    'i',
+  ),
 );
 
 export const MONGODB = {
@@ -102,7 +106,7 @@ export const MONGODB = {
   findBackups: (files, services) => [
     ...ARCHIVES(files, services),
     ...files.flatMap(({ path, start }) => (start?.startsWith(START_OF_ARCHIVE) ? { path } : [])),
-    ...foldersWith(files, /(?<!\/oplog)\.bson(?:\.gz)?$/, 2).filter(({ path }) =>
+    ...foldersWith(files, /(?<!\/oplog)\.bson$/, 2).filter(({ path }) =>
       files.some((file) => file.path.startsWith(path) && /\.metadata\.json(?:\.gz)?$/.test(file.path)),
     ),
   ],

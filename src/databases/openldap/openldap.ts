@@ -18,7 +18,7 @@ export const OPENLDAP: DataStore = {
   name: 'OpenLDAP',
   images: /^(?:openldap|slapd|ldap)$/,
   data: /^\/var\/lib\/(?:ldap|openldap)|^\/etc\/ldap\/slapd\.d|^\/bitnami\/openldap/,
-  findBackups: called(/\.ldif(?:\.gz)?$/i),
+  findBackups: called(/\.ldif$/i),
   writtenBy: 'slapcat',
   // Bitnami has other paths. The image of osixia has no configuration before its first start.
   tool: ({ image }) =>

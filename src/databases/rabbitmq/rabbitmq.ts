@@ -22,7 +22,7 @@ export const RABBITMQ: DataStore = {
   name: 'RabbitMQ',
   images: /^rabbitmq$/,
   data: /rabbitmq/,
-  findBackups: called(/(?:definitions|rabbit)[^/]*\.json(?:\.gz)?$/i),
+  findBackups: called(/(?:definitions|rabbit)[^/]*\.json$/i),
   writtenBy: 'rabbitmqctl export_definitions',
   tool: () => IMPORT,
   // A client that comes first writes the cookie as root, and the server can't start then.

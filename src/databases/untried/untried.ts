@@ -1,4 +1,5 @@
 // Data stores whose servers no test can start. All of this is from their manuals: `init` proposes it as a comment.
+import { decompressingPipe } from '../../support/file-extensions.ts';
 import { type DataStore, listensToOthers } from '../data-store.ts';
 import { oneNumber } from '../database.ts';
 import { called } from '../find-backups.ts';
@@ -28,11 +29,11 @@ export const UNTRIED: readonly DataStore[] = [
     name: 'ClickHouse',
     images: /^clickhouse(?:-server)?$/,
     data: /^\/var\/lib\/clickhouse\/?$/,
-    findBackups: called(/clickhouse[^/]*\.(?:sql|zip|tar)(?:\.gz)?$/i),
+    findBackups: called(/clickhouse[^/]*\.(?:sql|zip|tar)$/i),
     writtenBy: 'BACKUP … TO File(…)',
     manual: (_, backup = '') =>
       /\.sql/.test(backup)
-        ? { with: `${backup.endsWith('.gz') ? 'zcat | ' : ''}clickhouse-client --multiquery` }
+        ? { with: `${decompressingPipe(backup)}clickhouse-client --multiquery` }
         : { with: `clickhouse-client --query "RESTORE ALL FROM File('$BACKUP')"` },
     isSetUp: listensToOthers,
     // Below the default of `backups.allowed_path`.

@@ -30,7 +30,7 @@ case $said in '# Keyspace'*) echo "$said" ;; *) echo "$said" >&2; exit 1 ;; esac
     ),
 };
 
-const FILES = called(/\.(?:rdb|aof)(?:\.(?:gz|zst|xz|bz2))?$/i);
+const FILES = called(/\.(?:rdb|aof)$/i);
 
 /** Since version 7, an AOF is a folder with a manifest. */
 const findBackups: FindBackups = (files, services) => {

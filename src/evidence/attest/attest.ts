@@ -5,6 +5,7 @@ import { utcNow } from '../../support/clock.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { writeAtomically } from '../../support/write-file.ts';
 import { type Approval, AttestationPredicate } from '../../model/approval.ts';
+import { readAccounting } from '../../report/accounting.ts';
 import { renderIndex, renderReport } from '../../report/html.ts';
 import { readLedger } from '../../history/ledger.ts';
 import { ATTESTATION } from '../format/attestation.ts';
@@ -116,7 +117,7 @@ function renderPages(
   };
   const name = basename(path);
   const pages = [
-    ['index.html', renderIndex(run, name, approval)] as const,
+    ['index.html', renderIndex(run, name, approval, readAccounting(path))] as const,
     ...run.drills.map(
       (report) => [`${report.name}/report.html`, renderReport(report, approval, name)] as const,
     ),

@@ -34,7 +34,9 @@ export function findReach(stack: StackFacts, leftOut: ReadonlySet<string>): Reac
       .map((path) => ({ name: path, what: `${name} mounts ${path}` }))
       .filter(isOutside);
   });
-  const ofFiles = backedUp.files.map(({ path }) => ({ name: path, what: `the project reads ${path}` }));
+  const ofFiles = backedUp.files
+    .flatMap(({ path, target }) => [path, target ?? path])
+    .map((path) => ({ name: path, what: `the project reads ${path}` }));
   return [...new Map([...ofServices, ...ofFiles.filter(isOutside)].map((one) => [one.name, one])).values()];
 }
 
@@ -52,7 +54,8 @@ export function requireAllowed(
   leftOut: ReadonlySet<string>,
 ): void {
   const isNamed = (name: string): boolean =>
-    Object.hasOwn(allow, name) || (name.startsWith('/') && Object.hasOwn(restore, name));
+    Object.hasOwn(allow, name) ||
+    (name.startsWith('/') && [name, `${name}/`].some((one) => Object.hasOwn(restore, one)));
   const open = stacks.flatMap((stack) => findReach(stack, leftOut)).filter(({ name }) => !isNamed(name));
   if (open.length === 0) return;
   const lines = Object.fromEntries(open.map(({ name }) => [name, '<why>']));

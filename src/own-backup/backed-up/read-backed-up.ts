@@ -1,28 +1,17 @@
 // Reads a project or stack whose files are in the backup. Its facts have the paths of the machine that was backed up.
 import { posix } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { openDecrypted } from '../../store/archives/decrypt.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
-import type { StoredItem } from '../../store/store.ts';
-import { parseEnvFile } from '../../support/env-file.ts';
 import { DrillError, reworded, usage } from '../../support/errors.ts';
-import { decodeText } from '../../support/read-text.ts';
 import { knowNames } from '../../support/redaction/names.ts';
+import { controlsPrograms } from '../compose/docker-environment.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import { mapTexts } from '../compose/load-compose-files.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
 import { namesIn, readStack } from '../compose/read-stack.ts';
-import type { Source } from '../drill-file/definition.ts';
 import { isInBackup, patternOf } from '../drill-file/in-backup.ts';
-import { findItem, type FindOptions } from '../locate/find-stored.ts';
+import { type Backup, findFile, questionOf } from './find-file.ts';
 import { oncePerRun } from './run-folder.ts';
 import { takeFiles } from './take-files.ts';
-
-export interface Backup extends Pick<FindOptions, 'base' | 'at' | 'open'> {
-  readonly from: Source | undefined;
-  /** As in the drill file. */
-  readonly folder: string | undefined;
-}
 
 interface Named {
   readonly kind: 'project' | 'stack';
@@ -55,10 +44,13 @@ export async function readBackedUp(
       ? undefined
       : patterns.map((one) => posix.join(folder, posix.relative(pattern, one)));
   const { root, composeFiles, ...taken } = await oncePerRun(
-    [questionOf(backup), patterns, folder, named],
+    [questionOf(backup), patterns, folder, named, env],
     async (into) => {
       const item = await findFile(first, backup);
-      return { ...(await takeFiles({ item, folder, named }, into)), path: posix.dirname(item.path) };
+      return {
+        ...(await takeFiles({ item, folder, named, env, isProject: kind === 'project' }, into)),
+        path: posix.dirname(item.path),
+      };
     },
   );
   const asOnMachine = (text: string): string => text.replaceAll(root, '');
@@ -79,38 +71,9 @@ export async function readBackedUp(
 const nameIn = (pattern: string): string =>
   pattern.split('/').findLast((part) => /^[\w-]+$/.test(part)) ?? 'project';
 
-const questionOf = ({ base, from, at }: Backup): unknown => [base, from, at];
-
-/** Compose files stay the same for years, so no RPO applies. */
-async function findFile(pattern: string, { from, base, at, open }: Backup): Promise<StoredItem> {
-  if (!from || 'swarm-state' in from)
-    throw usage(`${pattern} is in the backup, and the drill names no store`, 'Add `from`.');
-  if (from.fetch !== undefined)
-    throw usage(
-      `${pattern} is needed before \`fetch\` runs`,
-      'Run that command before swarm-drill, and remove `fetch` from the drill.',
-    );
-  const item = await findItem(from, pattern, { base, at, open, rpo: undefined, withNear: 'folder' });
-  if (item.kind !== 'file') throw usage(`${item.path} of the backup is a folder`, 'Name the file in it.');
-  return item;
-}
-
-/** Reads a file of the drill's `env`. @param written as the drill file has it @throws DrillError as `findItem` */
-export const readBackedUpVariables = (written: string, backup: Backup): Promise<Record<string, string>> =>
-  oncePerRun([questionOf(backup), written], async () => {
-    const item = await findFile(patternOf(written), backup);
-    const values = parseEnvFile(decodeText(await buffer(await openDecrypted(item)), item.path), item.path);
-    requireHarmless(values, item.path);
-    return values;
-  });
-
-/** Docker, a shell or the loader of programs would act on these. */
-const OF_PROGRAMS =
-  /^(?:PATH|HOME|PWD|ENV|IFS|TMPDIR|PS4|SHELLOPTS|GCONV_PATH|GODEBUG)$|^(?:LD_|DYLD_|BASH|DOCKER_(?:HOST|CONTEXT|CONFIG|CERT|CLI|TLS)|BUILDX_|SSH_A|XDG_|GIT_(?:SSH|CONFIG|EXEC)|COMPOSE_(?!PROFILES$|PROJECT_NAME$))/;
-
-/** @param values become the environment of Docker's programs @throws DrillError `usage` */
+/** @param values those of secrets and configs, which become the environment of Compose @throws DrillError `usage` */
 function requireHarmless(values: Readonly<Record<string, string>>, file: string): void {
-  const names = Object.keys(values).filter((name) => OF_PROGRAMS.test(name));
+  const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
       `${file} of the backup sets ${names.join(', ')}, which would change what Docker runs here`,

@@ -1,6 +1,7 @@
 // The files that Docker reads because a compose file names them. Each has to be known before Docker sees a file of a backup.
 import { posix } from 'node:path';
 import { usage } from '../../support/errors.ts';
+import { interpolate } from '../compose/interpolate.ts';
 import { type Fields, fieldsOf, isFields, textOf } from '../compose/raw.ts';
 
 export interface Reference {
@@ -15,24 +16,57 @@ export interface Reference {
   readonly isOptional?: boolean;
 }
 
-/** Compose would fill in a variable or a home, or fetch it from a server. */
+/** Compose would expand it once more, or fetch it from a server. */
 const NO_PLAIN_PATH = /[$:@#\\\0]|^~|^github\.com\//;
+
+/** Returns the paths of all references as they are written. Never fails. */
+export function writtenReferences(content: unknown): string[] {
+  const to = (value: unknown, kind: Reference['kind']): Reference => ({
+    written: textOf(value),
+    path: '',
+    kind,
+  });
+  return listReferences(content, '', to).flatMap(({ written, kind }) =>
+    written === '' || kind === 'folder' ? [] : written,
+  );
+}
 
 /**
  * @param file for messages @param base where its relative paths start
+ * @param values of the project's variables. The caller replaces each path that has one, so that Docker never expands it
  * @throws DrillError `usage` for a path of which only Compose could tell where it leads
  */
-export function referencesIn(content: unknown, file: string, base: string): Reference[] {
+export function referencesIn(
+  content: unknown,
+  file: string,
+  base: string,
+  values: Readonly<Record<string, string>>,
+): Reference[] {
   const to = (value: unknown, kind: Reference['kind']): Reference => {
     const written = textOf(value);
-    const climbsOut = posix.join(base.slice(1), written).startsWith('../') && !written.startsWith('/');
-    if (written === '' || NO_PLAIN_PATH.test(written) || climbsOut)
+    const { text, variables, refusal } = interpolate(written.replace(/^~(?=\/)/, '$$HOME'), values);
+    const unset = variables.filter((name) => !Object.hasOwn(values, name));
+    if (unset.length > 0)
       throw usage(
-        `${file} of the backup names a file by a variable, an address, or a path above /`,
+        `${file} of the backup names a file by ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
+        'Add the value to `env` of the drill, or the file that sets it to the backup.',
+      );
+    const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
+    if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)
+      throw usage(
+        `${file} of the backup names a file by an address, a nested variable, or a path above /`,
         'Write plain paths in `include`, `extends`, `env_file`, `secrets` and `configs`, or keep the compose file in git.',
       );
-    return { written, path: posix.resolve(base, written), kind };
+    return { written, path: posix.resolve(base, text), kind };
   };
+  return listReferences(content, base, to);
+}
+
+function listReferences(
+  content: unknown,
+  base: string,
+  to: (value: unknown, kind: Reference['kind']) => Reference,
+): Reference[] {
   const ofInclude = (entry: unknown): Reference[] => {
     const paths = isFields(entry) ? valuesOf(entry, 'path') : [entry];
     const files = paths.map((path) => to(path, 'compose'));

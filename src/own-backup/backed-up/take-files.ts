@@ -2,15 +2,16 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { missing } from '../../store/match.ts';
-import type { NearFile, StoredItem } from '../../store/store.ts';
-import { parseEnvFile } from '../../support/env-file.ts';
+import type { StoredItem } from '../../store/store.ts';
 import { usage } from '../../support/errors.ts';
+import { once } from '../../support/once.ts';
 import { decodeText } from '../../support/read-text.ts';
 import { readYaml, replaceTexts, requirePlainYaml } from '../../support/yaml.ts';
 import type { BackedUpFile } from '../compose/facts.ts';
-import { isUsualName, OVERRIDES } from '../compose/project/project-files.ts';
-import { type Reference, referencesIn } from './references.ts';
+import { lookUpInDotenv, readDotenv } from '../compose/project/dotenv.ts';
+import { isUsualName, OVERRIDES, SELECT_FILES } from '../compose/project/project-files.ts';
+import { followLinks } from './find-file.ts';
+import { type Reference, referencesIn, writtenReferences } from './references.ts';
 
 export interface TakenFiles {
   /** The paths below it are those of the machine that was backed up. Absolute paths in its compose files lead into it, too. */
@@ -27,12 +28,19 @@ export interface Wanted {
   readonly folder: string;
   /** The compose files there, if the drill names exactly these. */
   readonly named: readonly string[] | undefined;
+  /** The drill's variables. */
+  readonly env: Readonly<Record<string, string>>;
+  /** Whether Compose adds those of `.env`. */
+  readonly isProject: boolean;
 }
 
 const LIMITS = { files: 200, bytes: 4 * 2 ** 20 };
 
 /** @param into an empty folder @throws DrillError `not-in-store`, a finding; `usage` for a file that Docker must not read */
-export async function takeFiles({ item, folder, named }: Wanted, into: string): Promise<TakenFiles> {
+export async function takeFiles(
+  { item, folder, named, env, isProject }: Wanted,
+  into: string,
+): Promise<TakenFiles> {
   const root = join(into, 'read');
   const taken = new Map<string, { readonly content: Buffer; readonly file: BackedUpFile }>();
   const takeAll = async (
@@ -47,11 +55,20 @@ export async function takeFiles({ item, folder, named }: Wanted, into: string): 
     const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {
       const near = found[index];
       if (!near && isOptional) return;
-      const content = await read(near, path, item);
-      const { uid, gid, mode } = (near as NearFile).file;
+      const followed = await followLinks(item, folder, path, near);
+      const { uid, gid, mode, bytes } = followed.file;
+      if (bytes > LIMITS.bytes)
+        throw usage(
+          `${path} of the backup has more than ${LIMITS.bytes / 2 ** 20} MiB`,
+          'Mount it as a volume.',
+        );
+      const content = await buffer(await followed.open());
       const here = join(into, 'files', path);
       await Promise.all([write(here, content), write(join(root, path), content)]);
-      taken.set(path, { content, file: { path, here, uid, gid, mode, isMounted: kind === 'value' } });
+      taken.set(path, {
+        content,
+        file: { path, target: followed.target, here, uid, gid, mode, isMounted: kind === 'value' },
+      });
     };
     await Promise.all(fresh.map(take));
   };
@@ -67,10 +84,13 @@ export async function takeFiles({ item, folder, named }: Wanted, into: string): 
     ...(named ?? [first]).map((path) => ({ path, kind: 'compose' }) as const),
     ...overrides.map((path) => ({ path, kind: 'compose', isOptional: true }) as const),
   ]);
-  const listed = named === undefined ? filesInVariables(textAt(envIn(folder).path), folder) : [];
+  const listed = named === undefined ? await filesInVariables(root, folder) : [];
   const composeFiles =
     named ??
     (listed.includes(first) ? listed : [first, ...overrides.filter((one) => taken.has(one)).slice(0, 1)]);
+  const dotenv = once(async () =>
+    isProject ? readDotenv(join(root, folder, '.env'), folder, env).catch(() => ({})) : {},
+  );
   const queue = new Map(composeFiles.map((path) => [`${path}\0${folder}`, { path, base: folder }]));
   for (const { path, base } of queue.values()) {
     await takeAll([{ path, kind: 'compose' }]);
@@ -78,13 +98,19 @@ export async function takeFiles({ item, folder, named }: Wanted, into: string): 
     const source = { name: `${path} of the backup`, hint: 'Correct the file in production.' };
     const { value } = readYaml(text, source);
     requirePlainYaml(text, source);
-    const references = referencesIn(value, path, base);
+    const hasVariables = writtenReferences(value).some((written) => /\$|^~/.test(written));
+    const references = referencesIn(
+      value,
+      path,
+      base,
+      hasVariables ? { ...(await dotenv()), PWD: folder, ...env } : {},
+    );
     await takeAll(references.map((one) => (one.kind === 'folder' ? envIn(one.path) : one)));
     for (const one of references) {
       if (one.kind === 'folder') await mkdir(join(root, one.path), { recursive: true });
       if (one.base !== undefined) queue.set(`${one.path}\0${one.base}`, { path: one.path, base: one.base });
     }
-    const absolute = references.filter(({ written }) => written.startsWith('/'));
+    const absolute = references.filter(({ written }) => /^[/~]|\$/.test(written));
     await write(
       join(root, path),
       replaceTexts(text, new Map(absolute.map((one) => [one.written, root + one.path]))),
@@ -96,29 +122,13 @@ export async function takeFiles({ item, folder, named }: Wanted, into: string): 
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
 }
 
-function filesInVariables(text: string, folder: string): string[] {
-  const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR = ':' } = parseLoosely(text);
+async function filesInVariables(root: string, folder: string): Promise<string[]> {
+  const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR = ':' } = await lookUpInDotenv(
+    join(root, folder, '.env'),
+    folder,
+    SELECT_FILES,
+  );
   return COMPOSE_FILE?.split(COMPOSE_PATH_SEPARATOR).map((name) => posix.resolve(folder, name)) ?? [];
-}
-
-/** Compose knows more forms than a shell, and says itself what is wrong. */
-function parseLoosely(text: string): Readonly<Record<string, string>> {
-  try {
-    return parseEnvFile(text, '.env');
-  } catch {
-    return {};
-  }
-}
-
-async function read(near: NearFile | undefined, path: string, item: StoredItem): Promise<Buffer> {
-  if (near?.file.type !== 'file')
-    throw missing(
-      `the project needs ${path}, and ${item.pointName} ${near ? 'has a link or a folder in its place' : 'lacks it'}`,
-      'Add the file itself to the backup.',
-    );
-  if (near.file.bytes > LIMITS.bytes)
-    throw usage(`${path} of the backup has more than ${LIMITS.bytes / 2 ** 20} MiB`, 'Mount it as a volume.');
-  return buffer(await near.open());
 }
 
 async function write(file: string, content: string | Buffer): Promise<void> {

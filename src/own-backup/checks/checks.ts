@@ -15,6 +15,7 @@ import type { Arrived } from '../restore/files.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
 import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
 import { unlessEmptyInProduction } from './empty-in-production.ts';
+import { provenByManifest } from './matches-production.ts';
 import { mayExplain } from './may-explain.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
@@ -218,13 +219,14 @@ function describeAnswer(question: string, { found, missing }: Reply): string {
   return missing === 'answer' ? `${found} (${question})` : `${question}, got ${found}`;
 }
 
-const nothingExpected = ({ session }: RestoredStacks): Check =>
-  recorded({
-    kind: 'something-expected',
-    name: 'the stack can be used',
-    doesNotProve: '',
-    covers: [],
-    observation: {
-      unproven: `the drill expects nothing: add \`expect:\`, and below it this line, filled in: ${proposeLine(servicesOf(session))}`,
+const nothingExpected = (restored: RestoredStacks): Check => ({
+  kind: 'something-expected',
+  name: 'the stack can be used',
+  required: true,
+  doesNotProve: 'that a service can use its data: only an expectation asks it',
+  covers: [],
+  observe: async () =>
+    (await provenByManifest(restored)) ?? {
+      unproven: `the drill expects nothing: add \`expect:\`, and below it this line, filled in: ${proposeLine(servicesOf(restored.session))}`,
     },
-  });
+});

@@ -73,7 +73,7 @@ async function digestOfFiles({ session, runbook }: RestoredStacks, drillFile: st
     drillFile,
     ...session.stacks.flatMap((stack) => stack.files.map((file) => hereOf(stack, file))),
   ];
-  const texts = await Promise.all(files.map(readText));
+  const texts = await Promise.all(files.map((file) => readText(file)));
   return sha256(JSON.stringify(runbook ? [...texts, runbook.runbook.digest] : texts));
 }
 

@@ -153,3 +153,18 @@ export async function isAsInProduction(restored: RestoredStacks, name: string): 
     findings.every(({ is }) => is === 'remark')
   );
 }
+
+/** Returns a passed observation if a manifest covers everything that was restored, and the restore lacks nothing of it. */
+export async function provenByManifest(restored: RestoredStacks): Promise<Observation | undefined> {
+  // Nobody knows which volumes a runbook should have filled.
+  if (restored.runbook || !restored.found.manifests?.usable[0]) return undefined;
+  const names = restored.found.stored.map(({ target }) => target.name);
+  const matches = await Promise.all(names.map((name) => isAsInProduction(restored, name)));
+  return names.length > 0 && matches.every(Boolean)
+    ? {
+        compared: names.length,
+        differences: [],
+        detail: "no expectation needs the data, but all of it matches production's manifest",
+      }
+    : undefined;
+}

@@ -34,3 +34,9 @@ export const servicesAreUp = (restored: RestoredStacks): Check[] => [
     },
   },
 ];
+
+/** Waits until each service runs or has failed. The check `services-run` reports the reason. */
+export async function areServicesUp(restored: RestoredStacks): Promise<boolean> {
+  const observed = await Promise.all(servicesAreUp(restored).map((check) => check.observe()));
+  return observed.every((one) => 'differences' in one && one.differences.length === 0);
+}

@@ -198,7 +198,7 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'backup-all-used',
     stage: 'data',
     make: lacksNothing,
-    rule: ['checks/lacks-nothing.ts', 'locate/unused.ts'],
+    rule: ['checks/lacks-nothing.ts', 'locate/unused.ts', 'locate/newer-sibling.ts'],
     except: { job: HAS_BASELINE, restore: IN_GAPS },
     inTypeScript: '`unused` is an option of the stack',
   },

@@ -14,6 +14,7 @@ import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { proposeLine } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
 import { keepProof, readProof } from './kept-proof.ts';
+import { provenByManifest } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
 /** A clear answer counts sooner than with data. An application that sets itself up for the first time must not seem to need its data. */
@@ -45,9 +46,11 @@ export function needsData(
         'that they notice a part of the data that is missing, or that a command asks its service: it may only look at the files',
       covers: [],
       async observe() {
+        // Before the volumes are emptied.
+        const ofManifest = await provenByManifest(restored);
         worthless = await findWorthless(restored, drillFile, spare);
         const { length } = proofs();
-        if (length === 0) return { unproven: explainNoProof(restored, worthless) };
+        if (length === 0) return ofManifest ?? { unproven: explainNoProof(restored, worthless) };
         return {
           compared: length,
           differences: [],

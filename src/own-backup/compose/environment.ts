@@ -1,9 +1,9 @@
 // The environment of a service: from its env files, its own fields, and the shell that deploys it.
 import { resolve } from 'node:path';
 import { reasonOf } from '../../support/errors.ts';
-import { readText } from '../../support/read-text.ts';
+import { readEnvFile } from '../../support/env-file/env-file.ts';
 import type { ComposeFile } from './load-compose-files.ts';
-import { fieldsOf, listOf, pairOf, pairsOf, textOf } from './raw.ts';
+import { fieldsOf, listOf, pairsOf, textOf } from './raw.ts';
 
 /** @param name of the service */
 export async function readEnvironment(
@@ -14,11 +14,11 @@ export async function readEnvironment(
   const position = file.positionOf(['services', name, 'env_file']);
   const values: Record<string, string> = {};
   for (const path of envFilesOf(name, file)) {
-    const pairs = await readEnvFile(path).catch((error: unknown) => {
+    const read = await readEnvFile(path, { dialect: 'docker', outer: env }).catch((error: unknown) => {
       notes.refused(`env_file: ${reasonOf(error)}`, position);
-      return [];
+      return {};
     });
-    Object.assign(values, fill(pairs, env));
+    Object.assign(values, read);
   }
   const { environment } = fieldsOf(fieldsOf(file.content.services)[name]);
   const own = Object.entries(pairsOf(environment));
@@ -36,12 +36,6 @@ export async function readEnvironment(
 export function envFilesOf(name: string, { content, folder }: ComposeFile): string[] {
   const files = [fieldsOf(fieldsOf(content.services)[name]).env_file].flat().map(textOf);
   return files.filter(Boolean).map((path) => resolve(folder, path));
-}
-
-/** As in docker/cli, quotes and spaces after the equals sign belong to the value; Compose removes them. */
-async function readEnvFile(file: string): Promise<[string, string | null][]> {
-  const lines = (await readText(file)).split('\n').map((line) => line.trimStart());
-  return lines.filter((line) => line !== '' && !line.startsWith('#')).map(pairOf);
 }
 
 /** The shell also fills in empty values. A variable without any value is dropped. */

@@ -45,6 +45,8 @@ export interface BackedUp {
 
 export interface BackedUpFile extends Readonly<Record<'uid' | 'gid' | 'mode', number>> {
   readonly path: string;
+  /** Set if it is a symlink: the file of the backup that has its contents. */
+  readonly target?: string | undefined;
   /** Of its copy on this machine. */
   readonly here: string;
   /** Whether it is the value of a secret or config. */

@@ -4,7 +4,7 @@ import type { StackFacts } from './facts.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 
 /** `restore../gitea` can't be read. */
-export const withReadableEntries = (message: string): string =>
+const withReadableEntries = (message: string): string =>
   message.replaceAll(/\brestore\.(\.{0,2}\/[^\s:`]*)/g, 'restore["$1"]');
 
 /** @returns what rewrites a message */

@@ -46,6 +46,10 @@ export async function* findCandidates(
   const ownEnd = isWithin(file.path, file.folder)
     ? `/${posix.relative(posix.dirname(file.folder), file.path)}`
     : file.path;
+  // The backup may have the file that a symlink points to.
+  const names = [...new Set([file.path, await realpath(file.path)])];
+  const endings = names.map((name) => partsOf(name).map((_, index, parts) => parts.slice(index).join('/')));
+  const [ends, shortEnds] = [endings.flat(), endings.flatMap((all) => all.slice(-3))];
   for (const area of areas) {
     const { point, tar } = area;
     const above = [...new Set(area.paths.flatMap(foldersAbove))];
@@ -54,12 +58,11 @@ export async function* findCandidates(
       .map(({ path }) => path)
       .toArray()
       .slice(-MOST_FOLDERS);
-    const ends = partsOf(file.path).map((_, index, parts) => parts.slice(index).join('/'));
     const near = [
       ...restoredAt.map((path) => path.slice(tar.length)),
       ...above.flatMap((folder) => ends.map((end) => posix.join(folder, end))),
     ];
-    const further = beside.flatMap((folder) => ends.slice(-3).map((end) => posix.join(folder, end)));
+    const further = beside.flatMap((folder) => shortEnds.map((end) => posix.join(folder, end)));
     for (const found of await listFiles(point, [...near, ...further])) {
       if (await isItself(file, point, found)) continue;
       const path = tar + found.path;

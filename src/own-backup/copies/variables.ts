@@ -1,19 +1,11 @@
 // What a file of variables or settings has, by names alone: no value leaves this file.
+import { parseEnvFile } from '../../support/env-file/env-file.ts';
 import { decodeText } from '../../support/read-text.ts';
 import { secretsIn } from '../../support/redaction/passwords.ts';
 
-/** A quoted value may span lines. */
-const ASSIGNMENT =
-  /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*(?:=|: )[ \t]*(?:"((?:[^"\\]|\\[^])*)"|'([^']*)'|(.*))/gm;
-
-/** Takes what Compose, Docker or a shell would, and fills in nothing: the file may come from a backup. */
+/** Expands nothing: the file may come from a backup. */
 const variablesIn = (content: Buffer): Map<string, string> =>
-  new Map(
-    [...textOf(content).matchAll(ASSIGNMENT)].map(([, name = '', double, single, plain = '']) => [
-      name,
-      double ?? single ?? plain.replace(/[ \t]#.*/, '').trim(),
-    ]),
-  );
+  new Map(Object.entries(parseEnvFile(textOf(content), '', { dialect: 'literal' })));
 
 function textOf(content: Buffer): string {
   try {
@@ -26,6 +18,8 @@ function textOf(content: Buffer): string {
 const OPENS_A_BACKUP = /^(?:RESTIC_|BORG_|(?:GPG|AGE)_PASSPHRASE)/;
 /** A switch, a small number, or another variable. */
 const NO_SECRET = /^(?:|true|false|yes|no|on|off|\d{1,3}|\$\{\w+\})$/i;
+/** `SECRET_DB_PASSWORD_VERSION=v1` only says which secret to use. */
+const ABOUT_A_SECRET = /_(?:VERSION|NAME|LENGTH|PATH|ENABLED|EXPIRY|TTL)$/i;
 const RANDOM = /^(?=.*\d)(?=.*[a-z])(?:base64:)?[a-z\d+][a-z\d+/]{23,}={0,2}$/i;
 
 /** Returns the names of those whose name or value looks like that of a secret. @param ofStores values that open the backup */
@@ -36,7 +30,9 @@ export const secretVariablesIn = (content: Buffer, ofStores: readonly string[] =
     )
     .filter(
       ([name, value]) =>
-        secretsIn({ [name]: value }).length > 0 || /SALT|PEPPER/i.test(name) || RANDOM.test(value),
+        RANDOM.test(value) ||
+        (!ABOUT_A_SECRET.test(name) &&
+          (secretsIn({ [name]: value }).length > 0 || /SALT|PEPPER/i.test(name))),
     )
     .map(([name]) => name);
 

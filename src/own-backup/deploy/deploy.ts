@@ -1,7 +1,7 @@
 // Deploys the stacks of a drill from the user's own files, with every service held back until its data is there.
 import { dirname, posix } from 'node:path';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import { execWithValues, redactValues } from '../../method/stack/git-stack/dotenv.ts';
+import { execWithValues, redactValues } from '../../method/stack/git-stack/values.ts';
 import { DrillError, finding, reasonOf } from '../../support/errors.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
 import { commandLine } from '../../support/program/shell.ts';

@@ -3,7 +3,6 @@ import type { NamedImage } from '../../lab/lab.ts';
 import type { Volume } from '../../containers/volume.ts';
 import { resolvePath } from '../../store/tool.ts';
 import type { Seconds } from '../../support/clock.ts';
-import { readEnvFile } from '../../support/env-file.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { type Swarm, TASK_ANSWER_LIMIT } from '../../swarm/swarm.ts';
@@ -19,7 +18,8 @@ import { readComposeProject } from '../compose/project/read-project.ts';
 import { storesOf } from '../locate/find-stored.ts';
 import type { ReadValue } from './externals.ts';
 import { type NodePlan, type PlannedNode, planNodes } from './nodes.ts';
-import { type Backup, readBackedUp, readBackedUpVariables } from '../backed-up/read-backed-up.ts';
+import { readDrillVariables, requireNotWithheld } from '../backed-up/drill-variables.ts';
+import { readBackedUp } from '../backed-up/read-backed-up.ts';
 import { isInBackup } from '../drill-file/in-backup.ts';
 import { jobServicesOf } from '../drill-file/job-fields.ts';
 import type { Reach } from './reach.ts';
@@ -106,7 +106,11 @@ export async function readStacks(
   open = storesOf(base),
 ): Promise<Stacks> {
   const backup = { base, at, from: fields.from, folder: fields.folder, open };
-  const env = await readVariables(fields.env, backup);
+  const { env, withheld } = await readDrillVariables(
+    fields.env,
+    { isOfProject: fields.compose !== undefined },
+    backup,
+  );
   const isBackedUp = (files: string | readonly string[]): boolean => [files].flat().some(isInBackup);
   const read = await Promise.all([
     ...Object.entries(fields.stack ?? {}).map(([name, files]) =>
@@ -125,6 +129,7 @@ export async function readStacks(
           ),
     ),
   ]);
+  requireNotWithheld(withheld, read);
   const stacks = fields.backup ? read.map(withoutSidecarsByVariable) : read;
   const notRun = Object.keys(fields['leave-out'] ?? {});
   // Without a stack, nobody knows the names before a runbook has started the services.
@@ -152,20 +157,6 @@ function projectsOf(
   return typeof compose === 'string' || Array.isArray(compose)
     ? [[undefined, compose]]
     : Object.entries(compose);
-}
-
-/** Reads no `.env`: `docker stack deploy` doesn't, and Compose does it by itself. Later files win. */
-async function readVariables(env: BackupDrillInput['env'], backup: Backup): Promise<Stacks['env']> {
-  if (typeof env === 'object' && !Array.isArray(env))
-    return Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
-  const files = await Promise.all(
-    [env ?? []]
-      .flat()
-      .map((file) =>
-        isInBackup(file) ? readBackedUpVariables(file, backup) : readEnvFile(resolvePath(backup.base, file)),
-      ),
-  );
-  return Object.assign({}, ...files) as Stacks['env'];
 }
 
 /** Returns the images of the services, and others. @param archives where to look for them, too */

@@ -191,6 +191,8 @@ const ManifestSetting = z
     "path pattern of production's manifest in the backup, or false to use none. Default: it is found by its name",
   );
 
+const Values = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String));
+
 const Fields = z.strictObject({
   title: text.optional(),
   formerly: text.optional().describe('earlier name of the drill, if its file was renamed: keeps its history'),
@@ -227,9 +229,11 @@ const Fields = z.strictObject({
       'with compose files in the backup: services that may be privileged or get devices or the engine, and paths outside of the project, each with the reason',
     ),
   env: z
-    .union([texts, z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String))])
+    .union([texts, Values, z.array(z.union([text, Values])).min(1)])
     .optional()
-    .describe('values for the variables of the compose files: a file with NAME=value, or the values'),
+    .describe(
+      'values for the variables of the compose files: a file with NAME=value, the values, or a list of both in which later ones win',
+    ),
   secrets: z.record(text, ValueOrLiteral).optional().describe('values of external secrets, by their names'),
   configs: z.record(text, ValueOrLiteral).optional().describe('values of external configs, by their names'),
   copies: z

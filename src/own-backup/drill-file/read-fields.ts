@@ -3,10 +3,13 @@ import { relative } from 'node:path';
 import { readText } from '../../support/read-text.ts';
 import { parseYaml } from '../../support/yaml.ts';
 import { BackupDrill, TEXT_FIELDS } from './definition.ts';
+import { withoutUnfilledLines } from './placeholders.ts';
 
 /** @throws DrillError `usage` with file and line of each mistake */
 export async function readFields(file: string): Promise<BackupDrill> {
   const name = relative(process.cwd(), file);
   const hint = 'Correct the file. Nothing was started.';
-  return parseYaml(BackupDrill, await readText(file), { name, hint, texts: TEXT_FIELDS });
+  return withoutUnfilledLines(
+    parseYaml(BackupDrill, await readText(file), { name, hint, texts: TEXT_FIELDS }),
+  );
 }

@@ -1,8 +1,8 @@
 // Writes a proposed drill file line by line, with a mark where only the user knows the value.
 import { yamlLine } from '../../support/yaml.ts';
-import { withReadableEntries } from '../compose/own-words.ts';
 import { isFields } from '../compose/raw.ts';
-import { type Choice, type Choices, describeQuestion, type Question } from './choices.ts';
+import { isOptionalField, PLACEHOLDER } from '../drill-file/placeholders.ts';
+import { type Choice, type Choices, describeQuestion, type Question, type Topic } from './choices.ts';
 
 /** A line of the drill file: a field, or an entry of one. */
 export interface Entry {
@@ -22,12 +22,17 @@ export interface Todo {
   /** The field: `restore.db`. */
   readonly where: string;
   readonly what: string;
+  /** Set if the drill runs without it. */
+  readonly isOptional?: true;
+  readonly topic?: Topic;
 }
+
+/** Returns `restore["./old media"]` for `restore../old media`, which can't be read. */
+export const readableField = (field: string): string =>
+  field.replace(/\b(restore|allow|copies)\.(\.{0,2}\/.*)$/, '$1["$2"]');
 
 /** Names in a backup may have line ends, which would end a comment, and the codes of a terminal. */
 export const inOneLine = (text: string): string => text.replaceAll(/[\p{Cc}\u2028\u2029]/gu, '?');
-
-export const PLACEHOLDER = /\bTODO-[a-z-]+/g;
 
 export class DrillText {
   readonly todos: Todo[] = [];
@@ -53,7 +58,9 @@ export class DrillText {
     if (comment !== undefined) this.#lines.push(`${indent}# ${inOneLine(comment)}`);
     const line = yamlLine(name === undefined ? [value] : { [name]: value });
     this.#lines.push(`${indent}${line}${what && ` # TODO: ${what}`}`);
-    if (what) this.todos.push({ line: this.#lines.length, where: withReadableEntries(where), what });
+    const [topic] = open.flatMap((one) => (typeof one === 'string' ? [] : (one.topic ?? [])));
+    const more = { ...(isOptionalField(parent) && { isOptional: true as const }), ...(topic && { topic }) };
+    if (what) this.todos.push({ line: this.#lines.length, where: readableField(where), what, ...more });
   }
 
   /** Where `todo` is only a text, each placeholder of the line is a question without candidates. */

@@ -1,7 +1,8 @@
 // Finds where a runbook fetches the backup, and the packages of the programs that it calls.
-import { posix } from 'node:path';
+import { isComplete } from '../../support/shell/script.ts';
 import { parseAddress } from '../drill-file/address.ts';
-import { withKnownValues } from './known-values.ts';
+import { type Call, listCalls, optionOf } from '../runbook/calls.ts';
+import { remotesOf } from '../runbook/remote-call.ts';
 
 export interface Fetched {
   /** As a name in `restore`. */
@@ -9,28 +10,12 @@ export interface Fetched {
   readonly isRepository: boolean;
 }
 
-const WORD = String.raw`["']?(?<address>[^\s"';|&)]+)`;
-const REPOSITORIES = [
-  new RegExp(String.raw`\b(?:RESTIC_REPOSITORY|BORG_REPO)=${WORD}`, 'g'),
-  new RegExp(String.raw`\brestic\s(?:[^|;&]*\s)?(?:-r|--repo)[\s=]+${WORD}`, 'g'),
-  /\bborg\s[^|;&]*?\s["']?(?<address>[^\s"';|&]+?)["']?::/g,
-];
-const BUCKET = /\bs3:\/\/[^\s"';|&)]+/g;
-const COPY =
-  /\b(?:scp|rsync|sftp)\s[^|;&]*?\s?["']?(?<![^\s"'])(?<address>(?:[\w.-]+@)?[\w.-]+:(?!\/\/)[^\s"';|&)]*)/;
-const COMMAND = /\bssh\s(?:[^|;&]*\s)?["']?(?<host>[\w.-]+@[\w.-]+)["']?\s[^|;&]*?(?<path>\/[^\s"';|&)]+)/;
-
-/** @param text the script, after the files with its settings */
-export function findFetched(text: string): Fetched[] {
-  const lines = text.replaceAll(/\\\n\s*/g, ' ').split('\n');
-  const plain = lines.map((line) => line.replace(/(?:^|\s)#.*/, ''));
-  const commands = withKnownValues(plain);
-  const repositories = [...plain, ...commands].flatMap((line) =>
-    REPOSITORIES.flatMap((pattern) =>
-      [...line.matchAll(pattern)].map(({ groups }) => groups?.['address'] ?? ''),
-    ),
-  );
-  const folders = commands.flatMap(addressesIn).map(knownPart);
+/** @param settings the texts of the files that it may source */
+export function findFetched(script: string, settings: readonly string[] = []): Fetched[] {
+  // A password file with a stray quote must not swallow the script.
+  const calls = listCalls([...settings.filter(isComplete), script].join('\n'));
+  const repositories = calls.flatMap(repositoriesOf);
+  const folders = calls.flatMap(addressesIn).map(knownPart);
   const found = [
     ...repositories.filter((one) => !one.includes('$')).map((address) => ({ address, isRepository: true })),
     ...folders.map((address) => ({ address, isRepository: false })),
@@ -39,18 +24,31 @@ export function findFetched(text: string): Fetched[] {
   return found.filter((one, index) => found.findIndex((other) => bare(other) === bare(one)) === index);
 }
 
-function addressesIn(command: string): string[] {
-  const [, server] = /--endpoint(?:-url)?[\s=]["']?(https?:\/\/[^\s"'/$]+)/.exec(command) ?? [];
-  const buckets = (command.match(BUCKET) ?? []).map((one) =>
-    server ? one.replace('s3://', `s3:${server}/`) : one,
+function repositoriesOf(call: Call): string[] {
+  const { assignments, words } = call;
+  return [
+    ...assignments.flatMap(({ name, value }) =>
+      ['RESTIC_REPOSITORY', 'BORG_REPO'].includes(name) ? value : [],
+    ),
+    // `docker run -e RESTIC_REPOSITORY=…`.
+    ...words.flatMap((word) => /^(?:RESTIC_REPOSITORY|BORG_REPO)=(.+)/.exec(word)?.[1] ?? []),
+    ...(words.some((word) => /\brestic\b/.test(word)) ? optionOf(call, '-r', '--repo') : []),
+    ...(words.includes('borg') ? words.flatMap((word) => /^(.+?)::/.exec(word)?.[1] ?? []) : []),
+  ];
+}
+
+function addressesIn(call: Call): string[] {
+  const [server] = optionOf(call, '--endpoint', '--endpoint-url').flatMap(
+    (url) => /^https?:\/\/[^/$]+/.exec(url) ?? [],
   );
-  const { host, path } = COMMAND.exec(command)?.groups ?? {};
-  const behindSsh = COPY.exec(command)?.groups?.['address'] ?? (host && `${host}:${path}`);
-  if (!behindSsh) return buckets;
-  const [, port] =
-    /\b(?:scp|sftp)\s(?:.*\s)?-P\s*(\d+)/.exec(command) ?? /\bssh\s(?:.*\s)?-p\s*(\d+)/.exec(command) ?? [];
-  const withPort = (_: string, slash: string): string => `:${port}${slash || '/./'}`;
-  return [...buckets, port ? `ssh://${behindSsh.replace(/:(\/?)/, withPort)}` : behindSsh];
+  const buckets = call.words
+    .flatMap((word) => /\bs3:\/\/\S+/.exec(word) ?? [])
+    .map((one) => (server ? one.replace('s3://', `s3:${server}/`) : one));
+  const behindSsh = remotesOf(call).flatMap(({ host, port, path }) => {
+    if (path === undefined || (call.words.includes('ssh') && !host.includes('@'))) return [];
+    return port ? `ssh://${host}:${port}${path.startsWith('/') ? '' : '/./'}${path}` : `${host}:${path}`;
+  });
+  return [...buckets, ...behindSsh.slice(0, 1)];
 }
 
 /** Returns the folder, if only the script knows the name in it. */
@@ -74,9 +72,6 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 
 export function findPackages(script: string): string[] {
-  const called = script
-    .replaceAll(/(?:^|\s)#.*/gm, '')
-    .matchAll(/(?:^|[|;&]|\$\()[ \t]*(?:(?:sudo|if|then|do|!)[ \t]+)*([\w/-]+)(?=\s)/gm);
-  const names = [...called].map(([, program = '']) => posix.basename(program));
+  const names = listCalls(script).map(({ program }) => program);
   return [...new Set(names.flatMap((name) => (Object.hasOwn(PACKAGES, name) && PACKAGES[name]) || []))];
 }

@@ -6,11 +6,13 @@ import { readText } from '../../support/read-text.ts';
 import { isWithin } from '../places/project.ts';
 import { OF_EACH_HOST } from '../runbook/foreign.ts';
 import type { Runbook } from '../runbook/read-runbook.ts';
-import { findStartFolder, foldersUpTo, USUAL_COMPOSE_FILES as USUAL } from '../runbook/start-folder.ts';
+import { USUAL } from '../compose/project/project-files.ts';
+import { findStartFolder, foldersUpTo } from '../runbook/start-folder.ts';
 import type { Choice, Choices, Question } from './choices.ts';
 import { chooseCommands, type Chosen } from './page-entries.ts';
 import { isBackup, readScript, type ScriptFacts } from './read-script.ts';
-import { OWN_FOLDER } from './known-values.ts';
+import { listCalls, OWN_FOLDER } from '../runbook/calls.ts';
+import { dockerCallsIn } from '../runbook/docker-call.ts';
 
 export interface FoundRunbook extends Chosen {
   /** Absolute path. */
@@ -89,26 +91,28 @@ export async function findRunbook(
     script,
     place,
     composeFiles,
-    stack:
-      Object.keys(script.stacks)[0] ??
-      /\bservice\s+(?:scale|update)\s.*?(?<=[\s"'])([a-z][a-z\d-]*)_\w/.exec(whole)?.[1],
+    stack: Object.keys(script.stacks)[0] ?? stackOfServices(whole),
     others: others.filter((path) => !isOfProject(path)),
   };
 }
 
 /** Returns the script with the text of each file of the project that it sources or calls. @param depth a file may source itself */
 async function withSourced(script: string, folder: string, depth = 3): Promise<string> {
-  let here = folder;
-  const lines = script.split('\n').map(async (line) => {
-    here = join(here, /^\s*cd\s+([\w.][\w./-]*)\s*$/.exec(line)?.[1] ?? '');
-    const from = here;
-    const [, path] =
-      /^\s*(?:(?:source|\.|sudo|(?:ba)?sh)\s+)*["']?([\w.][\w./-]*\.(?:ba)?sh)\b/.exec(line) ?? [];
-    if (path === undefined || depth === 0 || !existsSync(join(from, path))) return line;
-    return `${line}\n${await withSourced(await readText(join(from, path)), from, depth - 1)}`;
-  });
-  return (await Promise.all(lines)).join('\n');
+  const lines = script.split('\n');
+  for (const { line, program, words, folder: here } of depth === 0 ? [] : listCalls(script, folder)) {
+    const path = /^(?:source|\.|(?:ba)?sh)$/.test(program) ? words[1] : words[0];
+    if (path === undefined || !/^[\w.][\w./-]*\.(?:ba)?sh$/.test(path) || !existsSync(join(here, path)))
+      continue;
+    lines[line - 1] += `\n${await withSourced(await readText(join(here, path)), here, depth - 1)}`;
+  }
+  return lines.join('\n');
 }
+
+/** Returns `shop` for `docker service scale shop_web=0`. */
+const stackOfServices = (script: string): string | undefined =>
+  dockerCallsIn(listCalls(script))
+    .flatMap(({ verb, operands }) => (/^service (?:scale|update)$/.test(verb) ? operands : []))
+    .flatMap((service) => /^([a-z][a-z\d-]*)_\w/.exec(service)?.[1] ?? [])[0];
 
 /** @returns undefined if the project has none */
 async function chooseComposeFile(

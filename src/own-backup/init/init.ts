@@ -5,9 +5,12 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { usage } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { writeAtomically } from '../../support/write-file.ts';
+import type { StackFacts } from '../compose/facts.ts';
+import { shareStores, storesOf } from '../locate/find-stored.ts';
+import type { Sources } from '../locate/search/sources.ts';
 import { isStackName } from '../drill-file/definition.ts';
 import { findRunbook } from './find-runbook.ts';
-import { proposeDrill } from './propose.ts';
+import { proposeForProject } from './propose-project.ts';
 import { proposeRunbookDrill } from './runbook.ts';
 import { asDirectory, findSource } from './source.ts';
 import { lookInto } from '../locate/search/look-into.ts';
@@ -62,11 +65,8 @@ export async function initDrill(
     options.compose === true || (runbook?.script.composes === true && runbook.stack === undefined);
   const isStack = options.stack === true || runbook?.stack !== undefined || paths.length === 0;
   const kind = isProject && paths.length > 0 ? 'project' : isStack ? 'stack' : undefined;
-  const { stack, variables, envFile, objection } = await readSubject(paths, {
-    kind,
-    name,
-    stackName: guessed,
-  });
+  const subject = await readSubject(paths, { kind, name, stackName: guessed });
+  const { stack, variables, envFile, objection } = subject;
   const stackName = runbook ? guessed : stack.name;
   const own = join(project, 'drills', `${stackName}.drill.yml`);
   const isBeside = runbook !== undefined && name === undefined && (await isOtherDrill(own));
@@ -81,7 +81,11 @@ export async function initDrill(
   const named = from === undefined ? undefined : findSource(from, env, dirname(file));
   // A runbook unpacks the tars of a folder itself.
   const source = named && runbook && existsSync(from ?? '') ? asDirectory(named) : named;
-  const stored = source && (await lookInto(source, dirname(file), stack));
+  const base = dirname(file);
+  using _shared = shareStores(base);
+  const look = async (one: StackFacts): Promise<Sources | undefined> =>
+    source && lookInto(source, base, one, { open: storesOf(base) });
+  const stored = runbook && (await look(stack));
   const { text, todos, restored, counts, notes } = runbook
     ? await choices.settle(() =>
         proposeRunbookDrill(
@@ -93,24 +97,15 @@ export async function initDrill(
             envFile: envFile && fromDrill(envFile),
             variables,
             stored,
-            base: dirname(file),
+            base,
           },
           choices,
         ),
       )
-    : await choices.settle(() =>
-        proposeDrill(
-          stack,
-          {
-            files: paths.map(fromDrill),
-            envFile: envFile && fromDrill(envFile),
-            variables,
-            stored,
-            isNamed: name !== undefined,
-            mayBeProject: kind === undefined,
-          },
-          choices,
-        ),
+    : await proposeForProject(
+        subject,
+        { paths, base, look, isNamed: name !== undefined, mayBeProject: kind === undefined },
+        choices,
       );
   if (!countsOnly) {
     await mkdir(dirname(file), { recursive: true });

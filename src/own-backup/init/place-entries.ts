@@ -10,9 +10,9 @@ import { isWithin } from '../places/project.ts';
 import type { Sources } from '../locate/search/sources.ts';
 import { BACK_UP_TARGET, ONLY_A_LINK } from '../../store/links.ts';
 import type { Entry } from './drill-text.ts';
-import type { Choices } from './choices.ts';
+import type { Choices, Topic } from './choices.ts';
 import { chooseBackup } from './tool-entries.ts';
-import { isTar } from '../../store/archives/archives.ts';
+import { isTar } from '../../support/file-extensions.ts';
 
 /** What the backup has is restored. Else words in the path may suggest an entry, which its reason shows. */
 export function proposePlace(one: PlaceWithoutEntry, sources: Sources, choices: Choices): Entry {
@@ -61,6 +61,7 @@ function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, ch
       what: fitting.length > 0 ? 'the folder of the backup that has all of its files' : unknown,
       placeholder: isSettings ? 'TODO-why' : 'TODO-path',
       otherwise,
+      topic: fitting.length === 0 ? topicOfAbsent(one, sources) : undefined,
     },
     { fitting, others },
   );
@@ -68,6 +69,19 @@ function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, ch
   if (isSettings && !value.startsWith('/')) return { name, value: { project: value }, todo };
   // With the slash, a drill does not ask again whether a folder in the tar was meant.
   return { name, value: { files: isTar(value) ? `${value}/` : value }, todo };
+}
+
+/** Media on a disk of its own is often left out on purpose, for all projects that mount it. */
+function topicOfAbsent({ name, place, stack }: PlaceWithoutEntry, sources: Sources): Topic | undefined {
+  const answers = [{ value: 'empty', note: 'they are not backed up on purpose' }];
+  const { type } = stack.volumes.find((one) => one.name === name)?.driverOptions ?? {};
+  if (type !== undefined && type !== 'none')
+    return { key: `share ${type}`, what: `volumes on a share (${type}), which the backup lacks`, answers };
+  const isOutside = place?.kind === 'bind' && !isWithin(name, stack.backedUp?.folder ?? '/');
+  const top = isOutside ? sources.absentAbove?.(name) : undefined;
+  return top === undefined
+    ? undefined
+    : { key: `absent ${top}`, what: `directories in ${top}, which the backup lacks`, answers };
 }
 
 /** Finds the dump of a server that reads it from its volume: in the backup of that volume, or else anywhere in the store. */

@@ -1,7 +1,17 @@
 // Reads a runbook as far as `init` needs it: what it expects on the manager, what it starts, and what it asks.
 import { posix } from 'node:path';
-import { OWN_FOLDER, withKnownValues } from './known-values.ts';
-import { COMPOSES } from '../runbook/start-folder.ts';
+import { isCalledZip, isTar, plainNameOf } from '../../support/file-extensions.ts';
+import { isWithin } from '../places/project.ts';
+import { type Call, listCalls, optionOf, OWN_FOLDER } from '../runbook/calls.ts';
+import {
+  composeFilesOf,
+  deploysStack,
+  type DockerCall,
+  dockerCallOf,
+  dockerCallsIn,
+  valuesOf,
+} from '../runbook/docker-call.ts';
+import { findPrompts } from './prompts.ts';
 
 export interface ScriptFacts {
   /** Absolute paths of the manager that it reads before a line writes them, in this order. They may begin at `OWN_FOLDER`. */
@@ -18,169 +28,130 @@ export interface ScriptFacts {
   readonly typed: readonly (string | undefined)[];
 }
 
-/** Options of `docker run` and `create` without a value. */
-const FLAGS =
-  /^(?:-[itdP]+|--(?:rm|init|interactive|tty|detach|privileged|publish-all|read-only|no-healthcheck|quiet))$/;
-const PATH = String.raw`/[\w.@+-][\w.@+/-]*`;
-/** The program of sed and the words of echo have slashes, too. */
-const TEXTS =
-  /(?<=\b(?:sed|awk|[ef]?grep|jq|tr|echo|printf)\s+(?:-\w+\s+)*)(?:'[^']*'|"(?:[^"$]|\$(?!\())*"|s\/\S+)/g;
-const WRITES = new RegExp(
-  String.raw`(?:\bmkdir\s+(?:-\S+\s+)*|\brm\s+-\w*r\w*\s+|\btouch\s+|\btee\s+(?:-a\s+)?|>>?\s*|--target[\s=]|\bmktemp\b.*\s)["']?(?<path>${PATH})`,
-  'g',
-);
-
-/** The last word of a copy, and the folder that tar unpacks into. The backup must not lie there before. */
-const FILLS = new RegExp(
-  String.raw`(?:\b(?:cp|rsync|mv)\s[^|;&]*\s(?=\S+\s*(?:$|[|;&]))|\btar\s+-?\w*x[^|;&]*\s-C\s*)["']?(?<path>${PATH})`,
-  'g',
-);
-const WORKING_FOLDER = /("?)(?:\$\(pwd\)|`pwd`|\$PWD\b|\$\{PWD\})\1/g;
-/** A word with a slash or an ending. */
-const RELATIVE = /(?<=[\s<>]["']?)(?![-/])[\w.-]*[/.][\w./-]+(?![\w./-]*[:@])/g;
-
 const SETTINGS = /\.(?:env|ya?ml|conf|ini|json|sh|toml|log|py)$/i;
-const DATA =
-  /backup|dump|restic|borg|archive|snapshot|\.(?:sql|ldif|rdb|db|sqlite3?|tar|tgz|gz|zst|bz2|xz|zip|age|gpg)$/i;
+const DATA = /backup|dump|restic|borg|archive|snapshot|\.(?:sql|ldif|rdb|db|sqlite3?)$/i;
 /** Whether the backup has it, and not the project. */
-export const isBackup = (path: string): boolean => DATA.test(path) && !SETTINGS.test(path);
+export const isBackup = (path: string): boolean =>
+  (DATA.test(path) || isTar(path) || isCalledZip(path) || plainNameOf(path) !== path) && !SETTINGS.test(path);
+
+const isKnown = (word: string): boolean => !word.includes('$');
 
 /** @param script as bash runs it: see `readRunbook` @param start the folder that it runs in */
 export function readScript(script: string, start = OWN_FOLDER): ScriptFacts {
-  // A command may be on several lines.
-  const commands = withKnownValues(
-    script
-      .replaceAll(/\\\n\s*/g, ' ')
-      .split('\n')
-      .map((line) => line.replace(/(?:^|\s)#.*/, '')),
+  const calls = listCalls(script, start);
+  const docker = dockerCallsIn(calls);
+  const filesOf = (one: (typeof docker)[number]): string[] =>
+    composeFilesOf(one).map((file) => posix.resolve(one.call.folder, file));
+  const projects = docker
+    .filter(({ isCompose }) => isCompose)
+    .map((one) => {
+      const files = filesOf(one).filter((file) => isKnown(file) && /\.ya?ml$/.test(file));
+      return files.length > 0 ? files : [one.call.folder];
+    });
+  const stacks = docker.filter(deploysStack).flatMap((one) => {
+    const [name = '$'] = one.operands;
+    return isKnown(name) && filesOf(one).length > 0 ? [[name, filesOf(one)] as const] : [];
+  });
+  const images = docker.flatMap(({ isCompose, verb, operands: [image] }) =>
+    !isCompose && ['run', 'create', 'pull'].includes(verb) && image !== undefined && isKnown(image)
+      ? image
+      : [],
   );
-  const reads: string[] = [];
-  const written: string[] = [];
-  const images: string[] = [];
-  const stacks: Record<string, string[]> = {};
-  const typed: (string | undefined)[] = [];
-  const projects: string[][] = [];
-  let endOfText: string | undefined;
-  let folder = start;
-  for (const [index, line] of commands.entries()) {
-    const [, to] = /^\s*cd\s+["']?([\w./][^\s"';&]*)/.exec(line) ?? [];
-    if (to !== undefined) folder = posix.resolve(folder, to);
-    const command = line.replaceAll(WORKING_FOLDER, () => folder);
-    if (COMPOSES.test(command))
-      projects.push(filesOfCompose(command).map((file) => posix.resolve(folder, file)));
-    // A text for people may name an example.
-    const hasPaths = to === undefined && endOfText === undefined;
-    if (endOfText === undefined) endOfText = /(?<!<)<<-?\s*["']?([a-z]\w*)/i.exec(line)?.[1];
-    else if (line.trim() === endOfText) endOfText = undefined;
-    const inFull = (text: string): string =>
-      text.replaceAll(RELATIVE, (path) => (hasPaths && isBackup(path) ? posix.join(folder, path) : path));
-    // What a line empties, it fills again.
-    const own = [WRITES, FILLS]
-      .flatMap((pattern) => [...inFull(command).matchAll(pattern)])
-      .flatMap(({ groups }) => groups?.['path'] ?? []);
-    const onManager = inFull(withoutContainers(command, images).replaceAll(TEXTS, ''));
-    const named = [...onManager.matchAll(new RegExp(String.raw`(?<![\w.:/$})*@-]|[\w})]["'])${PATH}`, 'g'))];
-    reads.push(
-      ...named.flatMap(({ 0: path, index }) => {
-        const known = [...written, ...own].some((one) => `${path}/`.startsWith(`${one.replace(/\/$/, '')}/`));
-        return known ? [] : placeOf(path, onManager.slice(index + path.length));
-      }),
-    );
-    written.push(...own);
-    const deploy = /\bstack\s+(?:deploy|up)\s+(.+)/.exec(command)?.[1]?.split(/\s+/) ?? [];
-    const files = deploy.flatMap((word, at) =>
-      /^(?:-c|--compose-file)$/.test(word)
-        ? (deploy[at + 1] ?? [])
-        : (/^--compose-file=(.+)/.exec(word)?.[1] ?? []),
-    );
-    const [stack = ''] = deploy.filter((word) => /^[\w"'-]+$/.test(word) && !word.startsWith('-')).slice(-1);
-    if (files.length > 0 && !/\$/.test(stack)) {
-      const paths = files.map((file) => posix.resolve(folder, file.replaceAll(/["']/g, '')));
-      stacks[stack.replaceAll(/["']/g, '')] = paths;
-      reads.push(...paths.filter((path) => !path.includes('$')));
-    }
-    // `while read`, and what has its input from a file, ask nobody.
-    const asked = /^\s*read\s+([^<|;&]*)(?:$|[;&])/.exec(command)?.[1];
-    if (/^\s*select\s+\w+\s+in\s/.test(command)) typed.push('1');
-    if (asked !== undefined) typed.push(expectedOf(variableOf(asked), commands.slice(index, index + 6)));
-  }
   return {
-    reads: [...new Set(reads)],
+    reads: findReads(calls),
     projects,
-    stacks,
+    stacks: Object.fromEntries(stacks),
     composes: projects.length > 0,
     images: [...new Set(images)],
-    typed,
+    typed: findPrompts(script),
   };
 }
 
-function filesOfCompose(command: string): string[] {
-  const files = [...command.matchAll(/\s(?:-f|--file)[\s=]+["']?([^\s"'$]+\.ya?ml)/g)].map(
-    ([, file = '']) => file,
-  );
-  return files.length > 0 ? files : ['.'];
-}
-
-/** A name goes on there with a pattern or a variable. After a path, a question mark may also end a sentence. */
-const IS_OPEN = /^["']?(?:[*[{$]|\?[\w.*?-])/;
-
-/** Returns the folder if only the script knows the name, and nothing if that is the root. @param rest what follows the path */
-function placeOf(path: string, rest: string): string[] {
-  const known = IS_OPEN.test(rest) ? path.slice(0, path.lastIndexOf('/') + 1) : path;
-  const place = posix.normalize(known).replace(/\/$/, '');
-  return place === '' ? [] : [place];
-}
-
-/** Leaves of `docker run` and `docker exec` what is on the manager: other paths are those of the container. @param images gets its image */
-function withoutContainers(command: string, images: string[]): string {
-  const pulled = /\bdocker\s+(?:image\s+)?pull\s+(?:-\S+\s+)*([^\s;&|]+)/.exec(command)?.[1];
-  if (pulled !== undefined && !pulled.includes('$')) images.push(pulled);
-  const [start, kind] =
-    /(?:\bdocker\s+(?:container\s+)?(run|create|exec)|(?:\bdocker[ -]compose|\$[{(]?(?:dc|\w*compose\w*))\b[^;&|]*?\s(exec|run))\s+/i.exec(
-      command,
-    ) ?? [];
-  if (start === undefined) return command;
-  const end = command.indexOf(start) + start.length;
-  const [inside = ''] = /^(?:[^|;&<>"']|"[^"]*"|'[^']*'|(?<=\$\([^)]*)[|])*/.exec(command.slice(end)) ?? [];
-  const words = inside.match(/(?:\$\([^)]*\)|"[^"]*"|'[^']*'|[^\s"'])+/g) ?? [];
-  const mounted: string[] = [];
-  let at = 0;
-  for (; words[at]?.startsWith('-'); at += 1) {
-    const word = words[at] ?? '';
-    const value = /^--[\w-]+=/.test(word) ? word.replace(/^[^=]+=/, '') : words[at + 1];
-    const [source = '', target] = (value ?? '').replaceAll(/["']/g, '').split(':');
-    // What the container reads in a mounted folder is on the manager.
-    if (/^(?:-v$|--volume\b)/.test(word) && /^[./]/.test(source) && target !== undefined)
-      for (const path of inside.split(/[\s"'<;=]/))
-        if (path.startsWith(`${target}/`) && isBackup(posix.basename(path)))
-          mounted.push(source + path.slice(target.length));
-    if (/^(?:-v|--volume|--mount|--env-file)/.test(word))
-      mounted.push((value ?? '').replace(/^.*?\bso?u?rce?=([^,]+).*/, '$1').replace(/:.*/, ''));
-    if (!FLAGS.test(word) && !word.includes('=')) at += 1;
+function findReads(calls: readonly Call[]): string[] {
+  const reads = new Set<string>();
+  const written: string[] = [];
+  for (const call of calls) {
+    const docker = dockerCallOf(call);
+    // A relative path counts only if it looks like a backup.
+    const inFull = (word: string): string =>
+      call.program !== 'cd' && /^(?![-/])[\w.-]*[/.][^\s:@]*$/.test(word) && isBackup(word)
+        ? posix.join(call.folder, word)
+        : word;
+    written.push(
+      ...[...writtenBy(call), ...call.outputs].flatMap((word) =>
+        pathsIn(inFull(word)).map(({ path }) => path),
+      ),
+    );
+    const passed = call.assignments.flatMap(({ value, isPassedOn }) => (isPassedOn ? value : []));
+    const words = [...passed, ...(docker ? onManager(docker, call) : withoutTexts(call)), ...call.inputs];
+    for (const { path, place } of words.map(inFull).flatMap(pathsIn))
+      if (place !== '' && !written.some((one) => isWithin(path, one.replace(/(?<=.)\/$/, ''))))
+        reads.add(place);
   }
-  const image = words[at]?.replaceAll(/["']/g, '');
-  if ((kind === 'run' || kind === 'create') && image !== undefined && !image.includes('$'))
-    images.push(image);
-  return `${command.slice(0, end)} ${mounted.join(' ')} ${command.slice(end + inside.length)}`;
+  return [...reads];
 }
 
-/** @param options of `read`, with the name of the variable @returns what bash fills */
-function variableOf(options: string): string {
-  const words = options.match(/"[^"]*"|'[^']*'|[^\s"']+/g) ?? [];
-  const named = words.findLast(
-    (word, at) => /^[a-z_]\w*$/i.test(word) && !/^-\w*[adinNptu]$/.test(words[at - 1] ?? ''),
+const PATH = /(?<![\w.:/$})*@?-])\/[\w.@+-][\w.@+/-]*/g;
+/** A name goes on there with a pattern or a variable. After a path, a question mark may also end a sentence. */
+const IS_OPEN = /^(?:[*[{$]|\?[\w.*?-])/;
+
+/** Returns the absolute paths in a word. `place` is the directory if only the script knows the name, and empty if that is the root. */
+const pathsIn = (word: string): { readonly path: string; readonly place: string }[] =>
+  [...word.matchAll(PATH)].map(({ 0: path, index }) => {
+    const known = IS_OPEN.test(word.slice(index + path.length))
+      ? path.slice(0, path.lastIndexOf('/') + 1)
+      : path;
+    return { path, place: posix.normalize(known).replace(/\/$/, '') };
+  });
+
+const operandsOf = ({ words }: Call): string[] => words.slice(1).filter((word) => !word.startsWith('-'));
+
+/** Returns what the command creates, empties or fills. The backup must not lie there before. */
+function writtenBy(call: Call): string[] {
+  const { program, words } = call;
+  if (['mkdir', 'touch', 'tee', 'mktemp'].includes(program)) return operandsOf(call);
+  if (program === 'rm') return words.some((word) => /^-\w*r/i.test(word)) ? operandsOf(call) : [];
+  if (['cp', 'rsync', 'mv'].includes(program)) return operandsOf(call).slice(1).slice(-1);
+  if (program === 'tar')
+    return words.some((word) => /^-?[a-z]*x[a-z]*$|^--extract$/i.test(word))
+      ? optionOf(call, '-C', '--directory')
+      : [];
+  return optionOf(call, '--target');
+}
+
+/** The words of echo and the program of sed have slashes, too. `listCalls` has the commands of `sh -c` as calls of their own. */
+function withoutTexts({ program, words }: Call): readonly string[] {
+  if (/^(?:echo|printf|tr|eval|trap)$/.test(program)) return [];
+  if (/^(?:ba|da)?sh$/.test(program) && words.some((word) => /^-[a-z]*c$/.test(word))) return [];
+  const text = /^(?:sed|awk|[ef]?grep|jq)$/.test(program)
+    ? words.findIndex((word, at) => at > 0 && !word.startsWith('-'))
+    : -1;
+  return words.filter((_, index) => index !== text);
+}
+
+/** Of `docker run` and `exec`, only mounts and env files are on the manager: other paths are those of the container. */
+function onManager(docker: DockerCall, { words, folder }: Call): readonly string[] {
+  if (deploysStack(docker))
+    return composeFilesOf(docker)
+      .filter(isKnown)
+      .map((file) => posix.resolve(folder, file));
+  if (!['run', 'create', 'exec'].includes(docker.verb)) return words;
+  const inside = docker.operands.flatMap((word) => word.split(/[\s"'<;=]/));
+  const mounts = valuesOf(docker, '-v', '--volume').flatMap((mount) => {
+    const [source = '', target] = mount.split(':');
+    // What the container reads in a mounted directory is on the manager.
+    const read = inside.filter(
+      (path) => /^[./]/.test(source) && path.startsWith(`${target}/`) && isBackup(posix.basename(path)),
+    );
+    return [...read.map((path) => source + path.slice(target?.length)), source];
+  });
+  const sources = valuesOf(docker, '--mount').flatMap(
+    (mount) => /\bso?u?rce?=([^,]+)/.exec(mount)?.[1] ?? [],
   );
-  return named ?? 'REPLY';
-}
-
-/** Finds `[ "$sure" = yes ]` and `[[ $REPLY =~ ^[Yy]$ ]]`. */
-function expectedOf(variable: string, after: readonly string[]): string | undefined {
-  const compared = new RegExp(
-    String.raw`\$\{?${variable}\b[^=!\n]*(?:!=|==?~?)\s*["']?\^?[[(]?(?<answer>[\w-]+)`,
-  ).exec(after.join('\n'))?.groups?.['answer'];
-  // A path, or the name of a file: nobody can guess it.
-  if (compared === undefined && new RegExp(String.raw`(?<!case "?)\$\{?${variable}\b`).test(after.join('\n')))
-    return 'TODO-answer';
-  // Of a class such as [Yy], one letter will do.
-  return /^(?:Yy|yY)$/.test(compared ?? '') ? 'y' : compared;
+  return [
+    ...composeFilesOf(docker),
+    ...valuesOf(docker, '--env-file', '--project-directory'),
+    ...mounts,
+    ...sources,
+  ];
 }

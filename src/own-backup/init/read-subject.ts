@@ -1,11 +1,13 @@
 // Reads the compose files for `init`, and decides whether they are a stack or a project of `docker compose`.
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readEnvFile } from '../../support/env-file.ts';
+import type { Variables } from '../../support/env-file/env-file.ts';
 import { DrillError } from '../../support/errors.ts';
 import type { Problem, StackFacts, Variable } from '../compose/facts.ts';
+import { readVariablesFile } from '../compose/variables-file.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
 import { placeholdersOf, readStack } from '../compose/read-stack.ts';
+import { hasUnselectedProfiles } from './profiles.ts';
 
 export interface Subject {
   /** A placeholder stands for each variable that has no value. */
@@ -15,6 +17,8 @@ export interface Subject {
   readonly envFile: string | undefined;
   /** What a swarm would do in another way than Compose; undefined if nothing, or if the user has decided. */
   readonly objection: Problem | undefined;
+  /** Set if nothing says which of its profiles production starts. Reads it with these. */
+  readonly withProfiles?: (profiles: string) => Promise<Subject>;
 }
 
 export interface SubjectOptions {
@@ -66,20 +70,34 @@ async function asStack(paths: readonly string[], name: string): Promise<Subject>
   const beside = ['.env', `${name}.env`].map((one) => join(dirname(paths[0] ?? ''), one));
   const unset = await readStack(name, paths, {});
   const envFile = unset.variables.length > 0 ? beside.find((one) => existsSync(one)) : undefined;
-  const values = envFile ? await readEnvFile(envFile) : {};
+  const values = envFile
+    ? await readVariablesFile({ file: envFile, isOfProject: false, outer: process.env })
+    : {};
   const { variables } = envFile ? await readStack(name, paths, values) : unset;
   const stack = await readStack(name, paths, { ...placeholdersOf(variables), ...values });
   return { stack, variables, envFile, objection: undefined };
 }
 
-async function asProject(paths: readonly string[], name: string | undefined): Promise<Subject> {
+async function asProject(
+  paths: readonly string[],
+  name: string | undefined,
+  env: Variables = {},
+): Promise<Subject> {
   const named = paths.length === 1 ? (paths[0] ?? '') : paths;
-  const unset = await readComposeProject(named, {}, name);
+  const unset = await readComposeProject(named, env, name);
   const { variables } = unset;
   // A placeholder is no port and no time.
   const stack =
     variables.length === 0
       ? unset
-      : await readComposeProject(named, placeholdersOf(variables), name).catch(() => unset);
-  return { stack, variables, envFile: undefined, objection: undefined };
+      : await readComposeProject(named, { ...env, ...placeholdersOf(variables) }, name).catch(() => unset);
+  const withProfiles = (profiles: string): Promise<Subject> =>
+    asProject(paths, name, { COMPOSE_PROFILES: profiles });
+  return {
+    stack,
+    variables,
+    envFile: undefined,
+    objection: undefined,
+    ...(hasUnselectedProfiles(unset) && { withProfiles }),
+  };
 }

@@ -10,7 +10,7 @@ import { isReplica } from '../locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
 import { groupBy } from '../../support/backports/backports.ts';
-import type { Choices } from './choices.ts';
+import type { Choices, Topic } from './choices.ts';
 import { proposeEmbedded } from './embedded-entries.ts';
 import { isInPhysical, proposePhysical, proposeTool } from './tool-entries.ts';
 import { proposePlace, STAYS_EMPTY } from './place-entries.ts';
@@ -19,6 +19,12 @@ import type { KeptPlace } from '../places/kept.ts';
 /** Returns the only dump that fits the server, or the one that a person has chosen. */
 export const dumpOf = (server: ServiceFacts, sources: Sources, choices: Choices): FoundDump | undefined =>
   sources.dumpOf(server, choices.answerTo(`restore.${server.name}.${server.database}`));
+
+const LIVE_FILES: Topic = {
+  key: 'live files',
+  what: 'databases whose own files are in the backup, while no dump is named after them',
+  answers: [{ value: 'files', note: 'restore the copy of their files' }],
+};
 
 /** @param withoutEntry places that need an entry */
 export function proposeRestore(
@@ -66,6 +72,7 @@ export function proposeRestore(
         ],
         what: `path of the dump in the backup, with * for its date${instead}`,
         placeholder: 'TODO-dump',
+        topic: copied?.place && hasFilesOfServer(copied.place, sources) ? LIVE_FILES : undefined,
       },
       { fitting: [], others },
     );

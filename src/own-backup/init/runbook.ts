@@ -11,7 +11,7 @@ import { DrillText, type Entry } from './drill-text.ts';
 import { proposeExpectations } from './expect.ts';
 import { findFetched, findPackages } from './fetched.ts';
 import type { FoundRunbook } from './find-runbook.ts';
-import { findMissingEntries } from './propose.ts';
+import { findMissingEntries } from './project-entries.ts';
 import { proposeRestore } from './restore-entries.ts';
 import { proposeArguments, proposeStarts } from './typed-entries.ts';
 import { isWithin } from '../places/project.ts';
@@ -132,9 +132,7 @@ export async function proposeRunbookDrill(
   else text.addAll('env', proposeVariables(stack, variables));
   text.add({ name: 'from', value: sources.from, todo: sources.todo });
   const typed = proposeArguments(found.runbook, sources, choices);
-  const fetched = findFetched(
-    [...(await readSettings(Object.values(found.place))), found.runbook.script].join('\n'),
-  );
+  const fetched = findFetched(found.runbook.script, await readSettings(Object.values(found.place)));
   const read = found.others.filter(
     (path) => !isSecret(path) && !fetched.some(({ address }) => address === path),
   );

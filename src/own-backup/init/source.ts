@@ -1,8 +1,10 @@
 // Which store `init --from` means, and how the drill file names it.
-import { existsSync, readdirSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { type AnyStoreKind, STORE_KINDS, type StoreSource, USUAL_STORE } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
+import { isCalledZip, isTar } from '../../support/file-extensions.ts';
+import { readPaths } from '../locate/search/dated-paths.ts';
 import { isNamedAsDump } from '../locate/search/stored-dumps.ts';
 import { namesFiles } from '../../store/archives/archives.ts';
 
@@ -21,12 +23,24 @@ export function findSource(text: string, env: string | undefined, directory: str
       `--from ${text}: no such folder`,
       'Correct the path, or write the address as restic or borg do.',
     );
+  if (isLocal && statSync(path).isFile())
+    return {
+      ...sourceOfFile(path, directory),
+      ...(env !== undefined && { env: nearPath(directory, resolve(env)) }),
+    };
   const { field } =
     named ?? (isLocal ? kindOfFolder(path) : STORE_KINDS.find((kind) => kind.isAddress(rest))) ?? USUAL_STORE;
   return {
     [field]: isLocal ? nearPath(directory, path) : rest,
     ...(env !== undefined && { env: nearPath(directory, resolve(env)) }),
   } as object as StoreSource;
+}
+
+/** Tomorrow's archive has another date. A dump is found in its directory. */
+function sourceOfFile(path: string, directory: string): StoreSource {
+  const folder = nearPath(directory, dirname(path)) || '.';
+  if (!isTar(path) && !isCalledZip(path)) return { directory: folder };
+  return { archives: join(folder, readPaths([basename(path)])[0]?.series ?? '') };
 }
 
 /** A path outside of the project is easier to read from the root. */

@@ -6,7 +6,7 @@ import { readText } from '../../support/read-text.ts';
 import { readYaml } from '../../support/yaml.ts';
 import { isFields } from '../compose/raw.ts';
 import { BackupDrill, Expectation, RestoreEntry } from '../drill-file/definition.ts';
-import { PLACEHOLDER } from './drill-text.ts';
+import { isOptionalField, PLACEHOLDER } from '../drill-file/placeholders.ts';
 
 type Path = readonly (string | number)[];
 
@@ -22,7 +22,7 @@ export async function requireFinished(file: string): Promise<void> {
     const meant = known.includes(field) ? undefined : nearestName(field, known);
     if (meant !== undefined && meant.toLowerCase() === field.toLowerCase().replaceAll('_', '-'))
       throw usage(`${name}, line ${lineOf(path)}: unknown field ${field}`, `Write \`${meant}\`.`);
-    const words = `${field} ${text ?? ''}`.match(PLACEHOLDER) ?? [];
+    const words = isOptionalField(path[0]) ? [] : (`${field} ${text ?? ''}`.match(PLACEHOLDER) ?? []);
     for (const word of words)
       unfilled.push({
         line: lineOf(path),

@@ -2,13 +2,11 @@
 import { posix } from 'node:path';
 import { openDump } from '../../databases/common/dump-format.ts';
 import { embeddedDatabaseAt } from '../../databases/recognise.ts';
-import { isTar } from '../../store/archives/archives.ts';
-import { isCalledEncrypted } from '../../store/archives/decrypt.ts';
-import { isCalledZip } from '../../store/archives/zip.ts';
+import { isCalledCompressed, isCalledEncrypted, isCalledZip, isTar } from '../../support/file-extensions.ts';
 import type { RecoveryPoint, StoredFile } from '../../store/store.ts';
 import { DrillError } from '../../support/errors.ts';
 import { OF_SERVERS } from './find-part.ts';
-import { COMPRESSED, isNamedAsDump } from './search/stored-dumps.ts';
+import { isNamedAsDump } from './search/stored-dumps.ts';
 
 const CONFIGURATION =
   /(?:^|\/)(?:\.env[^/]*|[A-Z][a-z]+file|(?:config|settings)\.(?:json|xml|php|py|js))$|\.(?:ya?ml|toml|ini|conf|cfg|cnf|env|properties|pem|key|crt|sh)$/;
@@ -23,7 +21,7 @@ const isNamedAsExport = (path: string): boolean =>
   (isTar(path) ||
     isCalledZip(path) ||
     isCalledEncrypted(path) ||
-    COMPRESSED.test(path) ||
+    isCalledCompressed(path) ||
     EXPORT_WORD.test(posix.basename(path)));
 
 /** Judges by the name alone, for the files of a whole directory. */

@@ -1,7 +1,7 @@
 // Whether a path in the backup is a single file that a service mounts, or a folder.
 import { opendir, stat } from 'node:fs/promises';
 import { extname, posix } from 'node:path';
-import { isTar } from '../../store/archives/archives.ts';
+import { isTar } from '../../support/file-extensions.ts';
 import { openDump } from '../../databases/common/dump-format.ts';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
 import type { Store, StoredFile, StoredItem } from '../../store/store.ts';

@@ -6,6 +6,7 @@ import { DUMPS } from '../../databases/all.ts';
 import type { ArtifactFact } from '../../model/artifact.ts';
 import { requireKey } from '../../store/archives/decrypt.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
+import { listingOnce } from '../../store/listed-once.ts';
 import { openStore } from '../../store/open.ts';
 import { parseMoment, pickItem, type PickOptions } from '../../store/pick.ts';
 import type { StoreSource } from '../../store/kinds.ts';
@@ -20,7 +21,7 @@ import { requireWhole } from './split-dump.ts';
 import { liveFileOf } from './live-file.ts';
 import { wasEmptyInProduction } from './manifests/empty-mount.ts';
 import { dateByOtherDirectories } from './undated-copy.ts';
-import { isCalledZip } from '../../store/archives/zip.ts';
+import { isCalledZip } from '../../support/file-extensions.ts';
 import { ownDatabaseOf } from '../../databases/recognise.ts';
 import { COUNTS } from '../../contents/counts-file.ts';
 
@@ -52,12 +53,24 @@ export interface FindOptions {
   readonly open: (source: StoreSource) => Promise<Store>;
 }
 
+/** Set during `init`, by the directory of the drills. */
+const shared = new Map<string, FindOptions['open']>();
+
 /** Opens each store once: its `fetch` command may take long. */
-export function storesOf(base: string): FindOptions['open'] {
+export const storesOf = (base: string): FindOptions['open'] => shared.get(base) ?? openingOnce(base);
+
+/** Until it is disposed, all drills of the directory share their stores, and each backup is listed once. */
+export function shareStores(base: string): Disposable {
+  if (shared.has(base)) return { [Symbol.dispose]: () => undefined };
+  shared.set(base, openingOnce(base, listingOnce()));
+  return { [Symbol.dispose]: () => void shared.delete(base) };
+}
+
+function openingOnce(base: string, wrap = (store: Store): Store => store): FindOptions['open'] {
   const stores = new Map<string, Promise<Store>>();
   return (source) => {
-    const key = JSON.stringify(source);
-    const opened = stores.get(key) ?? openStore(source, { base });
+    const key = JSON.stringify(Object.entries(source).sort(([a], [b]) => a.localeCompare(b)));
+    const opened = stores.get(key) ?? openStore(source, { base }).then(wrap);
     stores.set(key, opened);
     return opened;
   };
@@ -76,7 +89,8 @@ export const findItem = async (
     database,
     withNear,
     mayBeEmpty,
-  }: FindOptions & Pick<PickOptions, 'isWrittenEachTime' | 'live' | 'database' | 'withNear' | 'mayBeEmpty'>,
+    mayBeLink,
+  }: FindOptions & Omit<PickOptions, 'host' | 'now'>,
 ): Promise<StoredItem> =>
   pickItem(await open(from), pattern, {
     host: from.host,
@@ -87,6 +101,7 @@ export const findItem = async (
     database,
     withNear,
     mayBeEmpty,
+    mayBeLink,
     now: new Date(),
   });
 

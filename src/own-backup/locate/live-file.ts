@@ -1,6 +1,7 @@
 // Tells a plain copy of the file that a target restores from an export that a job has written.
 import { posix } from 'node:path';
 import { embeddedDatabaseAt, isWithoutServer } from '../../databases/recognise.ts';
+import { withoutArchiveExtension } from '../../support/file-extensions.ts';
 import type { LiveFile } from '../../store/copied-file.ts';
 import { iterate } from '../../support/backports/backports.ts';
 import type { DumpTarget, FilesTarget, StoredKind } from '../drill-file/targets.ts';
@@ -53,4 +54,4 @@ function databaseFile(inVolume: string, volumes: readonly string[]): LiveFile {
 
 /** A date or the ending of a tar may follow the name. */
 const isCalled = (folder: string, name: string): boolean =>
-  folder.startsWith(name) && /^(?:$|[-_.]\d|\.tar|\.tgz)/.test(folder.slice(name.length));
+  folder.startsWith(name) && /^(?:$|[-_.]\d)/.test(withoutArchiveExtension(folder).slice(name.length));

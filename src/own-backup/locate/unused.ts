@@ -2,8 +2,7 @@
 import { posix } from 'node:path';
 import { DUMPS } from '../../databases/all.ts';
 import { ownDatabaseOf } from '../../databases/recognise.ts';
-import { isCalledEncrypted } from '../../store/archives/decrypt.ts';
-import { matches, partsOf } from '../../store/find.ts';
+import { isTar, withoutEncryption } from '../../support/file-extensions.ts';
 import type { StoredFile, StoredItem } from '../../store/store.ts';
 import { HOUR } from '../../support/dates-in-names.ts';
 import { yamlLine } from '../../support/yaml.ts';
@@ -13,6 +12,7 @@ import type { BackupDrill } from '../drill-file/definition.ts';
 import { type DumpTarget, type FilesTarget, isFromBackup, type Target } from '../drill-file/targets.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { StoredTarget } from './find-stored.ts';
+import { covers, findNewerSiblings } from './newer-sibling.ts';
 import { databaseOfDump, dumpName, isNamedAsDump, seriesOf } from './search/stored-dumps.ts';
 import { isNamedAsManifest } from '../../store/manifest-name.ts';
 
@@ -31,6 +31,8 @@ interface Drill {
   readonly drill: Pick<BackupDrill, 'unused' | 'runbook'>;
   readonly stacks: readonly StackFacts[];
   readonly targets: readonly Target[];
+  /** Directory of the drill file. */
+  readonly base?: string;
 }
 
 /** What is that much older than a dump is left from another backup. */
@@ -60,20 +62,25 @@ export async function findUnused(stored: readonly StoredTarget[], read: Drill): 
     ...stored.flatMap(({ target, item, roles }) => [target.path, item.path, roles?.path ?? target.path]),
     ...read.targets.filter(isFromBackup).map(({ path }) => path),
   ];
-  const unused = found.filter(({ path }) => !used.some((pattern) => overlaps(pattern, path)));
-  const sorted = unused.toSorted((a, b) => Number(b.isNeeded) - Number(a.isNeeded));
+  const unused = found.filter(({ path }) => !used.some((pattern) => covers(pattern, path)));
+  const newer = (await Promise.all(stored.map((one) => newerBeside(one, read.base).catch(() => [])))).flat();
+  const excused = Object.keys(read.drill.unused ?? {});
+  const sorted = [
+    ...newer.filter(({ pattern }) => !excused.some((one) => covers(one, pattern))),
+    ...unused,
+  ].toSorted((a, b) => Number(b.isNeeded) - Number(a.isNeeded));
   return [...groupBy(sorted, ({ pattern }) => pattern).values()].flatMap(([first]) => first ?? []);
 }
 
 type Beside = Unused & Pick<StoredFile, 'path'>;
 
-/** Whether the pattern matches the path, a folder that has it, or something in it. */
-function overlaps(pattern: string, path: string): boolean {
-  const parts = partsOf(path);
-  return partsOf(pattern).every((part, index) => index >= parts.length || matches(part, parts[index] ?? ''));
-}
-
-const withoutKey = (path: string): string => (isCalledEncrypted(path) ? path.replace(/\.\w+$/, '') : path);
+const newerBeside = async (one: StoredTarget, base: string | undefined): Promise<Unused[]> =>
+  (await findNewerSiblings(one, base)).map(({ pattern, restored }) => ({
+    pattern,
+    what: `a newer backup than ${restored}`,
+    advice: `change the pattern ${one.store.archives ? 'in `from`' : `of ${one.target.name}`} so that it matches the newer name`,
+    isNeeded: true,
+  }));
 
 /** Returns what was written in the same night as this dump, and looks like one. */
 async function listDumpsNear(item: StoredItem): Promise<string[]> {
@@ -84,8 +91,7 @@ async function listDumpsNear(item: StoredItem): Promise<string[]> {
   const writtenAt = files.find(({ path }) => path === item.path)?.changedAt ?? Number(item.changedAt);
   const ending = posix.extname(item.path);
   const isDump = (path: string): boolean =>
-    isNamedAsDump(withoutKey(path)) ||
-    (ending !== '' && path.endsWith(ending) && !/\.t(?:ar|gz)\b/.test(path));
+    isNamedAsDump(withoutEncryption(path)) || (ending !== '' && path.endsWith(ending) && !isTar(path));
   return files
     .filter(({ type, bytes }) => type === item.kind && (type === 'directory' || bytes > 0))
     .filter(
@@ -103,7 +109,7 @@ async function dumpsBeside(
   const { service, name, database, roles } = target;
   const paths = await listDumpsNear(item);
   const patterns = seriesOf([...paths, ...restored.map((one) => one.item.path)]);
-  const names = patterns.map((pattern) => dumpName(withoutKey(pattern)));
+  const names = patterns.map((pattern) => dumpName(withoutEncryption(pattern)));
   const needed = databasesOf(
     service,
     stacks.flatMap(({ services }) => services),
@@ -194,7 +200,7 @@ async function foldersBeside(
     .map((path) => posix.basename(path));
   const isOfProject = ({ path }: StoredFile): boolean =>
     ofProject.includes(posix.basename(path)) ||
-    targets.filter(isFromBackup).some((one) => overlaps(one.path, path));
+    targets.filter(isFromBackup).some((one) => covers(one.path, path));
   // The folder above is that of the whole project, which may be called like its data.
   if (others.some(isOfProject)) return [];
   return others

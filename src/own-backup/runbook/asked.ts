@@ -1,68 +1,113 @@
 // What the text of a script says of an exit code: whether the script asks for it, or the command tells something with it.
+import type { SyntaxNode } from 'unbash';
+import { contains, enclosing, type Located, nameOf, ShellScript } from '../../support/shell/script.ts';
 
-/** What asks for the result of a command, so that an error in it is expected. */
-const ASKS = /(?:^|[\s;(])(?:if|elif|while|until)\s|\|\||(?:^|[\s;])!\s/;
 /** These end with 1 when they find nothing, a difference, or the number 0. */
 const TELLS = /^[\s("]*(?:sudo\s+)?(?:(?:[efz]?grep|diff|cmp|expr|let|test|pgrep)\s|\[|\(\()/;
-const GOES_ON = /(?:\\|\||&&)\s*$/;
 
 export const tellsWithCode = (command: string, exitCode: number): boolean =>
   exitCode === 1 && TELLS.test(command);
 
+/** Answers questions about a line of a script, by its number as bash reports it. */
 export class ScriptText {
   readonly #lines: readonly string[];
+  readonly #script: ShellScript;
+  readonly #commands: readonly Located[];
+  readonly #afterPipes: readonly Located[];
+  /** The lines whose command or pipeline goes on in the next line. */
+  readonly #continued = new Set<number>();
 
+  /** @param lines of a script; of a page, only its commands */
   constructor(lines: readonly string[]) {
     this.#lines = lines;
+    this.#script = new ShellScript(lines.join('\n'));
+    this.#commands = this.#script.all('Command', 'TestCommand', 'ArithmeticCommand');
+    const located = new Map<SyntaxNode, Located>(this.#script.nodes.map((one) => [one.node, one]));
+    this.#afterPipes = this.#script
+      .all('Pipeline')
+      .flatMap(({ node }) => node.commands.slice(1).flatMap((one) => located.get(one) ?? []));
+    const join = (first = 0, last = 0): void => {
+      for (let line = first; line < last; line++) this.#continued.add(line);
+    };
+    for (const { line, lastLine } of this.#commands) join(line, lastLine);
+    for (const { node } of this.#script.all('Pipeline', 'AndOr')) {
+      const parts = node.commands.map((one) => located.get(one));
+      for (const [index, next] of parts.slice(1).entries()) join(parts[index]?.lastLine, next?.line);
+    }
   }
 
   /** Returns the command that the line is a part of, with the lines that continue it, and the number of the line after them. */
-  whole(line: number): { readonly text: string; readonly next: number } {
+  whole(line: number): { readonly text: string; readonly first: number; readonly next: number } {
     let [first, last] = [line, line];
-    while (GOES_ON.test(this.#lines[first - 2] ?? '')) first--;
-    while (GOES_ON.test(this.#lines[last - 1] ?? '')) last++;
-    return { text: this.#lines.slice(first - 1, last).join('\n'), next: last + 1 };
+    while (this.#continued.has(first - 1)) first--;
+    while (this.#continued.has(last)) last++;
+    return { text: this.#lines.slice(first - 1, last).join('\n'), first, next: last + 1 };
   }
 
-  /** Whether it is a condition, or has a `||`. */
+  #within<T extends Located>(line: number, all: readonly T[]): T[] {
+    const { first, next } = this.whole(line);
+    return all.filter((one) => first <= one.line && one.line < next);
+  }
+
+  /** Whether it is a condition, is negated, or has a `||`. */
   isAsked(line: number): boolean {
-    return ASKS.test(this.whole(line).text);
+    return this.#within(line, this.#commands).some(({ node, above }) => {
+      const end = above.findIndex(({ type }) => type === 'Statement');
+      const block = enclosing({ above }, 'If', 'Elif', 'While');
+      return (
+        (block !== undefined && contains(block.clause, node)) || above.slice(0, end).some(expectsFailure)
+      );
+    });
   }
 
   /** Whether it or the next command looks at the exit code. @param isOfPart of a pipe: `$?` has only that of the last */
   isRead(line: number, isOfPart: boolean): boolean {
-    const { text, next } = this.whole(line);
-    const after = this.#lines.slice(next - 1).find((one) => one.trim() !== '') ?? '';
-    // A trap reads it later, and to print it is not to ask for it.
-    const looks = [text, after].join('\n').replaceAll(/^\s*trap\s.*|\b(?:echo|printf)\s[^;\n]*/gm, '');
-    return looks.includes('PIPESTATUS') || (!isOfPart && looks.includes('$?'));
+    const { first, next } = this.whole(line);
+    const following = this.#lines.findIndex((one, index) => index >= next - 1 && one.trim() !== '') + 1;
+    const reads = (name: string): boolean => name === 'PIPESTATUS' || (name === '?' && !isOfPart);
+    const isNear = (one: Located): boolean => first <= one.line && one.line <= Math.max(next - 1, following);
+    const inArithmetic = this.#script.all('ArithmeticWord').filter(isNear);
+    return (
+      inArithmetic.some(({ node }) => reads(/^\$?\{?(\?|\w+)/.exec(node.value)?.[1] ?? '')) ||
+      this.#script
+        .references()
+        // A trap reads it later, and to print it is not to ask for it.
+        .some(
+          (one) =>
+            isNear(one) &&
+            reads(one.name) &&
+            !/^(?:trap|echo|printf)$/.test(nameOf(enclosing(one, 'Command'))),
+        )
+    );
   }
 
   /** Whether a `|` stands before the command. */
   continuesPipe(line: number, command: string): boolean {
     const [word = ''] = command.split(' ');
-    const parts = this.whole(line).text.split(/(?<!\|)\|(?!\|)/);
-    return parts.slice(1).some((part) => part.replace(/^[\s\\]+/, '').startsWith(word));
+    return this.#within(line, this.#afterPipes).some(({ node }) =>
+      this.#script.textOf(node).startsWith(word),
+    );
   }
 
   /** Returns the line of the `until` or `while` that a `sleep` waits for; for any other line, that one. */
   waitingFor(line: number): number {
-    if (!/^\s*sleep\s/.test(this.#lines[line - 1] ?? '')) return line;
-    let depth = 0;
-    for (let at = line - 1; at > 0; at--) {
-      const text = this.#lines[at - 1] ?? '';
-      if (/(?:^|;)\s*done\b/.test(text)) depth++;
-      const [, loop] = /^\s*(until|while|for|select)\s/.exec(text) ?? [];
-      if (loop !== undefined && depth-- === 0) return /until|while/.test(loop) ? at : line;
-    }
-    return line;
+    const command = this.#script.all('Command').find((one) => one.line === line);
+    const loop =
+      command && nameOf(command.node) === 'sleep'
+        ? enclosing(command, 'While', 'For', 'ArithmeticFor', 'Select')
+        : undefined;
+    return this.#script.all('While').find(({ node }) => node === loop)?.line ?? line;
   }
 
   /** Whether no command follows it in its function, or in the script. */
   isLast(line: number, isInFunction: boolean): boolean {
-    const rest = this.#lines
-      .slice(this.whole(line).next - 1)
-      .filter((one) => !/^\s*(?:(?:fi|done|esac|;;)\s*)?(?:#|$)/.test(one));
-    return isInFunction ? /^\s*\}/.test(rest[0] ?? '') : rest.length === 0;
+    const { next } = this.whole(line);
+    const [own] = this.#within(line, this.#commands);
+    const scope = isInFunction && own ? enclosing(own, 'Function') : undefined;
+    return !this.#commands.some((one) => one.line >= next && (!scope || contains(scope, one.node)));
   }
 }
+
+const expectsFailure = (node: SyntaxNode): boolean =>
+  (node.type === 'AndOr' && node.operators.includes('||')) ||
+  (node.type === 'Pipeline' && node.prefixes.some(({ type }) => type === 'Negation'));

@@ -3,13 +3,14 @@ import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { resolvePath } from '../../store/tool.ts';
-import { readEnvFile } from '../../support/env-file.ts';
+import { readVariablesFile } from '../compose/variables-file.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import { isUsualName } from '../compose/project/project-files.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
 import { placeholdersOf, readStack } from '../compose/read-stack.ts';
 import type { PlannedRunbook } from './plan.ts';
-import { COMPOSES } from './start-folder.ts';
+import { type Call, listCalls, OWN_FOLDER } from './calls.ts';
+import { composeFilesOf, deploysStack, dockerCallOf, dockerCallsIn, valuesOf } from './docker-call.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -28,32 +29,38 @@ export async function readBroughtStacks(
   );
   const files = [...new Set((await Promise.all(sources.map((source) => listYaml(source)))).flat())];
   const starts = [fields['starts-empty'], fields['starts-after']];
-  const commands = [script, ...starts].join('\n').replaceAll('\\\n', ' ');
-  const lines = commands.split('\n').filter((line) => !/^\s*#/.test(line));
-  const composing = lines.filter((line) => COMPOSES.test(line));
+  const calls = [script, ...starts].flatMap((text) => (typeof text === 'string' ? listCalls(text) : []));
+  const composing = dockerCallsIn(calls).filter(({ isCompose }) => isCompose);
   const composes = composing.length > 0 || starts.includes(true);
-  const [, envFile] = /--env-file[\s=]+["']?([\w./-]+)/.exec(composing.join('\n')) ?? [];
+  const [envFile] = composing
+    .flatMap((one) => valuesOf(one, '--env-file'))
+    .map((path) => path.replace(`${OWN_FOLDER}/`, ''));
   const read = new Map<string, () => Promise<StackFacts[]>>();
-  for (const line of lines)
-    for (const named of filesIn(line, files)) {
-      const isStack = !composes || /\bstack\s+(?:deploy|up)\b/.test(line);
+  for (const call of calls)
+    for (const named of filesIn(call, files)) {
+      const docker = dockerCallOf(call);
+      const isStack = !composes || (docker !== undefined && deploysStack(docker));
       read.set(named.join(), () => (isStack ? asStack(named, env) : asProject(named, env, envFile)));
     }
-  if (composes && (read.size === 0 || composing.some((line) => !/\s(?:-f|--file)\b/.test(line))))
+  if (composes && (read.size === 0 || composing.some((one) => composeFilesOf(one).length === 0)))
     for (const file of files.filter((one) => isUsualName(basename(one))))
       read.set(file, () => asProject(file, env, envFile));
   return (await Promise.all([...read.values()].map((one) => one()))).flat();
 }
 
-/** `cp a.yml b.yml` names two files, too. */
-const MERGES = /COMPOSE_FILE|\.ya?ml["']?,|(?:(?<![\w-])(?:-[fc]|--(?:compose-)?file)\b.*){2}/;
-
-/** Returns the files that a line names together, in its order; each by itself if several folders have one of these names. */
-function filesIn(line: string, files: readonly string[]): string[][] {
-  const names = line.split(/:-|[^\w.-]/).filter((word) => /\.ya?ml$/.test(word));
+/** Returns the files that a command names together, in its order; each by itself if several folders have one of these names. */
+function filesIn(call: Call, files: readonly string[]): string[][] {
+  // A variable counts where it is used, unless Compose itself reads it.
+  const ofCompose = call.assignments.flatMap(({ name, value }) => (name === 'COMPOSE_FILE' ? value : []));
+  const docker = dockerCallOf(call);
+  const names = [...ofCompose, ...call.words, ...call.inputs]
+    .flatMap((word) => word.split(/[^\w.-]/))
+    .filter((word) => /\.ya?ml$/.test(word));
+  // `cp a.yml b.yml` names two files, too.
+  const merges = ofCompose.length > 0 || (docker !== undefined && composeFilesOf(docker).length > 1);
   const found = [...new Set(names)].map((name) => files.filter((file) => basename(file) === name));
   const all = found.flat();
-  const areMerged = all.length > 0 && MERGES.test(line) && found.every(({ length }) => length < 2);
+  const areMerged = all.length > 0 && merges && found.every(({ length }) => length < 2);
   return areMerged ? [all] : all.map((file) => [file]);
 }
 
@@ -61,7 +68,7 @@ function filesIn(line: string, files: readonly string[]): string[][] {
 async function asProject(named: string | string[], env: Values, envFile = '.env'): Promise<StackFacts[]> {
   const files = [named].flat();
   try {
-    const own = envFile === '.env' ? {} : await valuesBeside(files, envFile);
+    const own = envFile === '.env' ? {} : await valuesBeside(files, envFile, { isOfProject: true });
     // `docker compose run` starts a service of any profile.
     return [{ ...(await readComposeProject(named, { ...own, ...env, COMPOSE_PROFILES: '*' })), name: '' }];
   } catch {
@@ -72,7 +79,7 @@ async function asProject(named: string | string[], env: Values, envFile = '.env'
 
 async function asStack(files: readonly string[], env: Values): Promise<StackFacts[]> {
   try {
-    const values = { ...(await valuesBeside(files, '.env')), ...env };
+    const values = { ...(await valuesBeside(files, '.env', { isOfProject: false })), ...env };
     const { variables } = await readStack('', files, values);
     const stack = await readStack('', files, { ...placeholdersOf(variables), ...values });
     return [{ ...stack, services: stack.services.filter(({ image }) => image !== '') }];
@@ -81,9 +88,13 @@ async function asStack(files: readonly string[], env: Values): Promise<StackFact
   }
 }
 
-async function valuesBeside([first = '']: readonly string[], name: string): Promise<Values> {
+async function valuesBeside(
+  [first = '']: readonly string[],
+  name: string,
+  { isOfProject }: { readonly isOfProject: boolean },
+): Promise<Values> {
   const file = resolve(dirname(first), name);
-  return existsSync(file) ? readEnvFile(file) : {};
+  return existsSync(file) ? readVariablesFile({ file, isOfProject, outer: process.env }) : {};
 }
 
 /** Deeper folders have other things. */

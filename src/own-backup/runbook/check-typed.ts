@@ -2,14 +2,9 @@
 import type { CheckedNeed } from '../../drill/plan.ts';
 import { yamlLine } from '../../support/yaml.ts';
 import type { PlannedRunbook } from './plan.ts';
-import {
-  endsStopped,
-  findArguments,
-  findNeedOfRunning,
-  findPlaceholders,
-  findRestoreSections,
-  mayDoWithout,
-} from './typed.ts';
+import { findPlaceholders, findRestoreSections } from './typed.ts';
+import { endsStopped, findNeedOfRunning } from './service-states.ts';
+import { findArguments, mayDoWithout } from './arguments.ts';
 import type { Skipped } from './read-runbook.ts';
 
 export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {

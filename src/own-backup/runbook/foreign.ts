@@ -7,6 +7,9 @@ import { isWithin } from '../places/project.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { readBroughtAlong } from './brought-along.ts';
+import { type Call, listCalls, optionOf } from './calls.ts';
+import { composeFilesOf, deploysStack, dockerCallOf, dockerCallsIn, valuesOf } from './docker-call.ts';
+import { remotesOf } from './remote-call.ts';
 import type { PlannedRunbook } from './plan.ts';
 
 export interface Foreign {
@@ -20,21 +23,17 @@ const PLACE = 'If it is a file that people bring along, name it in `place`.';
 const OTHER =
   'The lab has no way there. If the backup is there, name its address in `restore`: { user@host:/path: { files: … } }.';
 
-const PATTERNS: readonly (readonly [RegExp, string, string])[] = [
+const OLD_NODE = 'a node of the old swarm';
+const LOOK_UP = 'Look it up: `$(hostname)` is the node where the runbook runs.';
+
+const IN_WORDS: readonly (readonly [RegExp, string, string])[] = [
   [/(?<![\d.])(?!0\.0\.0\.0|127\.|255\.)(?:\d{1,3}\.){3}\d{1,3}(?![\d.])/g, 'an address', OTHER],
   [
     /(?<![\w-])(?=[a-z]*\d)[a-z0-9]{25}(?![\w-])/g,
     'the id of a node or service of the old swarm',
     'Look it up by name.',
   ],
-  [/(?<=\b(?:ssh|scp|rsync)\s.*?[\w-]@)[\w.-]+/g, 'another host', OTHER],
-  [/(?<=\bssh\s+(?:-[bcDEeFIiJLlmOopQRSWw]\s+\S+\s+|-\w+\s+)*)[a-z][\w.-]*(?=\s|$)/g, 'another host', OTHER],
-  [/(?<=\b(?:scp|rsync)\s(?:.*\s)?)[a-z][\w.-]*(?=:)/g, 'another host', OTHER],
-  [
-    /(?<=\bnode\s+(?:update|promote|demote|rm|ps|inspect)\s(?:.*\s)?)(?!self\b|-)[\w.-]+(?=\s*$)|(?<=\bnode\.hostname\s*==\s*)[\w.-]+/g,
-    'a node of the old swarm',
-    'Look it up: `$(hostname)` is the node where the runbook runs.',
-  ],
+  [/(?<=\bnode\.hostname\s*==\s*)[\w.-]+/g, OLD_NODE, LOOK_UP],
   [/(?<=\bs3:\/\/)[a-z\d][\w.-]*(?![\w.$-])/g, 'a bucket', OTHER.replace('user@host:', 's3://bucket')],
   [
     /(?<=\b(?:https?|sftp|rest|ssh):\/\/(?:[^\s/@]*@)?)(?![\d.]+(?![\w-]))[\w-]+(?:\.[\w-]+)+/g,
@@ -43,9 +42,44 @@ const PATTERNS: readonly (readonly [RegExp, string, string])[] = [
   ],
 ];
 
-/** What reads a file, in front of its path. */
-const READS =
-  /(?:<\s*|(?:^|[;&|]\s*)(?:\.|source|cat|cd)\s+|\bsecret create\s+\S+\s+|\s(?:-c|--compose-file|--env-file|--password-file)[\s=])(?<path>\/[\w./-]+)/g;
+/** Returns the addresses, hosts and nodes that a command names, each with its kind and what to do. */
+function namedBy(call: Call): (readonly [name: string, kind: string, fix: string])[] {
+  // The value of a variable counts where it is used, unless a program reads it from its environment.
+  const words = [
+    ...call.assignments.flatMap(({ value, isPassedOn }) => (isPassedOn ? value : [])),
+    ...call.words,
+  ];
+  const hosts = remotesOf(call).map(({ host }) => host.replace(/^.*@/, ''));
+  const docker = dockerCallOf(call);
+  const nodes =
+    docker && /^node (?:update|promote|demote|rm|ps|inspect)$/.test(docker.verb) ? docker.operands : [];
+  return [
+    ...IN_WORDS.flatMap(([pattern, kind, fix]) =>
+      (words.join(' ').match(pattern) ?? []).map((name) => [name, kind, fix] as const),
+    ),
+    ...hosts
+      .filter((host) => /^[a-z][\w.-]*$/i.test(host))
+      .map((host) => [host, 'another host', OTHER] as const),
+    ...nodes
+      .filter((node) => /^[\w.-]+$/.test(node) && node !== 'self')
+      .map((node) => [node, OLD_NODE, LOOK_UP] as const),
+  ];
+}
+
+/** Returns the absolute paths that a command can't do without. */
+function readBy(call: Call): string[] {
+  const { program, words, inputs } = call;
+  const docker = dockerCallOf(call);
+  const read = [
+    ...inputs,
+    ...(['.', 'source', 'cat', 'cd'].includes(program) ? words.slice(1, 2) : []),
+    ...(docker?.verb === 'secret create' ? docker.operands.slice(1) : []),
+    ...(docker && deploysStack(docker) ? composeFilesOf(docker) : []),
+    ...optionOf(call, '--env-file', '--password-file'),
+  ];
+  return read.filter((path) => /^\/[\w./-]+$/.test(path)).map((path) => posix.normalize(path));
+}
+
 export const OF_EACH_HOST = [
   '/etc',
   '/usr',
@@ -61,7 +95,7 @@ export const OF_EACH_HOST = [
 
 /** @returns one for each line and thing, in the order of the lines */
 export function findForeign(
-  { lines, script }: PlannedRunbook,
+  { script }: PlannedRunbook,
   drill: Pick<BackupDrill, 'restore' | 'runbook' | 'secrets'>,
   stacks: readonly StackFacts[],
 ): Foreign[] {
@@ -73,39 +107,38 @@ export function findForeign(
   const served = Object.keys(drill.restore)
     .flatMap((name) => parseAddress(name) ?? [])
     .flatMap((address) => [hostOf(address), address.kind === 'bucket' && address.bucket]);
-  const commands = script.split('\n');
+  const calls = listCalls(script);
   const namedBefore = new Set<string>();
-  const found = commands.flatMap((command, index): Foreign[] => {
-    const text = command.replace(/(?:^|\s)#.*/, '');
-    const line = index + 1;
-    const named = PATTERNS.flatMap(([pattern, kind, fix]) =>
-      [...text.matchAll(pattern)]
-        .filter(([name]) => !served.includes(name.toLowerCase()))
-        .map(([name]) => ({
-          line,
-          what: `${/^[a-z0-9]{25}$/.test(name) ? `${name.slice(0, 4)}…` : name}, ${kind}`,
-          fix,
-        })),
-    );
-    const files = [...text.matchAll(READS)]
-      .map(({ groups }) => posix.normalize(groups?.['path'] ?? ''))
-      // A line before may have made it.
+  const found = calls.flatMap((call): Foreign[] => {
+    const { line, words, outputs } = call;
+    const named = namedBy(call)
+      .filter(([name]) => !served.includes(name.toLowerCase()))
+      .map(([name, kind, fix]) => ({
+        line,
+        what: `${/^[a-z0-9]{25}$/.test(name) ? `${name.slice(0, 4)}…` : name}, ${kind}`,
+        fix,
+      }));
+    const files = readBy(call)
       .filter((path) => !known.some((one) => isWithin(path, one)))
+      // A command before may have made it.
       .filter((path) => ![path, posix.dirname(path)].some((one) => namedBefore.has(one)));
-    for (const path of pathsIn(command)) namedBefore.add(path);
+    for (const path of [...words, ...outputs, ...call.inputs].flatMap(pathsIn)) namedBefore.add(path);
     return [
       ...named,
       ...files.map((path) => ({ line, what: `${shownPath(path)}, which nothing brings there`, fix: PLACE })),
     ];
   });
-  const creating = lines.filter((line) => line.includes('secret create'));
-  const isCreated = (name: string): boolean => creating.some((line) => line.includes(name));
+  const docker = dockerCallsIn(calls);
+  const created = docker.flatMap(({ verb, operands }) =>
+    verb === 'secret create' ? operands.slice(0, 1) : [],
+  );
+  const isCreated = (name: string): boolean => created.includes(name);
   // Those of services that a line starts, and those of the stacks.
-  const wanted = commands.flatMap((command, index) =>
-    [...command.matchAll(/\s--secret[\s=](?:source=)?([\w.-]+)/g)].map(([, name = '']) => ({
-      name,
-      line: index + 1,
-    })),
+  const wanted = docker.flatMap((one) =>
+    valuesOf(one, '--secret').flatMap((value) => {
+      const [, name] = /^(?:source=)?([\w.-]+)/.exec(value) ?? [];
+      return name === undefined ? [] : { name, line: one.call.line };
+    }),
   );
   const secrets = stacks
     .flatMap((stack) => stack.secrets)
@@ -125,9 +158,9 @@ export function findForeign(
   ];
 }
 
-/** Returns the paths that a line names, and the folders above them, but for those at the root. */
-const pathsIn = (line: string): string[] =>
-  (line.match(/\/[\w./-]+/g) ?? []).flatMap((path) =>
+/** Returns the paths that a word names, and the folders above them, but for those at the root. */
+const pathsIn = (word: string): string[] =>
+  (word.match(/\/[\w./-]+/g) ?? []).flatMap((path) =>
     path.split('/').flatMap((_, index, parts) => (index < 2 ? [] : parts.slice(0, index + 1).join('/'))),
   );
 

@@ -21,10 +21,27 @@ export interface Trouble {
   readonly isOfLab: boolean;
 }
 
+const textsOfScripts = new WeakMap<object, ScriptText>();
+
+/** A page also has lines for people, which are no shell. */
+function textOf(runbook: PlannedRunbook): ScriptText {
+  const { steps, script, lines } = runbook;
+  const text = textsOfScripts.get(runbook) ?? new ScriptText(steps.length > 0 ? script.split('\n') : lines);
+  textsOfScripts.set(runbook, text);
+  return text;
+}
+
+/** Returns all lines of the command, as the user has written them. */
+function wholeCommand(runbook: PlannedRunbook, line: number): string {
+  const { first, next } = textOf(runbook).whole(line);
+  return runbook.lines.slice(first - 1, next - 1).join('\n');
+}
+
 /** Whether the user says that this line may end with an error. */
-export function mayFail({ fields, lines, steps }: PlannedRunbook, line: number): boolean {
+export function mayFail(runbook: PlannedRunbook, line: number): boolean {
+  const { fields, lines, steps } = runbook;
   // A pipe on several lines is one command.
-  const { text: whole } = new ScriptText(lines).whole(line);
+  const whole = wholeCommand(runbook, line);
   const text = whole.includes('&&') ? (lines[line - 1] ?? '') : whole;
   return (
     [fields['may-fail']].flat().some((part) => text.includes(part)) ||
@@ -55,7 +72,7 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
   }
   if (stopped === 'hangs') {
     const note = 'it did not end';
-    const line = new ScriptText(runbook.lines).waitingFor(last);
+    const line = textOf(runbook).waitingFor(last);
     const text = `${where(line)} did not end: nothing changed any longer, and the runbook was stopped after ${formatSeconds(seconds)}`;
     found.push({ line, text, note, exitCode, isOfLab: false });
   }
@@ -76,13 +93,13 @@ const NEVER_THERE =
 
 /** @param where its line, for people @param more what the script did then */
 function describe(
-  { lines, path }: PlannedRunbook,
+  runbook: PlannedRunbook,
   { line, exitCode, said = '', told = '', inside, command, ran }: Failure,
   where: string,
   more: string,
 ): Omit<Trouble, 'note'> {
-  const own = command ?? [new ScriptText(lines).whole(line).text, ran ?? []].flat().join('\n');
-  const limit = limitOfLab(exitCode, said, IN_CONTAINER.test(own) && !said.includes(`${path}: `));
+  const own = command ?? [wholeCommand(runbook, line), ran ?? []].flat().join('\n');
+  const limit = limitOfLab(exitCode, said, IN_CONTAINER.test(own) && !said.includes(`${runbook.path}: `));
   const reason = limit ?? reasonSaid(said, own) ?? reasonTold(told);
   const [removes] = (NEVER_THERE.test(said) && REMOVES.exec(own)) || [];
   const advice =

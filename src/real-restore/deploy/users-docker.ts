@@ -3,7 +3,7 @@ import { dirname, relative } from 'node:path';
 import { findCompose } from '../../lab/compose-program.ts';
 import { engineEnvironment } from '../../lab/engine/connect.ts';
 import type { StackFacts } from '../../own-backup/compose/facts.ts';
-import { environmentIn } from '../../own-backup/compose/project/compose-config.ts';
+import { environmentIn } from '../../own-backup/compose/docker-environment.ts';
 import { programFrom, PROJECT } from '../../support/project.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { commandLine } from '../../support/program/shell.ts';

@@ -1,7 +1,7 @@
 // Reduces the listing of a backup to a bounded number of entries, because the search rules of `init` keep an object for each.
 import { posix } from 'node:path';
 import { isNamedAsDump } from '../../own-backup/locate/search/stored-dumps.ts';
-import { isTar } from '../../store/archives/archives.ts';
+import { isTar } from '../../support/file-extensions.ts';
 import type { Store, StoredFile } from '../../store/store.ts';
 
 const ENTRIES_PER_GROUP = 2000;

@@ -17,7 +17,7 @@ import {
 } from '../../own-backup/locate/search/tars.ts';
 import { findKept, type KeptPlace } from '../../own-backup/places/kept.ts';
 import { isWithin } from '../../own-backup/places/project.ts';
-import { isTar } from '../../store/archives/archives.ts';
+import { isTar } from '../../support/file-extensions.ts';
 import { openInside } from '../../store/archives/inside.ts';
 import type { StoredFile, StoredItem } from '../../store/store.ts';
 import { iterate } from '../../support/backports/backports.ts';

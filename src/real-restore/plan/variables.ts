@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hereOf, type StackFacts } from '../../own-backup/compose/facts.ts';
 import { readDotenv } from '../../own-backup/compose/project/dotenv.ts';
-import { readEnvFile } from '../../support/env-file.ts';
+import { readVariablesFile } from '../../own-backup/compose/variables-file.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 import type { Job } from './job.ts';
 import { note, type Row, stop } from './row.ts';
@@ -64,9 +64,11 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
   const here = hereOf(stack, file);
   const subject = `.env of ${name}`;
   // The error is dropped because it may quote a value.
-  const own = await (project ? readDotenv(here, shared, project.folder) : readEnvFile(here)).catch(
-    () => undefined,
-  );
+  const own = await (
+    project
+      ? readDotenv(here, project.folder)
+      : readVariablesFile({ file: here, isOfProject: false, outer: stack.backedUp ? {} : process.env })
+  ).catch(() => undefined);
   if (!own)
     return [
       note(

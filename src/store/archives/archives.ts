@@ -14,20 +14,20 @@ import { isRemote, placeOfAddress } from '../rclone.ts';
 import type { Keys, RecoveryPoint, Store, StoredFile } from '../store.ts';
 import { readToolEnvironment, resolvePath } from '../tool.ts';
 import { type Chain, explainChain, isIncremental } from './chain.ts';
-import { isCalledEncrypted } from './decrypt.ts';
+import {
+  isCalledEncrypted,
+  isCalledZip,
+  isTar,
+  withoutArchiveExtension,
+} from '../../support/file-extensions.ts';
 import { explainArchive } from './explain.ts';
 import { findLocation } from './location.ts';
 import { listTar, packedIn, readFromTar, extractMembers, membersOf } from './tar.ts';
 import { unseal } from './unseal.ts';
-import { isCalledZip, ZIP_ENDING } from './zip.ts';
-
-const TAR_ENDING = /\.(?:tar(?:\.\w+)?|t[a-z]z2?|tzst)(?:\.(?:gpg|asc|pgp|age))?$/i;
-export const isTar = (path: string): boolean => TAR_ENDING.test(path);
-export const withoutEnding = (name: string): string => name.replace(TAR_ENDING, '').replace(ZIP_ENDING, '');
 
 /** Whether the last part of an address is a name of archives, or a pattern for them, and no directory. */
 export const namesFiles = (address: string): boolean =>
-  /[*?]|\.(?:tar|tgz|zip$|7z$)/.test(posix.basename(address));
+  /[*?]/.test(posix.basename(address)) || isTar(address) || isCalledZip(address);
 
 const ArchivesSource = z.strictObject({
   archives: sourceText.describe(
@@ -44,7 +44,7 @@ export const ARCHIVES = {
     // GitLab reads its tar as a whole.
     const tars = names.filter((name) => isTar(name) && !name.endsWith('_gitlab_backup.tar'));
     // Dumps beside tars are only seen in a directory. Only archives are decrypted.
-    return tars.length > 0 && (!hasDumps || tars.some((name) => /\.(?:gpg|asc|pgp|age)$/i.test(name)));
+    return tars.length > 0 && (!hasDumps || tars.some(isCalledEncrypted));
   },
   isAddress: () => false,
   variable: undefined,
@@ -91,7 +91,7 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
   const points = found.map(({ name, changedAt }, index) => {
     const { series: named, date } = written[index] as DatedName;
     // The job may have begun to encrypt them.
-    const series = withoutEnding(named);
+    const series = withoutArchiveExtension(named);
     const evidence = [...says('its name', date), ...says(FILE_TIME, new Date(changedAt))];
     const open = async (): Promise<Readable> => unseal(await location.open(name), keys);
     const inWords = <T>(work: Promise<T>): Promise<T> =>
@@ -126,6 +126,10 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
     name: location.name,
     isEncrypted: found.every(({ name }) => isCalledEncrypted(name)),
     others: listed.flatMap(({ name }) => (isArchive(name) ? [] : name)),
+    archives: {
+      all: files.map(({ name, changedAt }) => ({ path: `/${name}`, changedAt: Number(changedAt) })),
+      matched: found.map(({ name }) => `/${name}`),
+    },
     points: async () => points,
   };
 }

@@ -5,7 +5,8 @@ import type { RecoveryPoint, StoredFile, StoredItem } from '../store.ts';
 import { explainArchive } from './explain.ts';
 import { NO_KEYS } from './keys.ts';
 import { isEncrypted, unseal } from './unseal.ts';
-import { isCalledZip, isZip } from './zip.ts';
+import { isZip } from './zip.ts';
+import { isCalledEncrypted, isCalledZip } from '../../support/file-extensions.ts';
 
 /**
  * Returns the bytes as they are if their beginning does not show that they are encrypted. A zip or 7z file becomes a tar.
@@ -33,9 +34,6 @@ export async function openDecrypted(item: Pick<StoredItem, 'open' | 'decrypt'>):
   const stored = await item.open();
   return item.decrypt ? item.decrypt(stored) : stored;
 }
-
-/** Whether a file is called as GPG and age call what they encrypt. */
-export const isCalledEncrypted = (name: string): boolean => /\.(?:gpg|asc|pgp|age)$/i.test(name);
 
 /** Tries the key before anything starts. @throws DrillError as `decrypt` */
 export async function requireKey(item: StoredItem | undefined): Promise<void> {

@@ -1,6 +1,7 @@
 // Tars that are files of a store: each is searched, listed and read as if it were an archive of its own.
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
+import { COMPRESSED_TAR, ZIP } from '../../support/file-extensions.ts';
 import { listedPoints } from '../listing.ts';
 import type { RecoveryPoint, StoredFile } from '../store.ts';
 import { explainArchive } from './explain.ts';
@@ -8,7 +9,10 @@ import { NO_KEYS } from './keys.ts';
 import { listTar, packedIn, readFromTar, extractMembers, membersOf } from './tar.ts';
 import { unseal } from './unseal.ts';
 
-const INTO_TAR = /^(.*?\.(?:(?:tar|zip|7z)(?:[.*?][^/]*)?|t[a-z]z2?|tzst))(\/.*)$/i;
+const INTO_TAR = new RegExp(
+  String.raw`^(.*?(?:(?:\.tar|${ZIP})(?:[.*?][^/]*)?|${COMPRESSED_TAR}))(/.*)$`,
+  'i',
+);
 
 /** Splits a pattern that goes on inside of a tar, such as `/uploads-*.tgz/uploads`. A slash at the end means all that the tar has. */
 export function splitAtTar(pattern: string): { readonly tar: string; readonly inside: string } | undefined {

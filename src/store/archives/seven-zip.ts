@@ -1,4 +1,4 @@
-// Asks 7-Zip what is in a zip or 7z file, and for the contents. It only prints: no name in an archive becomes a path of this machine.
+// Asks 7-Zip for the contents of a zip or 7z file, and for the list of a 7z file. It only prints: no name in an archive becomes a path of this machine.
 import { Readable } from 'node:stream';
 import { finding, usage, DrillError } from '../../support/errors.ts';
 import { runProgram, streamProgram } from '../../support/program/command.ts';
@@ -58,26 +58,29 @@ function explain(error: unknown, password: string | undefined): unknown {
 /** Returns the contents of all entries, one after the other, in the order of the list. The stream fails at its end if one is damaged. */
 export const readZip = (zip: Zip): Promise<Readable> => run(zip, 'x', '-so');
 
-export async function listZip(zip: Zip): Promise<ZipEntry[]> {
+/** @throws DrillError with 7-Zip's reason if the file is damaged, or has a password that is not known */
+export async function testZip(zip: Zip): Promise<void> {
+  await (await run(zip, 't')).toArray();
+}
+
+/** The format stores names as Unicode, and the listing shows all but their line ends. */
+export async function list7z(zip: Zip): Promise<ZipEntry[]> {
   const entries: ZipEntry[] = [];
   let fields = new Map<string, string>();
   const finish = (): void => {
     if (fields.has('Path')) entries.push(entryOf(fields));
     fields = new Map();
   };
-  let isComment = false;
   try {
     for await (const line of linesOf(await run(zip, 'l', '-slt', '-ba'))) {
-      // One of several lines stands in braces.
-      if (line === '{' || line === '}') isComment = line === '{';
       const [, name, value = ''] = /^([\w ]+?) = (.*)$/s.exec(line) ?? [];
-      if (name === undefined || isComment) continue;
+      if (name === undefined) continue;
       if (name === 'Path') finish();
       fields.set(name, value);
     }
   } catch (error) {
     // The list of a file that is cut off fails without a reason, which a test of it gives.
-    if (error instanceof DrillError && error.code === 'command-failed') await (await run(zip, 't')).toArray();
+    if (error instanceof DrillError && error.code === 'command-failed') await testZip(zip);
     throw error;
   }
   finish();
@@ -86,10 +89,8 @@ export async function listZip(zip: Zip): Promise<ZipEntry[]> {
 
 function entryOf(fields: ReadonlyMap<string, string>): ZipEntry {
   const attributes = fields.get('Attributes') ?? '';
-  const written = fields.get('Path') ?? '';
-  // Compress-Archive of PowerShell 5 writes backslashes.
-  const path = fields.get('Host OS') === 'FAT' ? written.replaceAll('\\', '/') : written;
-  const isFolder = path.endsWith('/') || fields.get('Folder') === '+' || /^[A-Z]*D/.test(attributes);
+  const path = fields.get('Path') ?? '';
+  const isFolder = /^[A-Z]*D/.test(attributes);
   // Windows writes none, and some libraries only zeros.
   const [ofUnix] = /\Sr[-rwxsStT]{8}/.exec(attributes) ?? [];
   const { type, mode } = readMode(ofUnix ?? (isFolder ? 'drwxr-xr-x' : '-rw-r--r--'));

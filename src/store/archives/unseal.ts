@@ -30,9 +30,7 @@ export async function unseal(bytes: Readable, keys: Keys, stored = bytes): Promi
   const all = from(0);
   if (start === '') throw finding('is empty', { code: 'archive-empty' });
   if (/^[^]{257}ustar/.test(start)) return all;
-  if (isZip(start)) return tarOfZip(all, stored, keys.passphrase);
-  // The memory that `zstd --long=31` needs has to be allowed.
-  if (start.startsWith('\x28\xb5\x2f\xfd')) return unseal(filter('zstd', ['-dc', '--long=31'], all), keys);
+  if (isZip(start)) return tarOfZip(all, stored, { start, password: keys.passphrase });
   const decompress = decompressorFor(start);
   if (decompress) return unseal(decompress(all), keys);
   if (start.startsWith('-----BEGIN AGE'))

@@ -1,36 +1,31 @@
 // Makes a tar of a zip or 7z file: all that reads archives knows only tars.
 import { createWriteStream, ReadStream } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { join, posix } from 'node:path';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { type Pack, pack } from 'tar-stream';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
-import { type DrillError, finding } from '../../support/errors.ts';
+import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { partsOf } from '../find.ts';
-import { listZip, readZip, type ZipEntry } from './seven-zip.ts';
+import { list7z, readZip, testZip, type Zip, type ZipEntry } from './seven-zip.ts';
+import { listZipDirectory } from './zip-directory.ts';
 
 /** @param start the first bytes, one character each */
 export const isZip = (start: string): boolean => /^(?:PK\x03\x04|7z\xbc\xaf\x27\x1c)/.test(start);
 
-export const ZIP_ENDING = /\.(?:zip|7z)(?:\.(?:gpg|asc|pgp|age))?$/i;
-
-/** Those of Duplicati have only blocks. */
-export const isCalledZip = (path: string): boolean =>
-  ZIP_ENDING.test(path) && !posix.basename(path).startsWith('duplicati-');
-
 /**
  * The list of an archive is at its end, so one that is no file of this machine stays in a private folder while the tar is read.
- * @param bytes all of it @param stored the stream that they come from
+ * @param bytes all of it @param stored the stream that they come from @param start as for `isZip`
  * @throws DrillError `usage` without 7-Zip or a password, else a finding; so does the stream, before the end of the tar
  */
 export async function tarOfZip(
   bytes: Readable,
   stored: Readable,
-  password: string | undefined,
+  { start, password }: { readonly start: string; readonly password: string | undefined },
 ): Promise<Readable> {
   await using unused = new AsyncDisposableStack();
   unused.defer(() => void bytes.destroy());
@@ -41,7 +36,7 @@ export async function tarOfZip(
     return file;
   };
   const zip = { file: stored instanceof ReadStream ? String(stored.path) : await copy(), password };
-  const entries = withSafePaths(await listZip(zip));
+  const entries = withSafePaths(await (start.startsWith('PK') ? listZip(zip) : listDistinct(zip)));
   const contents = (await readZip(zip)).on('error', () => undefined);
   unused.defer(() => void contents.destroy());
   const held = unused.move();
@@ -51,6 +46,23 @@ export async function tarOfZip(
     (error: unknown) => tar.destroy(error as Error),
   );
   return Readable.from(tar, { objectMode: false }).once('close', () => void held.disposeAsync());
+}
+
+async function listZip(zip: Zip): Promise<ZipEntry[]> {
+  try {
+    return await listZipDirectory(zip.file);
+  } catch (error) {
+    // 7-Zip tells a truncated file from a part of a split archive.
+    await testZip(zip);
+    throw finding(`is damaged: ${reasonOf(error)}`, { code: 'archive-damaged', cause: error });
+  }
+}
+
+/** @throws DrillError `usage` if one file would overwrite another: 7-Zip lists a line end in a name as `_` */
+async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
+  const entries = await list7z(zip);
+  if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
+  throw usage('has two files that 7-Zip lists under one name', 'Unpack it with a `fetch` command.');
 }
 
 /** In bytes, as in Linux. */

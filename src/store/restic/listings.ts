@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FileList } from '../file-list.ts';
+import { ROOT } from '../root.ts';
 import type { Sought, StoredFile } from '../store.ts';
 import { linesOf } from '../tool.ts';
 import { iterate } from '../../support/backports/backports.ts';
@@ -86,7 +87,7 @@ export class Listings {
 
   async #readListing(snapshot: readonly string[], isDeep: boolean, paths: ReadonlySet<string>) {
     const listing = new Map([...paths].map((path) => [path, new FileList()]));
-    if (isDeep) listing.get('/')?.push(TOP);
+    if (isDeep) listing.get('/')?.push(ROOT);
     let id = '';
     for await (const line of linesOf(
       this.#read('ls', '--json', ...snapshot, ...(isDeep ? ['--recursive'] : []), ...paths),
@@ -115,18 +116,6 @@ const keyOf = (snapshot: string, isDeep: boolean, path: string): string => `${sn
 /** Its mode is as Go has it. */
 type Node = { readonly struct_type: 'node' } & Readonly<Record<'path' | 'type' | 'mtime', string>> &
   Readonly<Record<'uid' | 'gid' | 'mode', number> & { size?: number }>;
-
-/** restic has no entry for it. */
-const TOP: StoredFile = {
-  path: '/',
-  type: 'directory',
-  bytes: 0,
-  uid: 0,
-  gid: 0,
-  mode: 0o755,
-  changedAt: 0,
-  isImplied: true,
-};
 
 const TYPES = { dir: 'directory', file: 'file', symlink: 'symlink' } as const;
 

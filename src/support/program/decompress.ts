@@ -10,7 +10,7 @@ const by =
   (input) =>
     filter(program, ['-dc', ...options], input);
 
-/** Node.js reads only the first frame of a zstd file, and `pzstd` writes many. */
+/** Node.js reads only the first frame of a zstd file, and `pzstd` writes many. The memory that `zstd --long=31` needs has to be allowed. */
 const COMPRESSIONS: readonly (readonly [start: RegExp, decompress: Decompress])[] = [
   // Its failure reaches the reader.
   [/^\x1f\x8b/, (input) => pipeline(input, createGunzip(), () => undefined)],

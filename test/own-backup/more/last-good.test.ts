@@ -57,10 +57,7 @@ test('skips no backup of the same day', needs('restic'), async () => {
   }
   await using run = await DrillRun.start({}, await shop.writeDrill('shop'), '--last-good');
   const { stdout, exitCode } = await run.program;
-  const time = daysAgo(4 / 24)
-    .toISOString()
-    .slice(0, 15)
-    .replace('T', ' ');
+  const time = last.toISOString().slice(0, 15).replace('T', ' ');
   expect(stdout).toMatch(new RegExp(`^  uploads: snapshot \\w+, ${time}`, 'm'));
   expect(exitCode).toBe(0);
 });

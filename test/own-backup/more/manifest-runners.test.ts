@@ -62,6 +62,8 @@ export default drill('${repository}', {
 });
 `;
 
+const UNFILLED = { command: 'TODO-command', in: 'web', 'at-least': 1 };
+
 interface Job {
   readonly to: string;
   /** By the volume's name, its directory in production. */
@@ -149,15 +151,34 @@ describe('a manifest', needs('root', 'restic'), () => {
       'nodes-whole': await fromNodes('nodes-whole'),
       'nodes-lacking': await fromNodes('nodes-lacking'),
       empty: await writeDrill('empty', 'empty'),
+      unasked: await writeDrill('unasked', 'whole', { expect: [UNFILLED], rto: '1h' }),
+      'only-files': await writeDrill('only-files', 'whole', {
+        expect: [{ files: 'uploads/2025/*', 'at-least': 1 }],
+      }),
+      'unasked-lacking': await writeDrill('unasked-lacking', 'lacking', { expect: [] }),
+      'unasked-without': await writeDrill('unasked-without', 'whole', {
+        expect: [UNFILLED],
+        manifest: false,
+      }),
       'typed-empty': await typed('empty'),
       'typed-lacking': await typed('lacking'),
     });
   });
   afterAll(() => shop[Symbol.asyncDispose]());
 
-  test.for(['runbook-whole', 'nodes-whole', 'empty'])('%s has all that production had', (name) => {
-    expect(reports[name]?.verdict, reports[name]?.reason).toBe('recovered');
-    expect(reports[name]?.basis?.comparedWith).toBe('production');
+  test.for(['runbook-whole', 'nodes-whole', 'empty', 'unasked', 'only-files'])(
+    '%s has all that production had',
+    (name) => {
+      expect(reports[name]?.verdict, reports[name]?.reason).toBe('recovered');
+      expect(reports[name]?.basis?.comparedWith).toBe('production');
+    },
+  );
+
+  test('without it, a drill whose expectation is not filled in runs, and is inconclusive', () => {
+    expect(reports['unasked-without']).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('the drill expects nothing'),
+    });
   });
 
   test('a TypeScript drill restores a volume that was empty in production', () => {
@@ -168,10 +189,13 @@ describe('a manifest', needs('root', 'restic'), () => {
     );
   });
 
-  test.for(['runbook-lacking', 'nodes-lacking', 'typed-lacking'])('%s lacks a directory', (name) => {
-    expect(reports[name]?.verdict, reports[name]?.reason).toBe('not-recovered');
-    expect(reports[name]?.reason).toContain('the directory themes/dark is missing: production had 4 files');
-  });
+  test.for(['runbook-lacking', 'nodes-lacking', 'typed-lacking', 'unasked-lacking'])(
+    '%s lacks a directory',
+    (name) => {
+      expect(reports[name]?.verdict, reports[name]?.reason).toBe('not-recovered');
+      expect(reports[name]?.reason).toContain('the directory themes/dark is missing: production had 4 files');
+    },
+  );
 
   test('leads --last-good past each backup that lacks what its own manifest lists', async () => {
     await backUp({ to: 'nights', at: daysAgo(2.5) });

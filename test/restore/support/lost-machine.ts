@@ -23,8 +23,7 @@ export const SMALL_PROJECTS = [
   'recipes',
 ];
 
-function filesOf(name: string): Record<string, string> {
-  const hasDatabase = SMALL_PROJECTS.slice(0, 3).includes(name);
+function filesOf(name: string, hasDatabase: boolean): Record<string, string> {
   const db = { ...postgres, environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: '${DB_PASSWORD}' } };
   const compose = {
     services: {
@@ -50,8 +49,12 @@ function filesOf(name: string): Record<string, string> {
 }
 
 /** @param home stands for the root of the machine */
-export async function writeSmallProjects(home: string, names: readonly string[]): Promise<void> {
-  for (const [path, text] of names.flatMap((name) => Object.entries(filesOf(name)))) {
+export async function writeSmallProjects(
+  home: string,
+  names: readonly string[],
+  hasDatabase = (name: string): boolean => SMALL_PROJECTS.slice(0, 3).includes(name),
+): Promise<void> {
+  for (const [path, text] of names.flatMap((name) => Object.entries(filesOf(name, hasDatabase(name))))) {
     await mkdir(dirname(join(home, path)), { recursive: true });
     await writeFile(join(home, path), text);
   }

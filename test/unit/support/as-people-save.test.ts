@@ -8,7 +8,7 @@ import { readAccepted } from '../../../src/contents/accepted.ts';
 import { parseCounts } from '../../../src/contents/counts-file.ts';
 import { BackupDrill, TEXT_FIELDS } from '../../../src/own-backup/drill-file/definition.ts';
 import { besideDrill } from '../../../src/support/beside-drill.ts';
-import { parseEnvFile } from '../../../src/support/env-file.ts';
+import { parseEnvFile } from '../../../src/support/env-file/env-file.ts';
 import { parseYaml, readYaml } from '../../../src/support/yaml.ts';
 
 const source = { name: 'shop.drill.yml', hint: 'Correct it.', texts: TEXT_FIELDS };

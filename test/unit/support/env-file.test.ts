@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseEnvFile } from '../../../src/support/env-file.ts';
+import { parseEnvFile } from '../../../src/support/env-file/env-file.ts';
 
 test.for([
   ['quotes and a comment', `export A="a b" # old`, 'a b'],

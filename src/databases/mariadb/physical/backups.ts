@@ -6,7 +6,7 @@ import type { PhysicalBackup } from '../../physical-backup.ts';
 import { MARIADB_BACKUP } from './mariadb-backup.ts';
 
 const CHECKPOINTS = /\/(?:xtrabackup|mariadb_backup)_checkpoints$/;
-const STREAM = /\.(?:xb|xbstream|mb|mbstream|stream)(?:\.(?:gz|zst))?$/;
+const STREAM = /\.(?:xb|xbstream|mb|mbstream|stream)$/;
 
 /** Returns the folder that has all backups: tomorrow there is a further one beside them. */
 function findIncrements(files: readonly ListedFile[]): BackupInStore[] {

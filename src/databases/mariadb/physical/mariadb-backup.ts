@@ -1,4 +1,5 @@
 // MariaDB, from a folder with backups of mariadb-backup. The program of the service's own image prepares them: it has to be of the same version.
+import { COMPRESSION, DECOMPRESSING_CASES } from '../../../support/file-extensions.ts';
 import type { Tool } from '../../tool.ts';
 import { chainOf, readParts } from './increments.ts';
 import { findServerFolder } from '../../common/server-folder.ts';
@@ -6,9 +7,9 @@ import { findServerFolder } from '../../common/server-folder.ts';
 /** Unpacks streams, each into a folder beside it. Then prints what `readParts` reads. Before version 11.1, the files had other names. */
 const LIST = `set -e
 cd "$BACKUP"
-find . -type f -regextype posix-extended -regex '.*[.](xb|xbstream|mb|mbstream|stream)([.](gz|zst))?' | while read -r file; do
+find . -type f -regextype posix-extended -regex '.*[.](xb|xbstream|mb|mbstream|stream)(${COMPRESSION.replace('?:', '')})?' | while read -r file; do
   mkdir "$file.d"
-  case $file in *.zst) zstd -dc "$file" ;; *) gzip -dcf "$file" ;; esac | mbstream -x -C "$file.d"
+  case $file in ${DECOMPRESSING_CASES} *) gzip -dcf "$file" ;; esac | mbstream -x -C "$file.d"
 done
 find . -name mariadb_backup_checkpoints -o -name xtrabackup_checkpoints | while read -r file; do
   folder=$(dirname "$file")

@@ -28,7 +28,7 @@ import {
   withReplicasOf,
 } from './changes.ts';
 import { Checkout } from './checkout.ts';
-import { redactValues } from './dotenv.ts';
+import { redactValues } from './values.ts';
 import { dryRunDeploy } from './dry-run.ts';
 import { renderStack, unpackStack, type StackCommit } from './stack-files.ts';
 import { usedFiles } from './used-files.ts';

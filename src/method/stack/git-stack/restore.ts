@@ -15,7 +15,7 @@ import type { GitStackMetadata, StackRecord } from './backup.ts';
 import { layoutFor } from './bind-sources.ts';
 import { findChanges, toRunningStack } from './changes.ts';
 import { Checkout, type CheckoutOptions } from './checkout.ts';
-import { redactValues } from './dotenv.ts';
+import { redactValues } from './values.ts';
 import { runPreflight } from './preflight.ts';
 import { deployStack, unpackStack, type StackCommit, type StackFiles } from './stack-files.ts';
 

@@ -7,7 +7,8 @@ import { requireStackConfig, stackDeployOptions } from '../../../swarm/docker-cl
 import type { Node } from '../../../swarm/node/node.ts';
 import { exportCommit } from '../git/export-commit.ts';
 import { runGit } from '../git/git.ts';
-import { execWithValues, parseEnvFile, redactValues } from './dotenv.ts';
+import { execWithValues, redactValues } from './values.ts';
+import { parseEnvFile } from '../../../support/env-file/env-file.ts';
 
 /** The files of a commit that make up a stack. */
 export interface StackCommit {
@@ -34,7 +35,7 @@ export async function unpackStack(
 ) {
   const { commit, prefix, env } = stackCommit;
   const text = env === undefined ? '' : await runGit(repository, ['show', `${commit}:${prefix}${env}`]);
-  const values = parseEnvFile(text, env ?? '');
+  const values = parseEnvFile(text, env ?? '', { dialect: 'portable' });
   const tar = await exportCommit(repository, commit, directory);
   return {
     ...(await unpackOn(node, tar)),

@@ -2,6 +2,7 @@
 import { findCompose } from '../../../lab/compose-program.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { runProgram } from '../../../support/program/command.ts';
+import { environmentIn } from '../docker-environment.ts';
 import { mapTexts } from '../load-compose-files.ts';
 import { type Fields, fieldsOf, textOf } from '../raw.ts';
 import { placeholderOf } from '../read-stack.ts';
@@ -69,19 +70,6 @@ export async function readConfig(files: ProjectFiles, options: ConfigOptions): P
     }
   }
 }
-
-/** Compose gets no other variable of this process: a drill reads the same on each machine. */
-const OF_MACHINE = ['PATH', 'HOME', 'DOCKER_CONFIG'];
-
-/** @param env the values of the drill file */
-export const environmentIn = (
-  folder: string,
-  env: ConfigOptions['env'],
-): Record<string, string | undefined> => ({
-  ...Object.fromEntries(OF_MACHINE.map((one) => [one, process.env[one]])),
-  PWD: folder,
-  ...env,
-});
 
 /** Returns the options of `docker compose` that select the project in its folder. */
 export const optionsOf = ({ files, areNamed }: ProjectFiles, name: string | undefined): string[] => [

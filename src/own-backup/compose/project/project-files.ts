@@ -1,15 +1,16 @@
 // Which files make a project, and where in them a name stands. Compose reads them itself: this is for messages, digests and jobs of CI.
 import { existsSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import { readEnvFile } from '../../../support/env-file.ts';
+import { ENV_FILE_LIMIT, readEnvFile } from '../../../support/env-file/env-file.ts';
 import { usage } from '../../../support/errors.ts';
-import { readText } from '../../../support/read-text.ts';
+import { readText, requireSize } from '../../../support/read-text.ts';
 import { readYaml } from '../../../support/yaml.ts';
 import { requireReadable } from '../../../support/yaml-limits.ts';
 import type { Position } from '../facts.ts';
 import { interpolate } from '../interpolate.ts';
 import type { Path } from '../load-compose-files.ts';
 import { fieldsOf, isFields, listOf, textOf } from '../raw.ts';
+import { lookUpInDotenv, readDotenv } from './dotenv.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -22,6 +23,8 @@ export const OVERRIDES = [
   'docker-compose.override.yaml',
 ];
 
+export const SELECT_FILES = ['COMPOSE_FILE', 'COMPOSE_PATH_SEPARATOR'];
+
 export const isUsualName = (name: string): boolean => USUAL.includes(name);
 
 export interface ProjectFiles {
@@ -31,8 +34,6 @@ export interface ProjectFiles {
   readonly files: readonly string[];
   /** Whether they are named with `-f`: else Compose finds them. */
   readonly areNamed: boolean;
-  /** Those of `.env`, as far as a shell would understand it. */
-  readonly values: Values;
 }
 
 /**
@@ -48,7 +49,10 @@ export async function findProjectFiles(
   const isFolder = statSync(first, { throwIfNoEntry: false })?.isDirectory() === true;
   const folder = isFolder ? first : dirname(first);
   const envFile = join(folder, '.env');
-  const values: Values = existsSync(envFile) ? await readEnvFile(envFile).catch(() => ({})) : {};
+  requireSize(statSync(envFile, { throwIfNoEntry: false })?.size ?? 0, envFile, ENV_FILE_LIMIT);
+  // This registers its passwords, before any message of Compose can repeat one.
+  await readEnvFile(envFile, { dialect: 'literal' }).catch(() => undefined);
+  const values = await lookUpInDotenv(envFile, folder, SELECT_FILES);
   const { COMPOSE_FILE, COMPOSE_PATH_SEPARATOR = delimiter } = { ...values, ...env };
   const firstOf = (names: readonly string[]): string[] =>
     names.filter((name) => existsSync(join(folder, name))).slice(0, 1);
@@ -63,7 +67,7 @@ export async function findProjectFiles(
     );
   const isFound = COMPOSE_FILE ? found.includes(first) : firstOf(USUAL)[0] === basename(first);
   const areNamed = typeof named !== 'string' || !(isFolder || isFound);
-  return { folder, values, areNamed, files: areNamed ? [named].flat() : found };
+  return { folder, areNamed, files: areNamed ? [named].flat() : found };
 }
 
 export interface WrittenFile {
@@ -114,12 +118,15 @@ export async function findTemplatedFiles(
   files: readonly string[],
   env: Readonly<Record<string, string>>,
 ): Promise<string[]> {
-  const { values } = await findProjectFiles(files, env);
-  return (await readWritten(files)).flatMap((one) =>
+  const templated = (await readWritten(files)).flatMap((one) =>
     writtenPaths([...referencedBy(one), ...servicesIn(one).flatMap(({ env_file }) => env_file)])
       .filter((path) => path.includes('$'))
-      .map((path) => resolve(dirname(one.file), interpolate(path, { ...values, ...env }).text)),
+      .map((path) => ({ path, base: dirname(one.file) })),
   );
+  if (templated.length === 0) return [];
+  const folder = dirname(files[0] ?? '');
+  const values = await readDotenv(join(folder, '.env'), folder).catch(() => ({}));
+  return templated.map(({ path, base }) => resolve(base, interpolate(path, { ...values, ...env }).text));
 }
 
 /** Returns the files with variables that are there: `.env`, and those of services. */

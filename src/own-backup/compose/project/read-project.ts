@@ -1,4 +1,5 @@
 // Reads a project of `docker compose` into the facts of a stack: everything after the deployment is the same for both.
+import { join } from 'node:path';
 import { knowNames, knowSecrets } from '../../../support/redaction/names.ts';
 import type { InProject, ServiceFacts, StackFacts, Variable } from '../facts.ts';
 import { type ComposeFile, Notes } from '../load-compose-files.ts';
@@ -7,6 +8,7 @@ import { namesIn, readObjects, requireFiles } from '../read-stack.ts';
 import { describeServices, readService, type Service } from '../service.ts';
 import { readText } from '../../../support/read-text.ts';
 import { type ComposeConfig, optionsOf, readWithOneShots } from './compose-config.ts';
+import { lookUpInDotenv } from './dotenv.ts';
 import { readBuild } from './dockerfile.ts';
 import {
   envFilesIn,
@@ -64,7 +66,7 @@ export async function readComposeProject(
       objects[`${kind}s`].filter((one) => one.file !== undefined),
       notes,
     );
-  const values = valuesOfObjects([...objects.secrets, ...objects.configs], { ...found.values, ...env });
+  const values = await valuesOfObjects([...objects.secrets, ...objects.configs], found.folder, env);
   knowSecrets(Object.values(values));
   knowNames([
     ...[project, ...written.map((one) => one.file), ...services.flatMap(namesIn)],
@@ -73,7 +75,7 @@ export async function readComposeProject(
   ]);
   const envFiles = envFilesIn(written, found.folder);
   // `watch` follows the files that were read, and does not see what Compose reads.
-  await Promise.allSettled(envFiles.map(readText));
+  await Promise.allSettled(envFiles.map((one) => readText(one)));
   return {
     name: project,
     files: written.map((one) => one.file),
@@ -113,13 +115,15 @@ function variablesOf(
 }
 
 /** `docker compose config` prints only the name of the variable that has a secret. */
-const valuesOfObjects = (
+async function valuesOfObjects(
   objects: StackFacts['secrets'],
-  values: Readonly<Record<string, string>>,
-): Record<string, string> =>
-  Object.fromEntries(
-    Object.entries(values).filter(([name]) => objects.some(({ fields }) => fields.environment === name)),
-  );
+  folder: string,
+  env: Readonly<Record<string, string>>,
+): Promise<Record<string, string>> {
+  const names = objects.map(({ fields }) => textOf(fields.environment)).filter(Boolean);
+  const values = { ...(await lookUpInDotenv(join(folder, '.env'), folder, names)), ...env };
+  return Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
+}
 
 async function readServices(
   project: string,

@@ -1,7 +1,7 @@
 // Runs `docker compose` on a node, in a container with the node's engine and the compose file that the drill has written there.
 import { outputOf } from '../../../lab/engine/process.ts';
 import { startTool } from '../../../lab/tool-container.ts';
-import { toShellExports } from '../../../method/stack/git-stack/dotenv.ts';
+import { toShellExports } from '../../../method/stack/git-stack/values.ts';
 import type { Node } from '../../../swarm/node/node.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import type { StackFacts } from '../../compose/facts.ts';

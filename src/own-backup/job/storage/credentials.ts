@@ -2,7 +2,7 @@
 import { basename, dirname, join } from 'node:path';
 import type { Collected } from '../../../store/collected.ts';
 import { resolvePath } from '../../../store/tool.ts';
-import { parseEnvFile } from '../../../support/env-file.ts';
+import { parseEnvFile, readEnvText } from '../../../support/env-file/env-file.ts';
 import { usage } from '../../../support/errors.ts';
 import { readText } from '../../../support/read-text.ts';
 import { knowSecrets } from '../../../support/redaction/names.ts';
@@ -20,8 +20,8 @@ const harmlessVariables = (): NodeJS.ProcessEnv =>
 
 /** @param names the variables that count. Default: all @throws DrillError `usage` if one would get its value from this machine */
 async function readOwnValues(file: string, names?: readonly string[]): Promise<Variables> {
-  const text = await readText(file);
-  const [own, filled] = [parseEnvFile(text, file, harmlessVariables()), parseEnvFile(text, file)];
+  const text = await readEnvText(file);
+  const [own, filled] = [parseEnvFile(text, file, { outer: harmlessVariables() }), parseEnvFile(text, file)];
   const inherited = (names ?? Object.keys(own)).find((name) => own[name] !== filled[name]);
   if (inherited !== undefined)
     throw usage(

@@ -1,7 +1,7 @@
 // Most jobs expect a repository that somebody has initialised by hand.
 import { buffer } from 'node:stream/consumers';
 import { runSidecar } from '../../../containers/sidecar.ts';
-import { toShellExports } from '../../../method/stack/git-stack/dotenv.ts';
+import { toShellExports } from '../../../method/stack/git-stack/values.ts';
 import { step } from '../../../support/trace.ts';
 import type { Node } from '../../../swarm/node/node.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';

@@ -1,6 +1,6 @@
 // Decides in which recovery points and tars a drill looks for manifests: those of this backup, and those of the previous one.
 import { posix } from 'node:path';
-import { isTar } from '../../../store/archives/archives.ts';
+import { isTar } from '../../../support/file-extensions.ts';
 import { startOf } from '../../../store/find.ts';
 import { datePoints, newestOfSeries } from '../../../store/match.ts';
 import { machinesOf } from '../../../store/machines.ts';

@@ -93,7 +93,7 @@ export function hostPathOf(
   { volumes }: StackFacts,
 ): string | undefined {
   if (name.includes('TODO-')) return undefined;
-  if (kind === 'bind') return name;
+  if (kind === 'bind') return name.replace(/(?<=.)\/+$/, '');
   const volume = volumes.find((one) => one.name === name);
   if (kind === 'anonymous' || !volume || isPerTask(volume.fullName)) return undefined;
   if ((volume.driver ?? 'local') !== 'local') return undefined;

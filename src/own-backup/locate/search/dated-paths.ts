@@ -1,5 +1,5 @@
 // Paths of a backup with `*` in place of what changes from night to night: tomorrow's has another date.
-import { type DatedName, readNames } from '../../../support/dates-in-names.ts';
+import { type DatedName, HOUR, readNames } from '../../../support/dates-in-names.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 
 const MONTH =
@@ -15,26 +15,58 @@ const COMMIT = /(?<=\*[-_.])(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7}(?![\da-z])/;
 const WEEKDAY = /(?<![a-z])(?:mon|tues|wednes|thurs|fri|satur|sun)day(?![a-z])/i;
 const SHORT_WEEKDAY = /(?<![a-z])(?:mon|tue|wed|thu|fri|sat|sun)(?![a-z])/i;
 
-/** `sun` and `mon` are other words, too: they are days where paths differ in nothing else. @returns these paths, with `*` */
-const findRotated = (paths: readonly string[]): Set<string> =>
-  new Set(
-    [...groupBy(new Set(paths), (path) => path.replace(SHORT_WEEKDAY, '*'))].flatMap(([pattern, all]) =>
-      all.length > 1 ? pattern : [],
-    ),
+/** `shop.001` and `daily.0`, as rsnapshot and logrotate count. After a digit, it is a version or an address. */
+const COUNTER = /(?<=[^\d./]\.)\d{1,3}(?=\/|$|\.[a-z])/i;
+
+/** These marks may mean something else, such as `sun`. They mark copies where paths differ in nothing else. @returns the paths with `*` */
+function starRotated(paths: readonly string[], mark: RegExp): string[] {
+  const alike = groupBy(new Set(paths), (path) => path.replace(mark, '*'));
+  return paths.map((path) => {
+    const pattern = path.replace(mark, '*');
+    return (alike.get(pattern)?.length ?? 0) > 1 ? pattern : path;
+  });
+}
+
+/** A process id, a serial number, a random suffix. */
+const NUMBER_BESIDE_DATE =
+  /(?<=\*[-_.]?)[\da-f]*\d[\da-f]*(?![a-z\d])|(?<![a-z\d])[\da-f]*\d[\da-f]*(?=[-_.]?\*)/gi;
+/** Two might be two nodes, of which one has stopped backing up. */
+const FEWEST_NIGHTS = 3;
+
+/** A number beside the date belongs to the night if no two nights share it, and no night has two. */
+function starPerNight(names: readonly DatedName[]): DatedName[] {
+  const patternOf = ({ series }: DatedName): string => series.replaceAll(NUMBER_BESIDE_DATE, '*');
+  const isPerNight = (all: readonly DatedName[]): boolean => {
+    const times = all.map(({ date }) => date?.at ?? 0).sort((a, b) => a - b);
+    const areApart = times.slice(1).every((at, index) => at - (times[index] ?? 0) >= HOUR);
+    return (
+      areApart && all.length >= FEWEST_NIGHTS && new Set(all.map(({ series }) => series)).size === all.length
+    );
+  };
+  const merged = new Set(
+    [...groupBy(names, patternOf)].flatMap(([pattern, all]) => (isPerNight(all) ? pattern : [])),
   );
+  return names.map((one) => (merged.has(patternOf(one)) ? { ...one, series: patternOf(one) } : one));
+}
 
 /** As `readNames`, for paths. */
 export function readPaths(paths: readonly string[]): DatedName[] {
   const dated = readNames(paths.map((path) => ({ name: path.replace(FOLDERS, dashed) })));
   const named = readNames(paths.map((path) => ({ name: path.replace(FOLDERS, starred) })));
-  const rotated = findRotated(paths);
-  return named.map(({ series }, index) => ({
+  const series = starRotated(
+    starRotated(
+      named.map((one) => one.series),
+      SHORT_WEEKDAY,
+    ),
+    COUNTER,
+  );
+  const names = series.map((one, index) => ({
     date: dated[index]?.date,
-    series: (rotated.has(series.replace(SHORT_WEEKDAY, '*')) ? series.replace(SHORT_WEEKDAY, '*') : series)
-      .replace(WEEKDAY, '*')
-      .replace(COMMIT, '*')
-      .replaceAll(CONTAINER, '*')
-      .replaceAll(/\*(?:[-_.]\*)+/g, '*'),
+    series: one.replace(WEEKDAY, '*').replace(COMMIT, '*').replaceAll(CONTAINER, '*'),
+  }));
+  return starPerNight(names).map((one) => ({
+    ...one,
+    series: one.series.replaceAll(/\*(?:[-_.]?\*)+/g, '*'),
   }));
 }
 

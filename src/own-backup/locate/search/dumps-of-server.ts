@@ -11,6 +11,7 @@ const OF_ONE_SERVER = /_databases\/[^/]+$/;
 
 /**
  * @param first the dump that is called like the server, if there is one
+ * @param ofOthers the databases that other projects keep in it
  * @returns undefined unless there are several databases, and the dumps are called like them
  */
 export function findDumpsOfServer(
@@ -18,6 +19,7 @@ export function findDumpsOfServer(
   { services }: StackFacts,
   dumps: readonly StoredDump[],
   first: StoredDump | undefined,
+  ofOthers: readonly string[] = [],
 ): (StoredDump & Pick<FoundDump, 'databases' | 'undumped'>) | undefined {
   const own = dumps.filter(
     ({ isRoles, family }) => !isRoles && server.database && family === familyOf(server.database),
@@ -26,7 +28,11 @@ export function findDumpsOfServer(
   const inFolder = own.filter(
     ({ pattern }) => OF_ONE_SERVER.test(folder) && posix.dirname(pattern) === folder,
   );
-  const used = [...databasesOf(server, services), ...inFolder.map(({ pattern }) => posix.basename(pattern))];
+  const used = [
+    ...databasesOf(server, services),
+    ...ofOthers,
+    ...inFolder.map(({ pattern }) => posix.basename(pattern)),
+  ];
   const names = [...new Set([ownDatabaseOf(server) ?? [], used].flat())];
   const found = new Map(
     names.flatMap((name) => {
@@ -38,7 +44,7 @@ export function findDumpsOfServer(
   if (main === undefined || !dump || (first && ![...found.values()].includes(first))) return undefined;
   // The image's own may be there only since the image wants one. A dump that names databases may have several.
   const undumped = names.filter((name) => !found.has(name) && used.includes(name) && !dump.hasDatabases);
-  if (found.size + undumped.length < 2) return undefined;
+  if (found.size + undumped.length < 2 && (!ofOthers.includes(main) || dump.hasDatabases)) return undefined;
   const patterns = [
     ...[...found].map(([name, { pattern }]) => [name, pattern]),
     ...undumped.map((name) => [name, renamed(dump.pattern, main, name)]),

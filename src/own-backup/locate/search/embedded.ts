@@ -13,6 +13,8 @@ export interface EmbeddedFile extends Candidate {
 
 /** A copy may have a date or another ending behind that of its database. */
 const NAMED = /\.(?:sqlite3?|db3?|sql)(?:[-_.](?!wal|shm|journal)[^/]*)?$/i;
+export const isNamedAsEmbedded = (path: string): boolean => NAMED.test(path);
+
 /** Each has to be opened. */
 const MOST = 20;
 

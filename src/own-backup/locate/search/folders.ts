@@ -1,7 +1,7 @@
 // Finds the folder of a volume or directory in a backup: by its path on the host, where the stack's own backup service has it, or by its name.
 import { posix } from 'node:path';
 import type { StoredFile } from '../../../store/store.ts';
-import { type DataPlace, isPerTask } from '../../places/data.ts';
+import { type DataPlace, findData, isPerTask } from '../../places/data.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import { isWithin } from '../../places/project.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
@@ -28,15 +28,25 @@ export function findPlace(
 ): readonly FoundFolder[] {
   const types: readonly StoredFile['type'][] = place.kind === 'bind' ? ['directory', 'file'] : ['directory'];
   const { backedUp } = stack;
-  if (backedUp && place.kind === 'bind' && isWithin(place.name, backedUp.folder)) {
+  // macOS stores `ä` as `a` and a combining mark.
+  const fileAt = (path: string): StoredFile | undefined =>
+    [path, path.normalize('NFD')]
+      .map((one) => files.get(one)?.file)
+      .find((one) => one && types.includes(one.type));
+  if (backedUp && place.kind === 'bind') {
     const below = posix.relative(backedUp.folder, place.name);
-    const found = files.get(posix.join(backedUp.path, below))?.file;
-    if (found && types.includes(found.type))
-      return [{ pattern: posix.join(backedUp.pattern, below), path: found.path }];
+    const found = fileAt(posix.join(backedUp.path, below));
+    if (found)
+      return [
+        {
+          pattern: posix.join(backedUp.pattern, posix.relative(backedUp.path, found.path)),
+          path: found.path,
+        },
+      ];
   }
   for (const path of [hostPathOf(place, stack), ...pathsInCompanions(place, stack)]) {
-    const found = path === undefined ? undefined : files.get(path)?.file;
-    if (found && types.includes(found.type)) return [{ pattern: found.path, path: found.path }];
+    const found = path === undefined ? undefined : fileAt(path);
+    if (found) return [{ pattern: found.path, path: found.path }];
   }
   const { fullName = place.name } = stack.volumes.find(({ name }) => name === place.name) ?? {};
   if (place.kind === 'anonymous') return [];
@@ -59,7 +69,14 @@ export function findPlace(
     ].find(({ length }) => length > 0) ?? [];
   const composeFile = posix.basename(stack.files[0] ?? '');
   const beside = found.filter(({ path }) => below && files.has(path.slice(0, -below.length) + composeFile));
-  return beside.length > 0 ? beside : found;
+  // A directory that only has the same name is not this one if it contains the compose file, or another mount at its own path.
+  const others = findData(stack)
+    .flatMap((one) => hostPathOf(one, stack) ?? [])
+    .filter((path) => !isWithin(path, place.name) && files.has(path))
+    .concat(backedUp && place.kind === 'bind' ? backedUp.path : []);
+  return (beside.length > 0 ? beside : found).filter(
+    ({ path }) => !others.some((other) => isWithin(other, path)),
+  );
 }
 
 /** Whether only the compose file calls the volume so: `data`, if it has the `name` captain--blog-wp-data. No backup tool knows that key. */

@@ -1,5 +1,7 @@
 // Looks into a store for `init`: what the newest backup has of each database and volume of a stack.
+import { realpath } from 'node:fs/promises';
 import { posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { namesFiles } from '../../../store/archives/archives.ts';
 import { machinesOf, nameOfMachine } from '../../../store/machines.ts';
 import { datePoints, newestOfSeries } from '../../../store/match.ts';
@@ -17,7 +19,8 @@ import { findInstead } from './instead.ts';
 import { asEntryHasIt, findOwnArchives, inOwnArchive, type ListedArchive } from './own-archives.ts';
 import { search } from './search.ts';
 import type { Sources } from './sources.ts';
-import { dumpFor, dumpsToOffer } from './stored-dumps.ts';
+import { primariesOf } from './dump-jobs.ts';
+import { dumpFor, dumpsToOffer, type StoredDump } from './stored-dumps.ts';
 import type { Stored } from './tars.ts';
 import { findDumpsOfServer } from './dumps-of-server.ts';
 import { hostPathOf, pathsInCompanions } from './archive.ts';
@@ -65,6 +68,9 @@ export async function listMachines(store: Store) {
   return { points, last, machines };
 }
 
+/** What the newest night has of one machine. `host` is set if the store has others. */
+export type Night = Awaited<ReturnType<typeof listNight>>;
+
 /** Of several machines, the one counts that is named, or else the one that has most volumes of the stack. @throws as `listMachines` */
 export async function listNight(store: Store, stack: StackFacts, named?: string) {
   const { points, last, machines } = await listMachines(store);
@@ -77,10 +83,21 @@ export async function listNight(store: Store, stack: StackFacts, named?: string)
   return { points, last, files, lists, host: machines.length > 1 ? host : undefined };
 }
 
+/** The part of a machine's backup that may belong to one project. */
+export interface Share {
+  readonly night: Night;
+  readonly files: Files;
+  readonly isOwn: (path: string) => boolean;
+  /** The dumps that are called like no project. They are offered, and never taken. */
+  readonly spareDumps: () => Promise<readonly StoredDump[]>;
+  /** By the full name of a server, the databases that other projects keep in it. */
+  readonly databases: ReadonlyMap<string, readonly string[]>;
+}
+
 interface LookOptions {
   readonly open?: (source: StoreSource) => Promise<Store>;
-  /** Says of a path in the backup whether it may be the stack's. Default: each may. */
-  readonly isOwn?: (path: string) => boolean;
+  /** Default: all of the backup may be the stack's. */
+  readonly share?: Share | undefined;
 }
 
 /** @param base directory that its relative paths start from @throws DrillError as `openStore` and `listNight` */
@@ -88,14 +105,22 @@ export async function lookInto(
   source: StoreSource,
   base: string,
   stack: StackFacts,
-  { open = (one) => openStore(one, { base }), isOwn }: LookOptions = {},
+  { open = (one) => openStore(one, { base }), share }: LookOptions = {},
 ): Promise<Sources> {
   const store = await open(source);
-  const { points, last, files: ofAll, lists, host } = await listNight(store, stack, source.host);
-  const listed = isOwn ? new Map(iterate(ofAll).filter(([path]) => isOwn(path))) : ofAll;
-  const archives = findOwnArchives(source, lists).filter(({ name }) => isOwn?.(`/${name}`) ?? true);
+  const {
+    points,
+    last,
+    files: ofAll,
+    lists,
+    host,
+  } = share?.night ?? (await listNight(store, stack, source.host));
+  const listed = share?.files ?? ofAll;
+  const archives = findOwnArchives(source, lists).filter(({ name }) => share?.isOwn(`/${name}`) ?? true);
   const instead = findInstead(store, listed);
   const { files, dumps, tars } = await search(listed, archives, stack);
+  const lacksDump = primariesOf(stack).some((server) => !dumpFor(server, stack, dumps));
+  const offered = [...dumps, ...(share && lacksDump ? await share.spareDumps() : [])];
   const starts = await readStarts(stack.services.some(dataStoreOf) ? files.values() : []);
   const ofRoles = dumps.flatMap(({ isRoles, pattern }) => (isRoles ? pattern : []));
   const roles =
@@ -146,19 +171,23 @@ export async function lookInto(
       const others =
         fitting.length > 0
           ? []
-          : listOtherFolders(ofArchives?.map(({ file }) => file) ?? all, place.name, taken);
+          : listOtherFolders(ofArchives?.map(({ file }) => file) ?? all, place.name, [
+              ...taken,
+              ...ownFilesOf(stack),
+            ]);
       const asWritten = (one: Candidate): Candidate => asEntryHasIt(one, archives);
       return { fitting: fitting.map(asWritten), others: remember(others).map(toCandidate).map(asWritten) };
     },
     parts: () => (knownParts ??= listParts(listed)).parts,
     hasMoreParts: () => (knownParts ??= listParts(listed)).hasMore,
-    dumpsFor: (server) => dumpsToOffer(server, dumps).map(toCandidate),
+    dumpsFor: (server) => dumpsToOffer(server, offered).map(toCandidate),
     dumpOf(server, chosen) {
       const first =
         chosen === undefined
           ? dumpFor(server, stack, dumps)
-          : dumpsToOffer(server, dumps).find(({ pattern }) => pattern === chosen);
-      const dump = findDumpsOfServer(server, stack, dumps, first) ?? first;
+          : dumpsToOffer(server, offered).find(({ pattern }) => pattern === chosen);
+      const dump =
+        findDumpsOfServer(server, stack, dumps, first, share?.databases.get(server.fullName)) ?? first;
       if (!dump || dump.hasRoles || !databaseOfKind(server.database)?.dumps?.hasRolesApart) return dump;
       const [own, other] = ofRoles.filter((path) => posix.dirname(path) === posix.dirname(dump.pattern));
       return { ...dump, roles: other === undefined && own !== undefined ? own : roles };
@@ -180,6 +209,26 @@ export async function lookInto(
       );
     },
     unusedBy: (patterns) => listUnused(patterns, { dumps, files: all, stack }),
+    absentAbove(path) {
+      const above = path.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
+      return above.find((one) => one !== '' && !ofAll.has(one));
+    },
+    async readNamesakes(path) {
+      const names = [path, await realpath(path).catch(() => path)].map((one) => posix.basename(one));
+      const named = stored.filter(
+        ({ file }) =>
+          file.type === 'file' && file.bytes <= LARGEST_NAMESAKE && names.includes(posix.basename(file.path)),
+      );
+      const newest = named.sort((a, b) => b.file.changedAt - a.file.changedAt).slice(0, MOST_NAMESAKES);
+      return Promise.all(
+        newest.map(({ point, file }) =>
+          point
+            .open(file)
+            .then(buffer)
+            .catch(() => Buffer.alloc(0)),
+        ),
+      );
+    },
     has(path) {
       const start = inNewest(path);
       return all.some((one) => one.path.startsWith(start));
@@ -192,6 +241,12 @@ export async function lookInto(
     },
   };
 }
+
+const [LARGEST_NAMESAKE, MOST_NAMESAKES] = [2 ** 20, 8];
+
+/** Returns the paths in the backup of its compose files, and of what they name. */
+const ownFilesOf = ({ backedUp }: StackFacts): string[] =>
+  backedUp?.files.map(({ path }) => posix.join(backedUp.path, posix.relative(backedUp.folder, path))) ?? [];
 
 interface Parts {
   readonly parts: ReturnType<NonNullable<Sources['parts']>>;

@@ -1,6 +1,6 @@
 // The folders and tars of a backup that may have the files of a volume or directory.
 import { posix } from 'node:path';
-import { isTar } from '../../../store/archives/archives.ts';
+import { isTar } from '../../../support/file-extensions.ts';
 import type { StoredFile } from '../../../store/store.ts';
 import { outermost, type Sized, sizeFolders } from './candidates.ts';
 import { isNamedAsDump } from './stored-dumps.ts';

@@ -36,6 +36,10 @@ export interface Sources {
   linkTo?(place: Pick<DataPlace, 'kind' | 'name'>): string | undefined;
   /** Returns the dumps and the volumes of the stack that none of these patterns matches. */
   unusedBy?(patterns: readonly string[]): string[];
+  /** Returns the outermost directory on this path of the host that the backup lacks. */
+  absentAbove?(path: string): string | undefined;
+  /** Returns the contents of the newest files that are called like this one of this machine. */
+  readNamesakes?(path: string): Promise<readonly Buffer[]>;
   has?(path: string): boolean;
   backupsOf?(service: ServiceFacts, find: FindBackups): ToolBackups;
   readonly embedded?: readonly EmbeddedFile[];

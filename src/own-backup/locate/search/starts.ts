@@ -1,7 +1,8 @@
 // Reads the first bytes of files that may be backups of a data store: platforms give them any ending.
 import { openPlain } from '../../../databases/common/dump-format.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
-import { COMPRESSED, isNamedAsDump, seriesOf } from './stored-dumps.ts';
+import { isCalledCompressed } from '../../../support/file-extensions.ts';
+import { isNamedAsDump, seriesOf } from './stored-dumps.ts';
 import type { Stored } from './tars.ts';
 
 const MOST_SERIES = 20;
@@ -9,7 +10,9 @@ const MOST_SERIES = 20;
 /** Returns them by path, for the newest file of each series. */
 export async function readStarts(files: Iterable<Stored>): Promise<ReadonlyMap<string, string>> {
   const found = [...files]
-    .filter(({ file: { type, path } }) => type === 'file' && (isNamedAsDump(path) || COMPRESSED.test(path)))
+    .filter(
+      ({ file: { type, path } }) => type === 'file' && (isNamedAsDump(path) || isCalledCompressed(path)),
+    )
     .sort((a, b) => b.file.changedAt - a.file.changedAt);
   const patterns = seriesOf(found.map(({ file }) => file.path));
   const newest = [...groupBy(found, (_, index) => patterns[index]).values()].flatMap(

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { familyOf, namedDatabaseOf, ownDatabaseOf } from '../../../databases/recognise.ts';
 import { DrillError } from '../../../support/errors.ts';
+import { isCalledCompressed, isTar, withoutCompression } from '../../../support/file-extensions.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { isOfCalendar, readPaths } from './dated-paths.ts';
 import { primariesOf } from './dump-jobs.ts';
@@ -23,8 +24,7 @@ export interface StoredDump extends Omit<ReadDump, 'family'> {
   readonly changedAt: number;
 }
 
-export const COMPRESSED = /\.(?:gz|zst|bz2|xz|lz4)$/i;
-const DUMP = /\.(?:sql|dump|dmp|pgdump|psql|pg|backup|bak|custom)(?:\.bin)?(?:\.(?:gz|zst|bz2|xz|lz4))?$/i;
+const DUMP = /\.(?:sql|dump|dmp|pgdump|psql|pg|backup|bak|custom)(?:\.bin)?$/i;
 /** borgmatic names a dump as its database, in a folder for the server. */
 const OF_BORGMATIC = /\/(?:postgresql|mysql|mariadb)_databases\/[^/]+\/[^/]+$/;
 /** `backup_pgsql.gz` and `postgres_shop`: only its words tell. */
@@ -35,13 +35,13 @@ const CONTENTS = '/toc.dat';
 
 /** Whether a file with that name may be a dump; what is in it decides. */
 export const isNamedAsDump = (path: string): boolean =>
-  DUMP.test(path) || OF_BORGMATIC.test(path) || path.endsWith(CONTENTS);
+  DUMP.test(withoutCompression(path)) || OF_BORGMATIC.test(path) || path.endsWith(CONTENTS);
 function mayBeDump(path: string, stack: string): boolean {
   const isCalled = WORDS.test(path);
   if (posix.extname(path) === '') return isCalled;
   if (/sql(?!ite)|dump|^\.pg(?!p)/i.test(posix.extname(path))) return true;
   const isOfStack = posix.basename(path).includes(stack);
-  return COMPRESSED.test(path) && !/\.tar\.\w+$/i.test(path) && (isCalled || isOfStack);
+  return isCalledCompressed(path) && !isTar(path) && (isCalled || isOfStack);
 }
 
 /** `261220` and `26-12-20`, which may as well be another number: no backup is dated by them. */
@@ -56,7 +56,7 @@ export const seriesOf = (paths: readonly string[]): string[] =>
 /** Of dumps that differ only in the date, the newest is read. */
 export async function findDumps(
   files: Iterable<Stored>,
-  { name: stack, services }: StackFacts,
+  { name: stack, services }: Pick<StackFacts, 'name' | 'services'>,
 ): Promise<StoredDump[]> {
   const found = [...files]
     .filter(({ file }) => file.type === 'file' && file.bytes > 0 && !isNamedAsManifest(file.path))
@@ -179,8 +179,7 @@ export function onlyOf(dumps: readonly StoredDump[]): StoredDump | undefined {
  * compress it from some day on.
  */
 export function dumpName(pattern: string): string {
-  const words = pattern
-    .replace(COMPRESSED, '')
+  const words = withoutCompression(pattern)
     .toLowerCase()
     .split(/[^\p{L}\p{N}]+/u);
   const isOfWeek = words.some((word) => word.startsWith('week'));

@@ -1,14 +1,13 @@
 // Tars with the files of a volume, which a store may have in place of its folder: `init` proposes them in the form that a drill restores rightly.
 import { posix } from 'node:path';
-import { databaseOfKind } from '../../../databases/recognise.ts';
-import { isTar, withoutEnding } from '../../../store/archives/archives.ts';
+import { isDataDirectory } from '../../../databases/recognise.ts';
+import { isCalledZip, isTar, withoutArchiveExtension } from '../../../support/file-extensions.ts';
 import { openInside } from '../../../store/archives/inside.ts';
 import type { RecoveryPoint, StoredFile } from '../../../store/store.ts';
 import type { StackFacts } from '../../compose/facts.ts';
 import type { DataPlace } from '../../places/data.ts';
 import { readPaths } from './dated-paths.ts';
 import { commonFolders, folderOfPlace, OF_TOOLS } from './top-folder.ts';
-import { isCalledZip } from '../../../store/archives/zip.ts';
 
 export type Stored = Readonly<{ point: RecoveryPoint; file: StoredFile }>;
 
@@ -31,7 +30,7 @@ export interface FoundTar {
 }
 
 /** Returns the name without its folder, and without the ending of a tar. */
-export const bareNameOf = (path: string): string => withoutEnding(posix.basename(path));
+export const bareNameOf = (path: string): string => withoutArchiveExtension(posix.basename(path));
 
 /** Applications keep archives, too: those of a backup say so, or have a date. */
 export const isCalledBackup = (path: string): boolean =>
@@ -102,8 +101,7 @@ export async function findTars(
 function namesOf({ name, service, path }: DataPlace, { volumes }: StackFacts): string[] {
   const { fullName = name } = volumes.find((volume) => volume.name === name) ?? {};
   const { database } = service;
-  const isOfDatabase =
-    database !== undefined && path.includes(databaseOfKind(database)?.folderName ?? database);
+  const isOfDatabase = database !== undefined && isDataDirectory(service, path);
   return [fullName, posix.basename(name), ...(isOfDatabase ? [database] : [])];
 }
 

@@ -1,4 +1,6 @@
 // The command that restores a backup, as a container can run it.
+import type { While } from 'unbash';
+import { contains, enclosing, nameOf, ShellScript } from '../../../support/shell/script.ts';
 import { commandName } from '../../../support/program/command-reason.ts';
 import { RUN_LINE, type TypedCommand, typedCommand } from '../../../support/program/typed-command.ts';
 
@@ -33,22 +35,24 @@ export function commandFor(written: string | readonly string[], path: string | u
 const DECOMPRESSES =
   /^(?:z|bz|xz|zstd|lz4)?cat$|^(?:gunzip|gzip|bzip2|bunzip2|xz|unxz|zstd|unzstd|lz4|tar|sudo|exec|env)$/;
 
-const PREPARES = /^(?:while|until|for|if|fi|done|export|set|cd|sleep|rm|mkdir|cp|install|echo|printf)$/;
+const PREPARES = /^(?:read|export|set|cd|sleep|rm|mkdir|cp|install|echo|printf)$/;
 
-/** `until pg_isready; do sleep 1; done`. */
-const WAITS = /\b(?:while|until)\b.*?\bsleep\b.*?\bdone\b/gs;
+/** Returns the loops such as `until pg_isready; do sleep 1; done`. */
+const waitsIn = (script: ShellScript): While[] =>
+  script.all('Command').flatMap((one) => (nameOf(one.node) === 'sleep' && enclosing(one, 'While')) || []);
 
 /** Whether the line waits for its server by itself: what it has printed meanwhile is not why it failed. */
 export const waitsByItself = (written: string | readonly string[]): boolean =>
-  [written].flat().join(' ').search(WAITS) >= 0;
+  [written].flat().some((text) => waitsIn(new ShellScript(text)).length > 0);
 
 /** Returns the first program of a line that restores something, and not only prepares that. */
 function programIn(line: string): string {
-  const programs = line
-    .replaceAll(WAITS, '')
-    .split(/\|\|?|&&|;|\n/)
-    .map((part) => /^\s*(?:(?:do|then|else|!|\w+=\S*)\s+)*(\S+)/.exec(part)?.[1] ?? '')
-    .map((word) => commandName([word]))
+  const script = new ShellScript(line);
+  const waits = waitsIn(script);
+  const programs = script
+    .all('Command')
+    .filter((one) => !enclosing(one, 'CommandExpansion') && !waits.some((loop) => contains(loop, one.node)))
+    .map(({ node }) => commandName([nameOf(node)]))
     .filter((word) => /^[\w.-]+$/.test(word));
   return programs.find((word) => !DECOMPRESSES.test(word) && !PREPARES.test(word)) ?? programs[0] ?? 'sh';
 }

@@ -6,6 +6,7 @@ import { outputOrThrow } from '../../../containers/sidecar.ts';
 import { runAsRoot, runInVolume } from '../../../containers/volume.ts';
 import { openDecrypted } from '../../../store/archives/decrypt.ts';
 import type { StoredItem } from '../../../store/store.ts';
+import { plainNameOf } from '../../../support/file-extensions.ts';
 import type { Session } from '../../deploy/session.ts';
 import { isTyped, type LoadTarget } from '../../drill-file/load-target.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
@@ -19,7 +20,7 @@ export const fileFor = ({ target, item }: Loading): Pick<StoredItem, 'open' | 'p
   isTyped(target.by)
     ? item
     : {
-        path: item.path.replace(/(?:\.(?:gz|zst|xz|bz2|lz4|gpg|age))+$/i, ''),
+        path: plainNameOf(item.path),
         open: async () => (await openPlain(await openDecrypted(item), item.path)).stream,
       };
 

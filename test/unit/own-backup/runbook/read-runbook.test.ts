@@ -2,12 +2,9 @@ import { expect, test } from 'vitest';
 import { parseRunbook } from '../../../../src/own-backup/drill-file/definition.ts';
 import { checkTyped } from '../../../../src/own-backup/runbook/check-typed.ts';
 import { readRunbook } from '../../../../src/own-backup/runbook/read-runbook.ts';
-import {
-  findArguments,
-  findNeedOfRunning,
-  findPlaceholders,
-  findRestoreSections,
-} from '../../../../src/own-backup/runbook/typed.ts';
+import { findPlaceholders, findRestoreSections } from '../../../../src/own-backup/runbook/typed.ts';
+import { findNeedOfRunning } from '../../../../src/own-backup/runbook/service-states.ts';
+import { findArguments } from '../../../../src/own-backup/runbook/arguments.ts';
 
 const PAGE = `# The shop is gone
 

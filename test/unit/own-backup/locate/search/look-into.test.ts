@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { findData } from '../../../../../src/own-backup/places/data.ts';
 import type { ServiceFacts, StackFacts } from '../../../../../src/own-backup/compose/facts.ts';
 import { readDump } from '../../../../../src/own-backup/locate/search/read-dump.ts';
-import { findMissingEntries } from '../../../../../src/own-backup/init/propose.ts';
+import { findMissingEntries } from '../../../../../src/own-backup/init/project-entries.ts';
 import { proposeRestore } from '../../../../../src/own-backup/init/restore-entries.ts';
 import { lookInto } from '../../../../../src/own-backup/locate/search/look-into.ts';
 import { readFiles, withFiles } from '../../compose/files.ts';

@@ -1,43 +1,12 @@
-// The env file with the values for compose files. `docker stack` reads none by itself, and every tool that does (also Node's parseEnv)
-// has another syntax: only what all of them read alike is accepted.
-import { finding } from '../../../support/errors.ts';
+// Passes the values of an env file to Docker's programs, and keeps them out of messages.
 import { quoteForShell } from '../../../support/program/shell.ts';
 import type { Node } from '../../../swarm/node/node.ts';
-
-const LINE = /^(?:export\s+)?([A-Za-z_]\w*)=(?:'([^']*)'|"([^"$`\\]*)"|([^\s'"$`\\#]*))(?:\s+#.*)?$/;
-
-/** What only some tools drop or keep: a stack that a shell deployed has other values then. */
-const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string])[] = [
-  [/^\uFEFF/, 'begins with a byte-order mark, which a shell takes for a part of the name'],
-  [/\r$/, 'ends with a carriage return (CRLF), which a shell takes for a part of the value'],
-  [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'has a character that means something to a shell'],
-];
-
-/**
- * Returns the values of an env file by name.
- * @param file its path, for the error
- * @throws DrillError `env-file`, with the number of the line and nothing of its value
- */
-export function parseEnvFile(text: string, file: string): Record<string, string> {
-  const values: Record<string, string> = {};
-  for (const [index, raw] of text.split('\n').entries()) {
-    const line = raw.trim();
-    if (line === '' || line.startsWith('#')) continue;
-    const [, name, single, double, plain] = LINE.exec(line) ?? [];
-    const [, other] = READ_DIFFERENTLY.find(([pattern]) => pattern.test(raw)) ?? [];
-    if (name === undefined || other !== undefined)
-      throw finding(`${file}: line ${index + 1} ${other ?? 'is not a plain NAME=value'}`, {
-        code: 'env-file',
-        hint: "Write NAME='a value', with single quotes, and save the file as UTF-8 without a byte-order mark and with the line ends of Unix.",
-      });
-    values[name] = single ?? double ?? plain ?? '';
-  }
-  return values;
-}
 
 /** Returns export statements for a shell's standard input, where no list of arguments and no request to an engine shows them. */
 export const toShellExports = (values: Readonly<Record<string, string>>): string =>
   Object.entries(values)
+    // A shell can't export `discovery.type`, and no compose file can refer to it with `$`.
+    .filter(([name]) => /^[A-Za-z_]\w*$/.test(name))
     .map(([name, value]) => `export ${name}=${quoteForShell(value)}\n`)
     .join('');
 

@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
 import { runProgram } from '../../../../../src/support/program/command.ts';
-import {
-  toShellExports,
-  parseEnvFile,
-  redactValues,
-} from '../../../../../src/method/stack/git-stack/dotenv.ts';
+import { toShellExports, redactValues } from '../../../../../src/method/stack/git-stack/values.ts';
+import { parseEnvFile as parse } from '../../../../../src/support/env-file/env-file.ts';
 import { needs } from '../../../../support/needs.ts';
+
+const parseEnvFile = (text: string, name: string) => parse(text, name, { dialect: 'portable' });
 
 test('parses names, values, comments and quotes', () => {
   const text = `

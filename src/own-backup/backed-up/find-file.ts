@@ -1,0 +1,73 @@
+// Finds a compose file or an env file in the backup, and follows symlinks without leaving the backup.
+import { posix } from 'node:path';
+import { BACK_UP_TARGET, ONLY_A_LINK } from '../../store/links.ts';
+import { missing } from '../../store/match.ts';
+import type { NearFile, StoredItem } from '../../store/store.ts';
+import { usage } from '../../support/errors.ts';
+import type { Source } from '../drill-file/definition.ts';
+import { findItem, type FindOptions } from '../locate/find-stored.ts';
+
+export interface Backup extends Pick<FindOptions, 'base' | 'at' | 'open'> {
+  readonly from: Source | undefined;
+  /** As in the drill file. */
+  readonly folder: string | undefined;
+}
+
+/** Identifies the backup for `oncePerRun`. */
+export const questionOf = ({ base, from, at }: Backup): unknown => [base, from, at];
+
+/** Compose files stay the same for years, so no RPO applies. The item may be a symlink. */
+export async function findFile(pattern: string, { from, base, at, open }: Backup): Promise<StoredItem> {
+  if (!from || 'swarm-state' in from)
+    throw usage(`${pattern} is in the backup, and the drill names no store`, 'Add `from`.');
+  if (from.fetch !== undefined)
+    throw usage(
+      `${pattern} is needed before \`fetch\` runs`,
+      'Run that command before swarm-drill, and remove `fetch` from the drill.',
+    );
+  const item = await findItem(from, pattern, {
+    base,
+    at,
+    open,
+    rpo: undefined,
+    withNear: 'folder',
+    mayBeLink: true,
+  });
+  if (item.kind !== 'file') throw usage(`${item.path} of the backup is a folder`, 'Name the file in it.');
+  return item;
+}
+
+export interface FollowedFile extends NearFile {
+  /** The path on its machine of the file that a symlink leads to; undefined without a symlink. */
+  readonly target: string | undefined;
+}
+
+const MOST_LINKS = 8;
+
+/**
+ * Returns the file at a path of the machine that was backed up. The target of a symlink is looked up in the backup, never on this machine.
+ * @param folder where that machine had the directory of `item` @param first what is at `path`, if it was looked up already
+ * @throws DrillError `not-in-store`, a finding
+ */
+export async function followLinks(
+  item: StoredItem,
+  folder: string,
+  path: string,
+  first?: NearFile,
+): Promise<FollowedFile> {
+  const lookAt = async (one: string): Promise<NearFile | undefined> =>
+    (await item.lookNear([posix.relative(folder, one)]))[0];
+  let near = first ?? (await lookAt(path));
+  let target: string | undefined;
+  for (let links = 0; near?.file.type === 'symlink'; links++) {
+    const written = links < MOST_LINKS ? await near.readLink() : undefined;
+    target = written && posix.resolve(posix.dirname(target ?? path), written);
+    near = target ? await lookAt(target) : undefined;
+    if (!near) throw missing(`${path} in ${item.pointName} ${ONLY_A_LINK}`, BACK_UP_TARGET);
+  }
+  if (near?.file.type === 'file') return { ...near, target };
+  throw missing(
+    `the project needs ${path}, and ${item.pointName} ${near ? 'has a folder in its place' : 'lacks it'}`,
+    'Add the file itself to the backup.',
+  );
+}
