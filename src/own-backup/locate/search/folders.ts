@@ -69,13 +69,15 @@ export function findPlace(
     ].find(({ length }) => length > 0) ?? [];
   const composeFile = posix.basename(stack.files[0] ?? '');
   const beside = found.filter(({ path }) => below && files.has(path.slice(0, -below.length) + composeFile));
-  // A directory that only has the same name is not this one if it contains the compose file, or another mount at its own path.
-  const others = findData(stack)
+  const mounts = findData(stack)
     .flatMap((one) => hostPathOf(one, stack) ?? [])
-    .filter((path) => !isWithin(path, place.name) && files.has(path))
-    .concat(backedUp && place.kind === 'bind' ? backedUp.path : []);
+    .filter((path) => !isWithin(path, place.name) && files.has(path));
+  const project = backedUp && place.kind === 'bind' ? [backedUp.path] : [];
+  // A directory that only has the same name is not this one if it contains the compose file or another mount, or lies in one.
   return (beside.length > 0 ? beside : found).filter(
-    ({ path }) => !others.some((other) => isWithin(other, path)),
+    ({ path }) =>
+      ![...mounts, ...project].some((other) => isWithin(other, path)) &&
+      !(project.length > 0 && mounts.some((other) => isWithin(path, other))),
   );
 }
 
