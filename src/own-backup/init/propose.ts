@@ -43,7 +43,11 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions, c
   /** How many entries of `restore` are about data of this stack. */
   const restored = entries.restore.length + elsewhere.length;
 
-  addSubject(text, members, options, askForOtherStack(stack, entries, elsewhere));
+  // In the backup of a machine all projects are known, so there is no other stack to ask for.
+  const outside = elsewhere.filter(({ network }) => network === undefined || stack.backedUp);
+  const inOthers = elsewhere.filter((one) => !outside.includes(one));
+
+  addSubject(text, members, options, askForOtherStack(stack, entries, restored, inOthers));
   if (options.folder !== undefined)
     text.add({ name: 'folder', value: options.folder, comment: 'where `restore` puts the project' });
   addVariables(text, stack, options);
@@ -75,7 +79,7 @@ export async function proposeDrill(stack: StackFacts, options: ProposeOptions, c
       Object.fromEntries(restore.map(({ name = '', value }) => [name, value as object])),
     ),
     /** The databases outside of these projects, which no line of the drill names. */
-    outside: elsewhere.filter(({ network }) => network === undefined).map(describeElsewhere),
+    outside: outside.map(describeElsewhere),
     notes: entries.notes,
   };
 }
@@ -112,17 +116,17 @@ async function proposeAll(members: readonly Member[], choices: Choices): Promise
 function askForOtherStack(
   stack: StackFacts,
   { restore, expect }: ProjectEntries,
-  elsewhere: ReturnType<typeof findElsewhere>,
+  restored: number,
+  [inNetwork]: ReturnType<typeof findElsewhere>,
 ): string | undefined {
   const { ofAnother } = readArchive(stack);
   // A stack that only makes backups has those of another one. In the backup of a machine, that one gets its own drill.
-  if (restore.length + elsewhere.length === 0 && ofAnother !== undefined && !stack.backedUp) {
+  if (restored === 0 && ofAnother !== undefined && !stack.backedUp) {
     restore.push({ name: OTHER_VOLUME, value: { files: ofAnother }, todo: 'a line for each of its volumes' });
     const value = { files: `${OTHER_VOLUME}/TODO-pattern`, 'at-least': 1 };
     expect.push({ value, todo: 'what its application needs: files, rows, pages' });
     return 'a stack whose data is in the backup, and its compose file';
   }
-  const inNetwork = elsewhere.find(({ network }) => network !== undefined);
   if (!inNetwork) return undefined;
   const { host, database, user, network } = inNetwork;
   restore.push({

@@ -6,6 +6,7 @@ import { isFilledByTool } from '../drill-file/is-about.ts';
 import { nameInDrill } from '../origins/missing-entries.ts';
 import type { PlaceWithoutEntry } from '../origins/sort.ts';
 import { isWithin } from '../places/project.ts';
+import type { Candidate } from '../locate/search/candidates.ts';
 import { isReplica } from '../locate/search/dump-jobs.ts';
 import type { FoundDump, Sources } from '../locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
@@ -83,14 +84,20 @@ export function proposeRestore(
   });
   const stores = stack.services.flatMap((service) => {
     const store = service.backsUp === undefined && !runsSql(service) ? dataStoreOf(service) : undefined;
-    const isCopied =
-      store?.mayBeCopied &&
-      !sources.backupsOf?.(service, store.findBackups).fitting[0] &&
-      withoutEntry.some(
-        ({ place }) => place && isFilledByTool(service, place) && sources.folderOf(place) !== undefined,
-      );
     // Agents and clients have the same image, and no data.
-    return store && !isCopied && service.mounts.some(({ readOnly }) => !readOnly) ? [{ service, store }] : [];
+    if (!store || service.mounts.every(({ readOnly }) => readOnly)) return [];
+    const backups = sources.backupsOf?.(service, store.findBackups);
+    const live = withoutEntry.flatMap(({ place }) =>
+      place && isFilledByTool(service, place) ? (sources.folderOf(place) ?? []) : [],
+    );
+    // Without a tested tool, a file of the running server may only look like a backup.
+    const isLive = ({ value }: Candidate): boolean =>
+      !store.tool?.(service) && [value, posix.dirname(value)].some((one) => live.includes(one));
+    const hasOnlyLive = live.length > 0 && (backups?.fitting ?? []).every(isLive);
+    if (!hasOnlyLive) return { service, store, backups };
+    return store.mayBeCopied || choices.answerTo(`restore.${service.name}.load`, LIVE_FILES) === 'files'
+      ? []
+      : { service, store, backups: { fitting: [], others: backups?.others ?? [] }, topic: LIVE_FILES };
   });
   const rest = withoutEntry.filter(
     ({ place, mend }) =>
@@ -100,8 +107,8 @@ export function proposeRestore(
   );
   // A volume may be called like its service.
   const taken = rest.map((one) => nameInDrill(one));
-  const tools = stores.map(({ service, store }) => ({
-    ...proposeTool(service, store, sources, choices),
+  const tools = stores.map(({ service, ...found }) => ({
+    ...proposeTool(service, found, choices),
     name: taken.includes(service.name) ? service.fullName : service.name,
   }));
   const folders = rest.map((one) => proposePlace(one, sources, choices));

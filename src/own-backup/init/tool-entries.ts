@@ -7,21 +7,26 @@ import type { DataStore } from '../../databases/data-store.ts';
 import type { Sources } from '../locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
 import type { Candidates } from '../locate/search/candidates.ts';
-import type { Choice, Choices } from './choices.ts';
+import type { Choice, Choices, Topic } from './choices.ts';
 import { isWithin } from '../places/project.ts';
 
 type Proposed = Omit<Entry, 'name'>;
 
+interface FoundForTool {
+  readonly store: DataStore;
+  readonly backups: Candidates | undefined;
+  /** Set if the backup has only the server's own files. */
+  readonly topic?: Topic;
+}
+
 /** The files of a server that runs are no backup: its own tool writes one, and restores it. */
 export function proposeTool(
   service: ServiceFacts,
-  store: DataStore,
-  sources: Sources,
+  { store, backups, topic }: FoundForTool,
   choices: Choices,
 ): Proposed {
-  const backups = sources.backupsOf?.(service, store.findBackups);
-  const { value: load, todo } = chooseBackup(service, store.writtenBy, backups, choices);
-  const { into, number } = backups?.others.find(({ value }) => value === load) ?? {};
+  const { value: load, todo } = chooseBackup(service, store.writtenBy, backups, choices, topic);
+  const { into, number } = backups?.others?.find(({ value }) => value === load) ?? {};
   const untried = store.tool?.(service)
     ? undefined
     : askForCommand(store.name, load, store.manual?.(service, todo ? undefined : load));
@@ -41,12 +46,14 @@ export const chooseBackup = (
   tool: string,
   backups: Candidates | undefined,
   choices: Choices,
+  topic?: Topic,
 ): Choice =>
   choices.choose(
     {
       about: `restore.${name}.load`,
       what: `path of the backup that ${tool} wrote`,
       placeholder: 'TODO-backup',
+      ...(topic && { topic, otherwise: topic.answers }),
     },
     backups,
   );

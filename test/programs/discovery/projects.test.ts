@@ -153,6 +153,35 @@ describe('init on a whole machine', needs('root'), () => {
     for (const name of ['one', 'shop', 'wiki']) expect(await machine.validate(name)).toEqual([]);
   });
 
+  test('asks once about data stores of which the backup has only the live files', async () => {
+    const store = (image: string, path: string) => ({
+      services: { db: { image, volumes: [`./db:${path}`] } },
+    });
+    const machine = await machineWith({
+      [`${STACKS}/chat/compose.yaml`]: store('mongo:8', '/data/db'),
+      [`${STACKS}/chat/db/WiredTiger`]: 'x',
+      [`${STACKS}/disks/compose.yaml`]: store('influxdb:2', '/var/lib/influxdb2'),
+      [`${STACKS}/disks/db/influxd.bolt`]: 'x',
+    });
+    const asked: string[] = [];
+    const { states } = await machine.init(async ({ what }) => (asked.push(what), 'files'));
+    expect(asked).toEqual([expect.stringContaining('own files are in the backup')]);
+    expect(states).toEqual({ chat: 'ready', disks: 'ready' });
+    expect((await machine.drill('chat')).restore).toEqual({ './db': { files: '/opt/stacks/chat/db' } });
+  });
+
+  test('names a database server that no project of the backup runs, and asks nothing about it', async () => {
+    const machine = await machineWith({
+      [`${STACKS}/wiki/compose.yaml`]: {
+        ...app(['./data:/data'], { networks: ['backend'], environment: { DB_HOST: 'pg' } }),
+        ...shared,
+      },
+      [`${STACKS}/wiki/data/a`]: 'a',
+    });
+    const { all } = await machine.init(({ about }) => Promise.reject(new Error(`asked for ${about}`)));
+    expect(all).toMatchObject([{ state: 'ready', notes: [expect.stringContaining('a database at pg')] }]);
+  });
+
   const crowd = Object.fromEntries(
     ['a', 'b', 'c'].flatMap((name) => [
       [
