@@ -1,7 +1,5 @@
 // Gives each project of a machine its own view of the backup, and reads the small dumps of all in one pass.
 import { isCalledCompressed, isTar } from '../../../support/file-extensions.ts';
-import { readFiles } from '../../../store/read-files.ts';
-import { groupBy } from '../../../support/backports/backports.ts';
 import { once } from '../../../support/once.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { newestOfEach } from '../../locate/search/candidates.ts';
@@ -11,15 +9,12 @@ import { findDumps, isNamedAsDump } from '../../locate/search/stored-dumps.ts';
 import { isCalledBackup, type Stored, tarsAmong } from '../../locate/search/tars.ts';
 import type { Machine } from './find-projects.ts';
 import { ownerFinder } from './owners.ts';
+import { canReadAhead, readAhead } from './read-ahead.ts';
 import type { ReadProject } from './read-found.ts';
 import type { Group } from './shared-servers.ts';
 
-/** In bytes. A larger file takes longer to read than the tool takes to start. */
-const KEPT = { one: 4 * 2 ** 20, all: 64 * 2 ** 20 };
 /** Each has to be read in full. */
 const MOST_ARCHIVES = 5;
-/** The tool compares each name with each file of the backup. */
-const MOST_FILES = 2000;
 
 export async function divideBackup(
   machine: Machine,
@@ -86,17 +81,10 @@ async function dumpsInArchives(files: readonly Stored[]): Promise<Stored[]> {
 async function keepSmallFiles(files: readonly Stored[]): Promise<void> {
   const isOpened = (path: string): boolean =>
     isNamedAsDump(path) || isNamedAsEmbedded(path) || isCalledCompressed(path) || isTar(path);
-  const named = files.filter(
-    ({ point, file }) => point.kept && file.type === 'file' && file.bytes <= KEPT.one && isOpened(file.path),
+  const named = files.filter((one) => canReadAhead(one) && isOpened(one.file.path));
+  await readAhead(
+    newestOfEach(named.map((stored) => ({ ...stored.file, stored })))
+      .sort((a, b) => Number(isNamedAsDump(b.path)) - Number(isNamedAsDump(a.path)) || a.bytes - b.bytes)
+      .map(({ stored }) => stored),
   );
-  let bytes = 0;
-  const kept = newestOfEach(named.map((stored) => ({ ...stored.file, stored })))
-    .sort((a, b) => Number(isNamedAsDump(b.path)) - Number(isNamedAsDump(a.path)) || a.bytes - b.bytes)
-    .slice(0, MOST_FILES)
-    .filter((one) => (bytes += one.bytes) <= KEPT.all);
-  for (const [point, own] of groupBy(kept, ({ stored }) => stored.point))
-    await readFiles(
-      point,
-      own.map(({ stored }) => stored.file),
-    );
 }

@@ -10,6 +10,7 @@ import { isWithin } from '../../places/project.ts';
 import type { FoundProject } from './find-projects.ts';
 import type { Kind } from './kind-and-name.ts';
 import { whyNoProject } from './platforms.ts';
+import { filesNamedBy, readAhead } from './read-ahead.ts';
 import { readFound, type ReadProject } from './read-found.ts';
 
 export interface ReadProjects {
@@ -37,6 +38,7 @@ export async function readProjects(
     else if (one.cause !== undefined) unreadable.set(one.pattern, one.cause);
     else read.set(one, await readFound(one, options));
   };
+  await readAhead([...new Set(found.flatMap(filesNamedBy))]);
   const waiting = found.values();
   let done = 0;
   const work = async (): Promise<void> => {
