@@ -10,7 +10,7 @@
 import { checks, disasters, drill, methods, minutes, operator } from 'swarm-drill';
 import { Ledger, ledger } from '../fixtures/ledger/ledger.ts';
 
-export default drill('database copy: the files of a running database come back as one moment', {
+export default drill('database copy: the files of a running database are restored as one moment', {
   topology: { managers: 1, workers: 0 },
   images: ledger.images,
   objectives: { rto: minutes(2), rpo: minutes(5) },

@@ -10,7 +10,7 @@ import { Ledger, ledger } from '../fixtures/ledger/ledger.ts';
 
 const copy = methods.rsync({ preserve: 'all' });
 
-export default drill('file metadata: attributes, ACLs, hard links and holes come back', {
+export default drill('file metadata: attributes, ACLs, hard links and holes are restored', {
   topology: { managers: 1, workers: 0 },
   images: ledger.images,
   objectives: { rto: minutes(2) },

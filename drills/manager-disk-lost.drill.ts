@@ -7,7 +7,7 @@
 import { baselines, checks, disasters, drill, methods, recoveries, seconds } from 'swarm-drill';
 import { Notes, notes } from '../fixtures/notes/notes.ts';
 
-export default drill('manager disk lost: the worker comes back to the restored manager', {
+export default drill('manager disk lost: the worker rejoins the restored manager', {
   topology: { managers: 1, workers: 1 },
   images: notes.images,
   objectives: { rto: seconds(60), rpo: seconds(1) },

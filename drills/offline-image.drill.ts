@@ -11,7 +11,7 @@ import { notes, type Notes } from '../fixtures/notes/notes.ts';
 /** Nothing answers at the host of this registry. */
 const PRIVATE_IMAGE = 'registry.example.internal/pad:1';
 
-export default drill('offline image: an image that no registry offers comes back from the backup', {
+export default drill('offline image: an image that no registry offers is restored from the backup', {
   topology: { managers: 1, workers: 0 },
   images: notes.images,
   objectives: { rto: seconds(90), rpo: seconds(90) },

@@ -35,7 +35,7 @@ const setup = (swarm: Swarm): HostSetup => ({
   ],
 });
 
-export default drill('outside of raft: networks, containers and files of the host come back', {
+export default drill('outside of raft: networks, containers and files of the host are restored', {
   topology: { managers: 1, workers: 0 },
   images: notes.images,
   objectives: { rto: seconds(90), rpo: seconds(90) },

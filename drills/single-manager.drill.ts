@@ -5,7 +5,7 @@ import { ledger } from '../fixtures/ledger/ledger.ts';
 
 const archive = methods.volumeArchive();
 
-export default drill('single manager: the ledger comes back after its only disk is lost', {
+export default drill('single manager: the sample application is restored after its only disk is lost', {
   tags: ['smoke', 'nightly'],
   topology: { managers: 1, workers: 0 },
   images: ledger.images,

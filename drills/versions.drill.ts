@@ -48,7 +48,7 @@ export const losing = (check: Check, unknown: RegExp | undefined): Check =>
 
 /** A backup of engine `from`, restored on engine `to`. */
 const restoredOn = (from: EngineVersion, to: EngineVersion) =>
-  drill(`engine ${from} to ${to}: the ledger comes back on another engine version`, {
+  drill(`engine ${from} to ${to}: the sample application is restored on another engine version`, {
     variant: `${from}-to-${to}`.replaceAll('.', '-'),
     tags: ['weekly'],
     topology: { managers: 1, workers: 0 },

@@ -7,7 +7,7 @@
 import { checks, disasters, drill, methods, recoveries, seconds } from 'swarm-drill';
 import { Notes, notes } from '../fixtures/notes/notes.ts';
 
-export default drill('worker replaced: its volume and labels come back with it', {
+export default drill('worker replaced: its volume and labels are restored with it', {
   topology: { managers: 1, workers: 1 },
   images: notes.images,
   objectives: { rto: seconds(60), rpo: seconds(60) },

@@ -52,7 +52,7 @@ hideCryptoWarning();
 tolerateDrillFiles();
 await runCommandLine(process.argv.slice(2), {
   description:
-    'Restore drills for Docker Compose and Swarm: shows whether a backup brings a project or stack back, and measures how long that takes.',
+    'Restore drills for Docker Compose and Swarm: tests whether a project or stack can be restored from its backup, and measures how long that takes.',
   examples,
   commands: COMMANDS,
   async onError([command, ...args], error, exitCode) {

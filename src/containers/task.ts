@@ -84,6 +84,7 @@ async function runInTask<T>(
       code,
       command: argv.join(' '),
       node: task.node.name,
+      exitCode,
       output: running.stderr(),
     });
   } catch (cause) {

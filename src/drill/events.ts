@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { ProofRow } from '../model/disaster.ts';
 import { count, duration, type Fact } from '../model/fact.ts';
-import type { ArtifactFact } from '../model/artifact.ts';
+import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
 import type { PartFact } from '../model/part.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { RunbookFact } from '../model/runbook.ts';
@@ -218,9 +218,17 @@ export type JournalEvent = { readonly t: number } & (
   | ({ readonly event: 'runbook' } & RunbookFact)
   | ({ readonly event: 'restore-forecast' } & RestoreForecast)
   | ({ readonly event: 'production' } & ProductionFact)
+  | ({ readonly event: 'source' } & BackupSource)
   | ({ readonly event: 'part' } & PartFact)
   /** Time of the newest file that an entry of `restore` has brought, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }
+  /** Time of the newest row that a dump has restored, UTC, and the column that says so. */
+  | {
+      readonly event: 'newest-record';
+      readonly of: string;
+      readonly column: string;
+      readonly changedAt: string;
+    }
   | { readonly event: 'mark'; readonly mark: Mark; readonly at: string }
   /** The drill has held the recovery back for this long, to inspect it. That time is not part of the RTA. */
   | { readonly event: 'paused'; readonly seconds: number }

@@ -261,8 +261,8 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
     readonly restored: R;
     readonly reports?: string | undefined;
   }) => readonly Check[];
-  /** Records how the lab differs from production's manifest. The services have started by then. */
-  readonly recordProduction?: (context: { readonly restored: R }) => Promise<void>;
+  /** Records what the report shows and no check judges. The services have started by then, and still have their data. */
+  readonly recordFacts?: (context: { readonly restored: R }) => Promise<void>;
   /**
    * Checks that are made last, since they may destroy what was restored.
    * @param context.reports the directory of all runs, which remembers what earlier backups had; undefined: nothing is kept

@@ -1,5 +1,6 @@
 // Runs one check and turns what it saw into a result. An exception never becomes a pass, and neither does comparing nothing.
 import type { Check, CheckResult, Observation } from '../model/check.ts';
+import { DataFact } from '../model/data.ts';
 import { monotonic } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
 import { currentSignal, step } from '../support/trace.ts';
@@ -33,6 +34,8 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   const { name, kind, subject, doesNotProve } = check;
   const required = check.required && !('isOpen' in observation && observation.isOpen && !check.mustDiffer);
   const result = resultOf(observation);
+  // A drill's own check may have a `data` of another shape.
+  const { data } = DataFact.safeParse(observation.data);
   return {
     name,
     ...(ruleOf(check) && { kind, ...(subject !== undefined && { subject }) }),
@@ -44,6 +47,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
     excluded: 'unproven' in observation ? [] : (observation.excluded ?? []).filter(({ count }) => count > 0),
     aspects: aspectsOf(check, observation, result),
     ...('comparison' in observation && { comparison: observation.comparison }),
+    ...(data && { data }),
     ...(Array.isArray(observation.findings) &&
       observation.findings.length > 0 && { findings: observation.findings }),
   };

@@ -26,7 +26,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   const results = await runChecks(run, plan.verify({ restored, reports }));
   journal.write({ event: 'mark', mark: 'proven', at: utcNow() });
   await recordTopology(run, swarm, 'after');
-  await plan.recordProduction?.({ restored });
+  await plan.recordFacts?.({ restored });
   // The checks that follow replace the containers.
   await noteServiceLogs(swarm);
   const spare = run.spare && (async () => plan.expecting({ restored: await run.spare?.(found) }));
@@ -39,7 +39,7 @@ async function restoreOnEmptySwarm(run: RunContext<BackupPlan>) {
   const { plan } = run.drill;
   // A store without the backup is the result: no node has to start for it.
   enterPhase(run, 'backup');
-  const found = await step('look into the store', () =>
+  const found = await step('find the backup', () =>
     plan.find({ at: run.options.at, reports: run.options.reports }),
   );
   await recordForecast(run, found);

@@ -30,3 +30,11 @@ export const ArtifactFact = z.object({
   loses: z.array(z.string()),
 });
 export type ArtifactFact = Fact<typeof ArtifactFact>;
+
+/** A stored backup that a drill has found. It is known before the restore begins. */
+export const BackupSource = z.object({
+  repository: z.string().describe('without credentials'),
+  id: z.string().optional().describe('the snapshot or archive; absent for a plain directory'),
+  takenAt: utc,
+});
+export type BackupSource = Fact<typeof BackupSource>;

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Aspect } from './aspect.ts';
 import { Comparison } from './contents.ts';
+import { DataFact } from './data.ts';
 import { count, duration, type Fact } from './fact.ts';
 import type { ObjectKind } from './object-kind.ts';
 
@@ -47,6 +48,8 @@ export type Observation =
       readonly excluded?: readonly Exclusion[];
       /** With production and earlier backups. */
       readonly comparison?: Comparison;
+      /** A row for the report's table of restored data. */
+      readonly data?: DataFact;
       readonly findings?: readonly FindingFact[];
     }
   /** Nothing could be observed here, and why. */
@@ -54,6 +57,7 @@ export type Observation =
       readonly unproven: string;
       /** True if there is nothing to compare, as with the first backup. The check is shown as "not checked", and does not change the verdict. */
       readonly isOpen?: boolean;
+      readonly data?: DataFact;
       readonly findings?: readonly FindingFact[];
     };
 
@@ -122,6 +126,7 @@ export const CheckResult = z.object({
   excluded: z.array(z.object({ what: z.string(), count })).describe('what was there and not compared'),
   aspects: z.array(z.object({ aspect: z.string(), compared: count, mismatched: count })),
   comparison: Comparison.optional().describe('with production and earlier backups'),
+  data: DataFact.optional().describe('how much of a database or volume was restored'),
   findings: z.array(FindingFact).optional().describe('of a check of the restored application'),
   seconds: duration,
 });

@@ -11,7 +11,7 @@ export type Amount = Fact<typeof Amount>;
 export const PartFact = z.object({
   of: z.string().describe('the entry of the drill file'),
   all: Amount.describe('what the backup has'),
-  restored: Amount.describe('by this drill; nothing if its part did not come back'),
+  restored: Amount.describe('by this drill; nothing if its part was not restored'),
   recent: Amount.describe(`of the backup, what drills have restored within the last ${RECENT_DAYS} days`),
   never: z
     .array(

@@ -3,8 +3,10 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
+import { STORED_BACKUP } from '../drill/failure-class.ts';
 import type { Tag } from '../drill/tags.ts';
 import { DrillError, usage } from '../support/errors.ts';
+import { reportFact } from '../support/trace.ts';
 import { BackupDrill, type BackupDrillInput } from './drill-file/definition.ts';
 import { askRestored } from './expect/ask-restored.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
@@ -17,6 +19,7 @@ import { DEFAULT_LIMIT } from './restore/restore-stacks.ts';
 import { type FoundBackup, restorerOf } from './restorer.ts';
 import { scopeOf } from './scope.ts';
 import { coverageOfStack } from './checks/coverage.ts';
+import { recordNewestRecords } from './checks/newest-records.ts';
 import type { RestoredStacks } from './checks/restored.ts';
 import { areServicesUp } from './checks/services-up.ts';
 import { selectChecks } from './checks/select.ts';
@@ -26,7 +29,7 @@ import { declareJobDrill, type JobFunctions } from './job/job-drill.ts';
 import { checkNumbers } from './drill-file/unclear-numbers.ts';
 import { checkUnfilledLines } from './drill-file/placeholders.ts';
 import { readFields } from './drill-file/read-fields.ts';
-import { storesOf } from './locate/find-stored.ts';
+import { sourcesOf, storesOf } from './locate/find-stored.ts';
 import { findManifests } from './locate/find-manifests.ts';
 import { reportProduction } from './production/report-production.ts';
 
@@ -91,6 +94,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     listBackups: ({ at }) => listBackups(read, at),
     async find(context) {
       const found = await findBackup(read, restorer, context);
+      for (const source of sourcesOf(found.stored)) reportFact({ event: 'source', ...source });
       const history = { drillFile: file, reports: context.reports };
       return {
         ...found,
@@ -122,8 +126,10 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 
     verify: ({ restored, reports }) =>
       selectChecks(restored, { runner: 'yaml', stages: ['arrival', 'data'], drillFile: file, reports }),
-    async recordProduction({ restored: { asked, found } }) {
+    async recordFacts({ restored }) {
+      const { asked, found } = restored;
       if (found.manifests) await reportProduction(asked, found.manifests);
+      await recordNewestRecords(restored);
     },
     controls: ({ restored, reports, spare }) =>
       selectChecks(restored, { runner: 'yaml', stages: ['controls'], drillFile: file, reports, spare }),
@@ -137,7 +143,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
 /** A backup that lacks the compose files is a result, as is one that lacks a dump. */
 function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
   const plan: Conditions & Pick<BackupPlan, 'find' | 'listBackups'> = {
-    failure: FAILURE,
+    failure: STORED_BACKUP,
     topology: { managers: 1, workers: 0 },
     objectives: objectivesOf(written),
     ...(written.tags && { tags: written.tags }),
@@ -154,8 +160,6 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
   return declared;
 }
 
-const FAILURE = 'production is gone, its backup is left';
-
 const readOfDrills = new WeakMap<Drill, ReadDrill | DrillError>();
 
 /** Returns the fields and files of a drill of a stored backup; undefined for any other drill. @throws DrillError if the backup lacks them */
@@ -167,7 +171,7 @@ export function readOf(drill: Drill): ReadDrill | undefined {
 
 /** Returns what is known of the drill without looking into a store. */
 const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
-  failure: FAILURE,
+  failure: STORED_BACKUP,
   ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
   ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
   ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
@@ -176,6 +180,6 @@ const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
 function titleOf({ stacks, runbook }: ReadDrill): string {
   const names = stacks.map(({ name }) => name).join(', ');
   return runbook
-    ? `does ${runbook.name} bring ${names || 'everything'} back?`
-    : `does the last backup bring ${names} back?`;
+    ? `restore of ${names || 'everything'} with ${runbook.name}`
+    : `restore of ${names} from its backup`;
 }

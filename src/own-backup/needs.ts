@@ -139,7 +139,7 @@ export async function checkStacks(
 const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
-  detail: 'no entry brings anything of a backup',
+  detail: 'no restore target reads from a backup',
   fix: 'Add an entry to `restore`. For a runbook, it says where the backup lies on the manager: { /srv/backup: { files: / } }.',
 };
 

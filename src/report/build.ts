@@ -43,7 +43,9 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
   const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
   const runbooks = selectFacts(events, 'runbook');
   const attachments = selectFacts(events, 'attachment');
+  const sources = selectFacts(events, 'source');
   const newestFiles = selectFacts(events, 'newest-file');
+  const newestRecords = selectFacts(events, 'newest-record');
   const restoreForecast = selectFacts(events, 'restore-forecast').at(-1);
   const differences = selectEvents(events, 'adapted').flatMap((event) => event.differences);
   const nodesAt = (when: 'before' | 'after') =>
@@ -82,7 +84,9 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
       stored: {
         differences,
         ...(plan.earlier !== undefined && { earlier: plan.earlier }),
+        ...(sources.length > 0 && { sources }),
         ...(newestFiles.length > 0 && { newestFiles }),
+        ...(newestRecords.length > 0 && { newestRecords }),
         ...(plan.isProject && { isProject: true }),
         ...(plan.restoreCommand !== undefined && { restoreCommand: plan.restoreCommand }),
         ...(restoreForecast && { restoreForecast }),

@@ -1,5 +1,6 @@
 // How every output names and counts check results. "Not checked" is stored as `unproven` with `notChecked`, and shown separately.
 import type { CheckResult } from '../model/check.ts';
+import { isOfKind } from '../model/released-words.ts';
 import { groupBy } from '../support/backports/backports.ts';
 
 export type CheckStatus = CheckResult['result'] | 'not checked';
@@ -17,6 +18,14 @@ export const isNotApplicable = ({ notChecked, required, findings = [] }: CheckRe
 /** Whether a check is unproven in a way that the reader should look into. */
 export const isUnresolved = (check: CheckResult): boolean =>
   check.result === 'unproven' && !isNotApplicable(check);
+
+/** These have no kind, and the ledger of runs knows them by these names. */
+const OF_LAB =
+  /^(?:vault contents encrypted at rest|sentinel from (?:before|after) the backup (?:present|absent))$/;
+
+/** Whether it shows that the drill itself was sound. Such a check says nothing about the user's backup. */
+export const isOfLab = (check: CheckResult): boolean =>
+  isOfKind(check, 'vault-isolated') || OF_LAB.test(check.name);
 
 const RANKS = { fail: 0, unproven: 1, pass: 2 };
 
@@ -44,7 +53,7 @@ export interface NotChecked {
 export const listNotChecked = (checks: readonly CheckResult[]): NotChecked[] =>
   checks.filter(({ notChecked }) => notChecked).map(({ name, detail }) => ({ check: name, reason: detail }));
 
-/** Returns one line per check and reason, with the drills that share it: `rows find their files: no uploads (shop, wiki)`. */
+/** Returns one line per check and reason, with the drills that share it: `files that rows refer to exist: no uploads (shop, wiki)`. */
 export function describeNotChecked(
   drills: readonly { readonly name: string; readonly notChecked?: readonly NotChecked[] | undefined }[],
 ): string[] {

@@ -24,7 +24,9 @@ const templates = Object.fromEntries(
     .filter((file) => /\.(mustache|css)$/.test(file))
     .map((file) => [path.parse(file).name, readFileSync(path.join(FOLDER, file), 'utf8')]),
 );
-const style = ['page', 'tables', 'drawings', 'listing', 'media'].map((name) => templates[name]).join('');
+const style = ['page', 'tables', 'first-screen', 'drawings', 'listing', 'media']
+  .map((name) => templates[name])
+  .join('');
 
 /** `{{#asTime}}seconds{{/asTime}}` in a template is the field `seconds` of what it shows there, as a time; `.` is the whole of it. */
 const formats = Object.fromEntries(

@@ -13,7 +13,7 @@ import {
   TimingFact,
 } from '../drill/events.ts';
 import { VERDICTS } from '../drill/verdict/verdict.ts';
-import { ArtifactFact } from '../model/artifact.ts';
+import { ArtifactFact, BackupSource } from '../model/artifact.ts';
 import { CheckResult } from '../model/check.ts';
 import { count, duration, utc } from '../model/fact.ts';
 import { PartFact } from '../model/part.ts';
@@ -146,10 +146,15 @@ export const Report = z.object({
         .array(z.string())
         .describe('what differs from the compose files, because the lab can’t have it'),
       earlier: z.string().optional().describe('the backup that was asked for instead of the newest'),
+      sources: z.array(BackupSource).optional().describe('the backups that were selected for the restore'),
       newestFiles: z
         .array(z.object({ of: z.string(), changedAt: utc }))
         .optional()
         .describe('time of the newest file of each restored folder'),
+      newestRecords: z
+        .array(z.object({ of: z.string(), column: z.string(), changedAt: utc }))
+        .optional()
+        .describe('time of the newest row that was found in each restored dump'),
       isProject: z.literal(true).optional().describe('set for a project of docker compose'),
       restoreCommand: z.string().optional().describe('command that does the same restore on a real engine'),
       restoreForecast: RestoreForecast.optional().describe(

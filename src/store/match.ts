@@ -1,6 +1,7 @@
 // The recovery points of a store by their age, and the newest of what a pattern matches in one of them.
 import { readNames } from '../support/dates-in-names.ts';
 import { finding } from '../support/errors.ts';
+import { verbatim } from '../support/verbatim.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { ABOUT, type Age, DAY, decideAge, evidenceOf, formatDate } from './age.ts';
 import { openInside, splitAtTar } from './archives/inside.ts';
@@ -110,7 +111,7 @@ async function newestListed(
 }
 
 export const missing = (reason: string, hint = 'Correct the path in the drill, or the backup.') =>
-  finding(reason, { code: 'not-in-store', hint });
+  finding(verbatim(reason), { code: 'not-in-store', hint });
 
 export const fromFuture = (name: string, date: Date | number): string =>
   `${name}: ignored, since its date is in the future (${formatDate(date)})`;

@@ -25,8 +25,22 @@ export function seconds(value: number): Seconds {
 /** Returns a duration of `value` minutes. @throws RangeError as `seconds` does */
 export const minutes = (value: number): Seconds => seconds(value * 60);
 
-/** `61.234` becomes `1 min 1.2 s`, a day `24 h 0 min`, a month `30 d 0 h`. */
+/** `61.234` becomes `1 min 1 s`, 900 `15 min`, a day `24 h`, and a month `30 d`. */
 export function formatSeconds(value: number): string {
+  if (Math.round(value * 10) < 600) return formatAsReleased(value);
+  const whole = Math.round(value);
+  const [large, small] = whole < 3600 ? [MINUTE, SECOND] : whole < 172_800 ? [HOUR, MINUTE] : [DAY, HOUR];
+  const rest = Math.floor((whole % large.seconds) / small.seconds);
+  return `${Math.floor(whole / large.seconds)} ${large.name}${rest === 0 ? '' : ` ${rest} ${small.name}`}`;
+}
+
+const SECOND = { name: 's', seconds: 1 };
+const MINUTE = { name: 'min', seconds: 60 };
+const HOUR = { name: 'h', seconds: 3600 };
+const DAY = { name: 'd', seconds: 86_400 };
+
+/** `15 min 0.0 s`. Signed verdicts of 0.2.0 and earlier have this form, and `verify` derives them again. */
+export function formatAsReleased(value: number): string {
   if (value < 1) return `${Math.round(value * 1000)} ms`;
   const tenths = Math.round(value * 10);
   if (tenths < 600) return `${(tenths / 10).toFixed(1)} s`;

@@ -22,6 +22,8 @@ export interface ErrorDetail {
   /** The command or API call that failed. */
   readonly command?: string | undefined;
   readonly node?: string | undefined;
+  /** Of the command. */
+  readonly exitCode?: number | undefined;
   /** What the tool printed; cut to its last 4,000 characters. Never print it as it is. */
   readonly output?: string | undefined;
   /** Set if swarm-drill has written the output itself, without anything of a user's data: it is shown as it is. */
@@ -38,6 +40,7 @@ export class DrillError extends Error {
   readonly refused: boolean;
   readonly command: string | undefined;
   readonly node: string | undefined;
+  readonly exitCode: number | undefined;
   readonly output: string | undefined;
   readonly isOwnOutput: boolean;
   readonly hint: string | undefined;
@@ -51,6 +54,7 @@ export class DrillError extends Error {
     this.refused = detail.refused ?? false;
     this.command = detail.command;
     this.node = detail.node;
+    this.exitCode = detail.exitCode;
     this.output = detail.output?.trim().slice(-4000);
     this.isOwnOutput = detail.isOwnOutput ?? false;
     this.hint = detail.hint === undefined ? undefined : asReachedHere(detail.hint);

@@ -77,7 +77,7 @@ export function followSteps(
   name: string,
   { last, audience }: { readonly last?: LastTimes | undefined; readonly audience?: Audience } = {},
 ): TraceSink & Disposable {
-  const view = new LineView(console.error, undefined, audience);
+  const view = new LineView(console.error, undefined, audience).withSteps();
   const tracker = new ProgressTracker(name, last);
   const show = (event: JournalEvent): void => view.onEvent(tracker, event);
   const timer = setInterval(() => view.onTick([tracker]), POLL_INTERVAL_MS).unref();

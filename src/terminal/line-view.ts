@@ -1,10 +1,15 @@
-// Progress without a terminal: a line when a phase starts, when a step ends, and when a wait or a step gets long.
+// Progress as lines: one for each phase, and one when a step gets long. `--verbose` adds each step and each wait.
 import type { JournalEvent } from '../drill/events.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
+import { isSwitchedOn } from '../support/switched-on.ts';
 import { createPalette, type Palette } from './palette.ts';
+import { createPhaseLines } from './phase-lines.ts';
 import type { ProgressTracker } from './progress-tracker.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
+
+/** As `--verbose`. */
+export const VERBOSE = 'SWARM_DRILL_VERBOSE';
 
 /** Shorter waits are not worth a line. */
 const LONG_WAIT_SECONDS = 2;
@@ -16,6 +21,10 @@ export class LineView {
   readonly print: (line: string) => void;
   readonly audience: Audience;
   protected readonly colours: Palette;
+  /** Drills that run side by side pad their names to it, so that their times are aligned. */
+  nameWidth = 0;
+  #isVerbose = isSwitchedOn(VERBOSE);
+  readonly #phaseLines = new WeakMap<ProgressTracker, ReturnType<typeof createPhaseLines>>();
   readonly #printedWaits = new WeakSet<object>();
   /** By step, after how many seconds it says again that it goes on. */
   readonly #nextLines = new WeakMap<object, number>();
@@ -24,6 +33,12 @@ export class LineView {
     this.print = (line) => print(audience.show(line));
     this.audience = audience;
     this.colours = colours;
+  }
+
+  /** For work that has no phases, or repeats only some of them. */
+  withSteps(): this {
+    this.#isVerbose = true;
+    return this;
   }
 
   /** Shows an event, and applies it to the tracker of its drill. */
@@ -36,6 +51,7 @@ export class LineView {
         bold(`${name}: ${event.title}`) +
           (drill.last ? ` (last time ${formatSeconds(drill.last.total)})` : ''),
       );
+    if (!this.#isVerbose) return this.#showPhase(drill, event);
     if (event.event === 'phase') this.print(`${name}: ${phaseLabel(event.phase)}`);
     if (event.event !== 'step-end' || step?.parent !== null) return;
     const line = `${name}:   ${step.name} ${formatSeconds(event.t - step.start)}`;
@@ -44,9 +60,17 @@ export class LineView {
     );
   }
 
+  #showPhase(drill: ProgressTracker, event: JournalEvent): void {
+    const { name } = drill;
+    const linesOf = this.#phaseLines.get(drill) ?? createPhaseLines(this.colours);
+    this.#phaseLines.set(drill, linesOf);
+    for (const line of linesOf(event))
+      this.print(`${`${name}:`.padEnd(this.nameWidth + 1)} ${this.audience.show(line, name)}`);
+  }
+
   /** Updates what depends on the time: called at short intervals, with every drill that runs. */
   onTick(running: readonly ProgressTracker[]): void {
-    for (const drill of running)
+    for (const drill of this.#isVerbose ? running : [])
       for (const { wait } of drill.runningSteps()) {
         if (!wait || this.#printedWaits.has(wait) || drill.now() - wait.since < LONG_WAIT_SECONDS) continue;
         this.#printedWaits.add(wait);
@@ -62,7 +86,11 @@ export class LineView {
       this.#nextLines.set(step, seconds + LONG_STEP_SECONDS * (seconds < 10 * LONG_STEP_SECONDS ? 1 : 4));
       const before = drill.last?.steps.get(step.name);
       const last = before === undefined ? '' : `, last time ${formatSeconds(before)}`;
-      this.print(`${drill.name}:   ${step.name}: ${formatSeconds(seconds)} so far${last}`);
+      const because = this.#isVerbose
+        ? undefined
+        : drill.runningSteps().findLast(({ wait }) => wait)?.wait?.because;
+      const waiting = because === undefined ? '' : `; waiting for ${this.audience.show(because, drill.name)}`;
+      this.print(`${drill.name}:   ${step.name}: ${formatSeconds(seconds)} so far${last}${waiting}`);
     }
   }
 

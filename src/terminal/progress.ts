@@ -29,6 +29,7 @@ export function followRun(
   view: LineView,
   lastTimes?: ReadonlyMap<string, LastTimes>,
 ): Disposable {
+  view.nameWidth = Math.max(0, ...drills.map(({ name }) => name.length));
   const followed = drills.map(({ name }) => ({
     readNew: tailJournal(join(directory, name, JOURNAL_FILE)),
     tracker: new ProgressTracker(name, lastTimes?.get(name)),

@@ -1,6 +1,5 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
-import { formatRpa } from '../drill/writes/data-loss.ts';
 import type { CheckResult } from '../model/check.ts';
 import { countSuffix, formatPassed, isNotApplicable, statusOf } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
@@ -8,7 +7,9 @@ import type { Report, Run } from '../report/schema.ts';
 import { adviseOn } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { listFindings } from '../report/view/drill/findings-view.ts';
-import { formatLongDate, formatObjective, formatTime, NOT_MEASURED } from '../report/view/format.ts';
+import { listData } from '../report/view/drill/data-view.ts';
+import { listFacts } from '../report/view/drill/summary-view.ts';
+import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
 import { colourOfCheck } from './check-colour.ts';
@@ -72,22 +73,18 @@ function formatResult(report: Report, colours: Palette): string[] {
   const paint = { recovered: colours.green, 'not-recovered': colours.red, inconclusive: colours.yellow }[
     report.verdict
   ];
-  const { actual, objectives, drillObjectives: own = objectives } = report;
   const open = report.checks.filter(({ result }) => result !== 'pass');
   const changes = buildChanges(report);
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${report.reason}`,
-    `  RTA ${formatTime(actual.rtaSeconds)}, RTO ${formatObjective(objectives.rtoSeconds, own.rtoSeconds)}; RPA ${formatRpa(actual, NOT_MEASURED)}, RPO ${formatObjective(objectives.rpoSeconds, own.rpoSeconds)}; proven after ${formatTime(actual.provenSeconds)}`,
-    ...(report.stored
-      ? []
-      : [`  lost writes: ${actual.lostWrites ?? 'unknown'} of ${actual.acknowledgedWrites} acknowledged`]),
+    ...formatFacts(report),
     `  checks: ${formatPassed(report.checks)} passed${countSuffix(report.checks, 'not checked')}`,
     ...open
       .filter(({ comparison, findings, notChecked }) => notChecked ?? (!comparison && !findings))
       .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
       .map((check) => formatCheck(check, colours)),
     ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [
-      `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: 'seen' }[is]}: ${check}: ${text}`,
+      `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: colours.yellow('warning') }[is]}: ${check}: ${text}`,
       ...(accept === undefined ? [] : [`      if that is no fault of the backup: ${accept}`]),
     ]),
     ...(changes
@@ -106,6 +103,25 @@ function formatResult(report: Report, colours: Palette): string[] {
     ...formatBasis(report, colours),
   ];
 }
+
+/** The same as on the first screen of the report. */
+function formatFacts(report: Report): string[] {
+  const [backup, recovery, age] = listFacts(report);
+  const rows = listData(report);
+  const widthOf = (field: 'name' | 'restored'): number => Math.max(...rows.map((row) => row[field].length));
+  return [
+    ...[backup, recovery, age].map(
+      ({ label, value, notes }) => `  ${label.toLowerCase()}: ${[value, ...notes].join(', ')}`,
+    ),
+    ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expected, expectedFrom, newest }) => {
+      const notes = [size, expected && `${expected} ${expectedFrom}`, newest && `newest ${newest}`];
+      return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
+    }),
+    ...(rows.length > MOST_ROWS ? [`    and ${rows.length - MOST_ROWS} more`] : []),
+  ];
+}
+
+const MOST_ROWS = 12;
 
 /** A green verdict has its basis in its own line. */
 function formatBasis(report: Report, colours: Palette): string[] {

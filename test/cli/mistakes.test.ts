@@ -89,7 +89,7 @@ test('lists what is left to fill in line by line', async () => {
   await writeDrill('shop', 'restore:\n  db: { postgres: TODO-dump }\nrto: TODO-time');
   const { exitCode, stderr } = await swarmDrill('validate');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('2 values to fill in; nothing says yet what brings back db\n');
+  expect(stderr).toContain('2 values to fill in; there is no restore target yet for db\n');
   expect(stderr).toContain(
     '  line 4: restore.db.postgres: fill in TODO-dump\n  line 5: rto: fill in TODO-time\n',
   );

@@ -155,7 +155,7 @@ describe.for(['docker', 'containerd'] as const)(
 
     test('finds nothing of a run whose engine was restarted', async () => {
       const run = host.start(RUN);
-      await host.printed(run, 'single-manager: seed');
+      await host.printed(run, 'single-manager: provision');
       await host.restart();
       const { exitCode, stdout } = await run;
       expect(exitCode, stdout).toBe(2);
@@ -164,7 +164,7 @@ describe.for(['docker', 'containerd'] as const)(
 
     test('has what they had, after a run that was killed, a restart and a clean', async () => {
       const run = host.start(RUN);
-      await host.printed(run, 'single-manager: seed');
+      await host.printed(run, 'single-manager: provision');
       run.kill('SIGKILL');
       await run;
       await host.restart();

@@ -307,7 +307,7 @@ describe('two nights that overlap', () => {
     const waiting = start(['--wait', '1']);
     let printed = '';
     waiting.all.on('data', (text: Buffer) => (printed += text.toString()));
-    await until(async () => printed.includes('waiting for up to 1 min 0.0 s'));
+    await until(async () => printed.includes('waiting for up to 1 min'));
     first.kill('SIGKILL');
     expect((await waiting).exitCode).toBe(2);
     expect((await ledger()).map(({ event }) => event)).toEqual(['start', 'removed', 'start', 'end']);

@@ -230,8 +230,10 @@ describe(
       const said = reports.red.checks
         .flatMap(({ detail, differences }) => [detail, ...differences])
         .join('\n');
-      expect(said).toMatch(/line 8: `tar -xf \/srv\/backup\/line` ended with 2.*tar archive/);
-      expect(said).toMatch(/line 9: `cat \/srv\/backup\/line \| python3 -c …` ended with 1.*invalid row …/);
+      expect(said).toMatch(/line 8: `tar -xf \/srv\/backup\/line` exited with code 2.*tar archive/);
+      expect(said).toMatch(
+        /line 9: `cat \/srv\/backup\/line \| python3 -c …` exited with code 1.*invalid row …/,
+      );
       expect(said).toContain('cannot send to …: connection refused (mailer)');
     });
 

@@ -29,8 +29,10 @@ beforeAll(async () => {
 });
 
 test('init leaves nothing to fill in, and asks only for numbers that nobody else knows', () => {
-  expect(proposed).not.toContain('TODO-');
-  const todos = [...proposed.matchAll(/# TODO: (.*)/g)].map(([, todo]) => todo);
+  // Only its owner knows where the password file has a copy, and the drill runs without that line.
+  const required = proposed.replace(/^copies:\n.*TODO-where.*\n/m, '');
+  expect(required).not.toContain('TODO-');
+  const todos = [...required.matchAll(/# TODO: (.*)/g)].map(([, todo]) => todo);
   expect(todos.filter((todo) => !todo?.includes('the least number of'))).toEqual([]);
   expect(proposed).toMatch(/count: "\*", in: minio, at-least: 30 }\n/);
 });

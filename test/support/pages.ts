@@ -14,7 +14,7 @@ import {
   notRecoveredSample,
   recoveredSample,
 } from './report/samples.ts';
-import { NO_WEB_SERVER, storedSampleWith } from './report/stored.ts';
+import { countedSample, NO_WEB_SERVER, storedSampleWith } from './report/stored.ts';
 import { sampleEvidencePages } from './evidence/pages.ts';
 import { daysAfter, drillResult, night, reportsWith, startOf } from './history/ledger.ts';
 import type { Accounting } from '../../src/model/accounting.ts';
@@ -71,6 +71,8 @@ export async function samplePages(): Promise<ReadonlyMap<string, string>> {
     ['a drill that recovered', renderReport(buildReport(recoveredSample()))],
     ['a drill that did not recover', renderReport(buildReport(notRecoveredSample()))],
     ['a drill with a check that does not apply', renderReport(buildReport(storedSampleWith(NO_WEB_SERVER)))],
+    ['a drill of a stored backup', renderReport(buildReport(countedSample()))],
+    ['a run with one drill that lost rows', renderIndex(buildRun([buildReport(countedSample(9))]), 'run')],
     ['an inconclusive drill', renderReport(buildReport(inconclusiveSample()))],
     ['a drill with continuous writes', renderReport(buildReport(continuousWritesSample()))],
     ...Object.entries(rehearsedSamples()).map(

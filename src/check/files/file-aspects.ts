@@ -89,7 +89,7 @@ const ROWS: readonly Row[] = [
     called: 'sparse',
     value: ({ sparse }) => (sparse ? 'true' : undefined),
     otherwise: 'false',
-    // Written zeros that come back as a hole have the same bytes, and take less room.
+    // Written zeros that are restored as a hole have the same bytes, and take less room.
     mayAppear: true,
   },
 ];

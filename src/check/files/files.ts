@@ -1,6 +1,7 @@
 // Compares the files of a volume with the baseline: content and all metadata, entry by entry.
 import { FILE_ASPECTS, type Aspect } from '../../model/aspect.ts';
 import type { Check } from '../../model/check.ts';
+import { comparedWithFixtures } from '../../model/data.ts';
 import { compareFiles } from './compare-files.ts';
 import { readManifest, type FileManifest, type VolumeLocation } from './manifest.ts';
 
@@ -34,7 +35,8 @@ export const filesMatch = (
   ].join('; '),
   covers: ['volume contents'],
   async observe() {
-    const now = await readManifest(await place(), excluded);
+    const volume = await place();
+    const now = await readManifest(volume, excluded);
     const { compared, mismatched, differences, aspects, ownWrites } = await compareFiles(baseline, now, {
       loses,
       ignoresTimes,
@@ -48,6 +50,10 @@ export const filesMatch = (
       mismatched,
       differences,
       aspects,
+      data: comparedWithFixtures(volume.name, 'files and directories', {
+        restored: Math.max(0, baseline.entries - 1 - mismatched),
+        expected: Math.max(0, baseline.entries - 1),
+      }),
       excluded: [
         ...now.excluded,
         {

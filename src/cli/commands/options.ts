@@ -6,6 +6,7 @@ import { ENGINE_VERSIONS } from '../../lab/lab.ts';
 import { minutes, type Seconds, seconds } from '../../support/clock.ts';
 import type { Shard } from '../../runner/select/shard.ts';
 import { REDACT } from '../../terminal/audience.ts';
+import { VERBOSE } from '../../terminal/line-view.ts';
 import { OFFLINE } from '../../lab/named/offline.ts';
 import { parseDuration } from '../../support/duration.ts';
 
@@ -140,3 +141,6 @@ export const offlineOption = (): Option => switchFor(OFFLINE, '--offline', 'ask 
 
 export const redactOption = (): Option =>
   switchFor(REDACT, '--redact', 'show at a terminal only what reports show of what other programs say');
+
+export const verboseOption = (): Option =>
+  switchFor(VERBOSE, '--verbose', 'print every step and wait, instead of a line for each phase');

@@ -24,6 +24,7 @@ import {
   signingKeyOption,
   offlineOption,
   redactOption,
+  verboseOption,
 } from './options.ts';
 import { warnOfNoDrills } from './run-nothing.ts';
 import { askForBackup } from '../../store/asked.ts';
@@ -80,6 +81,7 @@ export const runSubcommand = new Command('run')
     '--in-full <file>',
     'write what other programs say, which reports show only in part, into this file for you alone',
   )
+  .addOption(verboseOption())
   .addOption(redactOption())
   .addOption(offlineOption())
   .option('--seed <text>', 'seed of all generated data: the same seed gives the same data (default: random)')
@@ -88,7 +90,7 @@ export const runSubcommand = new Command('run')
     '--at <backup>',
     'restore an earlier stored backup: a day (2026-12-19), a moment, or the name of a snapshot',
   )
-  .option('--last-good', 'look for the newest stored backup from which everything comes back')
+  .option('--last-good', 'find the newest stored backup that can be restored completely')
   .option(
     '--rto <seconds>',
     'recovery time objective that replaces the one in the drill; also as 4h',

@@ -8,6 +8,8 @@ export interface Selection {
   readonly schema: string;
   readonly table: string;
   readonly columns: readonly string[];
+  /** The column to sort by. Rows without a value in it are left out. */
+  readonly descendingBy?: string;
   /** Default: all rows. */
   readonly limit?: number;
 }
@@ -53,12 +55,16 @@ export const rowSource = (dialect: Dialect, run: Run, labelOf: RowSource['labelO
 });
 
 function selectStatement(
-  { schema, table, columns, limit }: Selection,
+  { schema, table, columns, descendingBy, limit }: Selection,
   index: number,
   { quote, short }: Dialect,
 ): string {
   const values = columns.map((column) => short(quote(column))).join(', ');
-  return `SELECT ${index}, ${values} FROM ${quote(schema)}.${quote(table)}${limit === undefined ? '' : ` LIMIT ${limit}`}`;
+  const from = `${quote(schema)}.${quote(table)}`;
+  // With its table, the name can't mean a column of the result.
+  const key = descendingBy === undefined ? undefined : `${quote(table)}.${quote(descendingBy)}`;
+  const order = key === undefined ? '' : ` WHERE ${key} IS NOT NULL ORDER BY ${key} DESC`;
+  return `SELECT ${index}, ${values} FROM ${from}${order}${limit === undefined ? '' : ` LIMIT ${limit}`}`;
 }
 
 /** Returns a text as it is, of a value as it is printed: with two characters for a tab, a line break, a zero byte and a backslash. */

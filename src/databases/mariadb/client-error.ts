@@ -73,7 +73,7 @@ export function withoutRows(error: DrillError): DrillError {
   const { code, blame, command = '', node = '', output = '' } = error;
   const program = command.split(' ')[0] ?? '';
   const reason = reasonIn(output);
-  const isOfClient = !error.message.startsWith(`${program}: interrupted`);
+  const isOfClient = code !== 'interrupted';
   return new DrillError(reason !== undefined && isOfClient ? `${program}: ${reason}` : error.message, {
     code,
     blame,

@@ -1,5 +1,5 @@
 // Decides a drill's verdict, and the one sentence that explains it, from recorded facts only.
-import { formatSeconds } from '../../support/clock.ts';
+import { formatAsReleased, formatSeconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import type { CheckResult } from '../../model/check.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -97,17 +97,27 @@ const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =
 const countFindings = ({ kind, differences, mismatched }: CheckResult): number =>
   kind?.startsWith('baseline-') ? differences.length : mismatched;
 
+type Format = typeof formatSeconds;
+
+/** Only the journals of 0.2.0 and earlier have no basis. */
+const formatOf = ({ basis }: VerdictFacts): Format => (basis ? formatSeconds : formatAsReleased);
+
 function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
-  for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts))
-    if (measured === null) yield unclear(`${objective} of ${plain(asked)} is open: ${name} was ${words}`);
-    else if (isMissed) yield red(`${objective} missed: ${name} is ${words}, ${plain(asked)} allowed`);
+  const format = formatOf(facts);
+  for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts, format))
+    if (measured === null)
+      yield unclear(`${objective} of ${plain(asked, format)} is open: ${name} was ${words}`);
+    else if (isMissed) yield red(`${objective} missed: ${name} is ${words}, ${plain(asked, format)} allowed`);
 }
 
 /** Returns the objectives that were set, each with what was measured. A lower bound of the RPA meets no RPO, however small it is. */
-export function listObjectives({ objectives, actual }: Pick<VerdictFacts, 'objectives' | 'actual'>) {
+export function listObjectives(
+  { objectives, actual }: Pick<VerdictFacts, 'objectives' | 'actual'>,
+  format: Format = formatSeconds,
+) {
   const { rtaSeconds: rta, rpaSeconds: rpa, rpaIsLowerBound } = actual;
   const unmeasured = 'not measured';
-  const time = rta === null ? unmeasured : formatSeconds(rta);
+  const time = rta === null ? unmeasured : format(rta);
   return [
     { objective: 'RTO', asked: objectives.rtoSeconds, name: 'RTA', measured: rta, words: time },
     {
@@ -115,7 +125,7 @@ export function listObjectives({ objectives, actual }: Pick<VerdictFacts, 'objec
       asked: objectives.rpoSeconds,
       name: 'RPA',
       measured: rpa,
-      words: formatRpa(actual, unmeasured),
+      words: formatRpa(actual, unmeasured, format),
     },
   ].flatMap(({ asked, ...one }) => {
     if (asked === null) return [];
@@ -125,8 +135,8 @@ export function listObjectives({ objectives, actual }: Pick<VerdictFacts, 'objec
 }
 
 /** Formats an objective as it was set: `90 s`. */
-const plain = (seconds: number): string =>
-  Number.isInteger(seconds) && seconds < 600 ? `${seconds} s` : formatSeconds(seconds);
+const plain = (seconds: number, format: Format): string =>
+  Number.isInteger(seconds) && seconds < 600 ? `${seconds} s` : format(seconds);
 
 function* ofJournal({ cutOff, damagedLines }: VerdictFacts): Generator<Objection> {
   if (cutOff !== null) yield unclear(`the journal stops ${cutOff}`);
@@ -158,10 +168,17 @@ const ofCleanup = ({ cleanup }: VerdictFacts): Objection[] =>
     ? [unclear(`clean-up left ${count(cleanup.leaked.length, 'object')}, first ${cleanup.leaked[0]}`)]
     : [];
 
-function recoveredReason({ objectives: { rtoSeconds }, actual, checks, basis }: VerdictFacts): string {
+function recoveredReason(facts: VerdictFacts): string {
+  const {
+    objectives: { rtoSeconds },
+    actual,
+    checks,
+    basis,
+  } = facts;
+  const format = formatOf(facts);
   const { rtaSeconds, lostWrites, lostBeforeBackup, acknowledgedWrites } = actual;
-  const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds)} allowed`;
-  const time = rtaSeconds === null ? 'recovered' : `recovered in ${formatSeconds(rtaSeconds)}${allowed}`;
+  const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds, format)} allowed`;
+  const time = rtaSeconds === null ? 'recovered' : `recovered in ${format(rtaSeconds)}${allowed}`;
   const when = lostBeforeBackup === 0 ? ', all from after the backup began' : '';
   const writes =
     lostWrites === null
@@ -169,5 +186,8 @@ function recoveredReason({ objectives: { rtoSeconds }, actual, checks, basis }: 
       : lostWrites === 0
         ? 'no acknowledged write lost'
         : `${lostWrites === acknowledgedWrites ? 'all ' : ''}${count(lostWrites, 'acknowledged write')} lost${when}`;
+  // Those writes are made to be lost: they show that the data came from the backup.
+  if (basis && lostWrites && lostBeforeBackup === 0)
+    return `${time}; every write from before the backup was restored; ${describeBasis(basis)}`;
   return `${time}; ${writes}${basis ? `; ${describeBasis(basis)}` : ''}`;
 }

@@ -19,7 +19,10 @@ import type { EvidencePredicate } from '../format/predicate.ts';
 import { describeRemoval } from '../format/removal.ts';
 import { buildTrust } from './period-trust.ts';
 import type { PeriodEvidence, PeriodRun } from './period.ts';
-import { describeRule, describeScope, renderTemplate } from './run-page.ts';
+import { buildDrills, listStated } from './drill-sheet.ts';
+import { describeRule, listIdentity } from './identity.ts';
+import { abbreviate } from './lists.ts';
+import { renderTemplate } from './run-page.ts';
 
 const DAY_MS = 86_400_000;
 /** How many runs a sentence about several of them names. */
@@ -53,7 +56,8 @@ function buildPage(period: PeriodEvidence) {
     drills: listDrills(runs),
     parts: listParts(runs),
     findings,
-    required: identity?.frequency.map(describeRule).join(', ') || 'nothing is stated',
+    identity: identity ? listIdentity(identity) : [],
+    ...buildDrills(listLast(runs), 'Last result of'),
     pauses: period.pauses
       .filter(({ from, until = to }) => from <= to && until >= period.from)
       .map(
@@ -69,6 +73,20 @@ function buildPage(period: PeriodEvidence) {
     runs: runs.map(buildRunRow),
     limits: EVIDENCE_LIMITS,
   };
+}
+
+/** Returns the last result of each drill whose statement is here. */
+function listLast(runs: readonly PeriodRun[]) {
+  const all = runs.flatMap(({ view }) => (view ? listStated(view) : []));
+  return [...new Map(all.map((one) => [one.drill, one])).values()];
+}
+
+function describeScope({ objects }: EvidencePredicate['scope']): string {
+  const kinds = new Set(objects.map(({ object }) => object));
+  const covered = new Set(
+    objects.filter(({ checkedBy }) => checkedBy.length > 0).map(({ object }) => object),
+  );
+  return `${covered.size} of ${pluralize(kinds.size, 'kind')} of objects compared: ${[...covered].sort().join(', ') || 'none'}.`;
 }
 
 /** What no check of the newest run compared, and what people have accepted. */
@@ -104,7 +122,10 @@ function listInconclusive(runs: readonly PeriodRun[]) {
   );
   return [...groupBy(all, ({ text }) => text)].map(([text, own]) => ({
     text,
-    runs: abbreviate(own.map(({ directory }) => directory)),
+    runs: abbreviate(
+      own.map(({ directory }) => directory),
+      NAMED_RUNS,
+    ),
   }));
 }
 
@@ -153,7 +174,12 @@ function listMissing(
   const say = (those: readonly PeriodRun[], what: string): string[] =>
     those.length === 0
       ? []
-      : [`${pluralize(those.length, 'run')} ${what}: ${abbreviate(those.map(({ directory }) => directory))}`];
+      : [
+          `${pluralize(those.length, 'run')} ${what}: ${abbreviate(
+            those.map(({ directory }) => directory),
+            NAMED_RUNS,
+          )}`,
+        ];
   const ended = runs.filter((run) => run.end);
   const without = (role: AttestationRole): PeriodRun[] =>
     ended.filter((run) => signerOf(run, role) === NO_ONE);
@@ -194,12 +220,6 @@ function listMissing(
     ...(open.length > 0 ? [`${pluralize(open.length, 'finding')} open`] : []),
     ...(damaged > 0 ? [`${pluralize(damaged, 'line')} of the ledger damaged`] : []),
   ];
-}
-
-/** A quarter has 92 nights: the names of all of them hide the rest of the list. The table of runs has them. */
-function abbreviate(names: readonly string[]): string {
-  const more = names.length - NAMED_RUNS;
-  return more > 0 ? `${names.slice(0, NAMED_RUNS).join(', ')} and ${more} more` : names.join(', ');
 }
 
 /** Returns a sentence for each time between two recoveries that was longer than a rule allows. */

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { hex64 } from '../../model/fact.ts';
 import { VERDICTS } from '../../drill/verdict/verdict.ts';
+import { BackupSource } from '../../model/artifact.ts';
 import { PartFact } from '../../model/part.ts';
 import { Report } from '../../report/schema.ts';
 import { EvidenceFacts } from './facts.ts';
@@ -105,8 +106,11 @@ const Check = Report.shape.checks.element
     compared: true,
     mismatched: true,
     doesNotProve: true,
+    data: true,
   })
   .extend({
+    /** What an expectation has found, or a dump has loaded. */
+    found: z.string().optional(),
     /** Of its observing function, and of the rule of its kind or else of its name and what it covers and leaves open; null: not recorded. */
     definition: hex64.nullable(),
     /** Why it had nothing to compare; only with `notChecked`. */
@@ -116,6 +120,16 @@ const Check = Report.shape.checks.element
     /** `outdated`: only an earlier definition of the check was tried; older programs state nothing. */
     faults: z.enum(FAULT_STATES).optional(),
   });
+
+const Procedure = z.object({
+  kind: z.enum(['stored-backup', 'backup-job', 'scenario']),
+  data: z.enum(['production', 'fixtures']),
+  scenario: z.string().describe('the kind of failure'),
+  sources: z.array(BackupSource).describe('the stored backups that it restored'),
+  runbooks: z.array(z.string()),
+  steps: z.array(z.string()).describe('of the restore, in their order'),
+});
+export type Procedure = z.infer<typeof Procedure>;
 
 const Result = Report.pick({
   verdict: true,
@@ -134,9 +148,10 @@ const Result = Report.pick({
   proven: seconds.describe('from the disaster to the last check'),
   acknowledgedWrites: count,
   lostWrites: count.nullable(),
+  procedure: Procedure.optional().describe('absent in statements of 0.2.0 and earlier'),
   checks: z.array(Check),
   negativeTests: z.array(NegativeTest).optional(),
-  parts: z.array(PartFact).optional().describe('of a backup that comes back in parts'),
+  parts: z.array(PartFact).optional().describe('of a backup that is restored in parts'),
 });
 
 const Cadence = z.object({

@@ -7,6 +7,7 @@ import type { Subject } from '../format/statement.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { findCaught } from './faults.ts';
 import { listNegativeTests } from './negative-tests.ts';
+import { describeProcedure } from './procedure.ts';
 
 export const CLOCK =
   'durations: the monotonic clock of the process that ran the drill; dates: the clock of its machine, in UTC';
@@ -22,10 +23,12 @@ export const buildResult = (report: Report, faults: readonly Fault[]) => ({
   rpa: report.actual.rpaSeconds,
   proven: report.actual.provenSeconds,
   ...(report.stored?.parts && { parts: report.stored.parts }),
+  procedure: describeProcedure(report),
   checks: report.checks.map((check) => ({
     ...check,
     definition: check.definition ?? null,
     ...(check.notChecked && { reason: check.detail }),
+    ...(isOfKind(check, 'expectation', 'dump-loaded') && { found: check.detail }),
     ...findCaught(check, faults),
   })),
   negativeTests: listNegativeTests(report),
@@ -106,8 +109,8 @@ export function buildScope(run: Run, stated: readonly Exclusion[]) {
     population: {
       artifacts: run.drills.reduce((sum, { artifacts }) => sum + artifacts.length, 0),
       chosen: run.drills.some(({ stored }) => stored)
-        ? 'of each part the newest backup in the store, unless an older one was asked for'
-        : 'every backup that the drills made in this run, from data that they generated; no backup that existed before was drawn',
+        ? 'the newest backup of each database and volume, unless an older one was requested'
+        : 'the backups that the drills made in this run, from test data; no stored backup was restored',
     },
   };
 }

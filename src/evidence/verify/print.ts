@@ -15,7 +15,7 @@ const SHOWN = 20;
 export function renderVerification(verification: Verification): string {
   const { runs, drills, files, path, points, red, circumstances, exitCode } = verification;
   return [
-    `${path}: ${count(runs, 'run')}, ${count(drills, 'drill')}, ${count(files, 'file')}`,
+    `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
       'Did not recover:',
       red.map(({ run, drill, reason, outcome }) => `  ${run}/${drill}: ${reason}\n      ${outcome}`),

@@ -34,9 +34,9 @@ export const postgresDump = (): Method<PostgresService, PostgresService, void> =
     limits: [
       { sentence: 'anything written after the dump began' },
       { sentence: 'other databases of the same server: back each one up with a dump' },
-      { sentence: 'tablespaces: their tables and indexes come back in the default one' },
-      { sentence: 'whether a subscription is active: it comes back disabled' },
-      { sentence: 'disabled triggers of foreign keys: they come back enabled' },
+      { sentence: 'tablespaces: their tables and indexes are restored into the default one' },
+      { sentence: 'whether a subscription is active: it is restored as disabled' },
+      { sentence: 'disabled triggers of foreign keys: they are restored as enabled' },
       { sentence: 'server settings, replication slots and planner statistics' },
       { sentence: 'privileges and settings of the database itself, if its server is Postgres 10' },
     ],

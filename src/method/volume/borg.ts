@@ -64,7 +64,7 @@ export const borg = (): VolumeMethod =>
         loses: ['immutable files'],
       },
       {
-        sentence: 'times before 1970, which come back as 1970, and after 2038, which come back as 2038',
+        sentence: 'times before 1970, which are restored as 1970, and after 2038, which are restored as 2038',
         loses: ['mtime before 1970', 'mtime after 2038', 'mtime after 2262'],
       },
     ],

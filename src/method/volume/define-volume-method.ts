@@ -95,7 +95,7 @@ export const PLAIN_FILES: readonly Limit[] = [
     sentence: 'extended attributes, file capabilities among them, and ACLs',
     loses: ['extended attributes', 'file capabilities', 'ACLs'],
   },
-  { sentence: 'holes in sparse files: they come back full of zeros', loses: ['sparse files'] },
+  { sentence: 'holes in sparse files: they are restored as zeros', loses: ['sparse files'] },
 ];
 export const NO_FLAGS: Limit = {
   sentence: 'flags of files that chattr sets, e.g. no-dump and immutable',
@@ -106,7 +106,7 @@ export const NO_SOCKETS: Limit = { sentence: 'sockets', loses: ['sockets'] };
 
 /** Loses no aspect: the bytes are the same. */
 export const ZEROS_AS_HOLES: Limit = {
-  sentence: 'the difference between zeros and holes: long runs of zeros come back as holes',
+  sentence: 'the difference between zeros and holes: long runs of zeros are restored as holes',
 };
 
 /** Of restic and borg. */

@@ -28,10 +28,10 @@ export const dockerCp = ({ whileStopped = false }: DockerCpOptions = {}): Volume
         sentence: 'extended attributes (except file capabilities) and ACLs',
         loses: ['extended attributes', 'ACLs'],
       },
-      { sentence: 'holes in sparse files: they come back full of zeros', loses: ['sparse files'] },
+      { sentence: 'holes in sparse files: they are restored as zeros', loses: ['sparse files'] },
       { sentence: 'times below a second', loses: ['mtime below a second'] },
       {
-        sentence: 'times before 1970 and after 2262: they come back as 1970',
+        sentence: 'times before 1970 and after 2262: they are restored as 1970',
         loses: ['mtime before 1970', 'mtime after 2262'],
       },
       NO_SOCKETS,

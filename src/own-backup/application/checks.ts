@@ -50,7 +50,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   });
   const files: Check = {
     kind: 'files-whole',
-    name: 'files are what they claim to be',
+    name: 'files have a valid format',
     required: true,
     doesNotProve: 'that each file has the contents that it had, or anything about those that were not read',
     covers: [],
@@ -58,16 +58,16 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   const rows: Check = {
     kind: 'rows-find-files',
-    name: 'rows find their files',
+    name: 'files that rows refer to exist',
     required: true,
     doesNotProve:
-      'that a column has its files if fewer than five of them came back, or if it does not have their names',
+      'that a column has its files if fewer than five of them were restored, or if it does not have their names',
     covers: [],
     observe: async () => (await all()).rows,
   };
   const folders: Check = {
     kind: 'folders-in-use',
-    name: 'the backup has the folders that are in use',
+    name: 'the backup has the directories that are in use',
     required: true,
     doesNotProve: 'that a folder is still in use which never got files every day',
     covers: [],

@@ -34,7 +34,7 @@ export function describeStored(
   };
 }
 
-function databaseFileOf(session: Session, { target }: StoredTarget): DatabaseFile | undefined {
+export function databaseFileOf(session: Session, { target }: StoredTarget): DatabaseFile | undefined {
   if (target.kind !== 'dump' || !target.file) return undefined;
   const database = EMBEDDED_DATABASES.find(({ kind }) => kind === target.database);
   if (!database) return undefined;

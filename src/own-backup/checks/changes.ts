@@ -5,6 +5,7 @@ import { findDeletedTogether } from '../../contents/deleted-together.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../../contents/judge.ts';
 import type { Production } from '../../contents/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../../contents/remembered.ts';
+import { totalsOf } from '../../contents/totals.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import type { Change, Contents } from '../../model/contents.ts';
@@ -29,13 +30,13 @@ export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext):
   return names.map((name) => ({
     kind: 'has-all',
     subject: name,
-    name: `${name}: has all that the backups before had`,
+    name: `${name}: nothing is missing compared with earlier backups`,
     required: true,
     doesNotProve: 'that each row and file has the contents that it had: only their number is compared',
     covers: [],
     async observe() {
       const all = await (compared ??= compareAll(restored, context));
-      return all.get(name) ?? { unproven: 'what came back was not counted' };
+      return all.get(name) ?? { unproven: 'the restored data was not counted' };
     },
   }));
 }
@@ -86,7 +87,12 @@ async function compareAll(
       whyUnproven(restored, compared, changes, unreadable) ??
       observeChanges(accept, compared, changes, notes);
     const excluded = unreadable === undefined ? [] : [{ what: unreadable, count: 1 }];
-    observations.set(of, 'unproven' in observed ? observed : { ...observed, excluded });
+    const data = totalsOf(compared, retained);
+    observations.set(of, {
+      ...observed,
+      ...(!('unproven' in observed) && { excluded }),
+      ...(data && { data }),
+    });
     // What the repository has lost is not a loss of this backup.
     const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
     added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];

@@ -44,7 +44,7 @@ function allHasArrived([name, entry]: Named, restored: RestoredStacks, naming: N
   const check = recorded({
     kind: 'files-arrived',
     subject: name,
-    name: `${name}: ${entry.isUnlisted ? 'the archive is unpacked' : 'all that the backup lists has arrived'}`,
+    name: `${name}: ${entry.isUnlisted ? 'the archive is unpacked' : 'every file in the backup was restored'}`,
     doesNotProve: 'that production had nothing else: the backup is not compared with it',
     covers: ['volume contents'],
     observation: observeArrival(name, entry, naming),
@@ -71,7 +71,11 @@ function observeArrival(
       differences: [`${name}: ${mismatched} of ${compared} files are not as the backup lists them`],
     };
   if (!isUnlisted)
-    return { compared, differences: differences.map((difference) => `${name}: ${difference}`) };
+    return {
+      compared,
+      differences: differences.map((difference) => `${name}: ${difference}`),
+      ...(mismatched === 0 && { detail: `${compared} files and directories match the backup's listing` }),
+    };
   const detail = `${count(compared, 'entry', 'entries')}, without an error`;
   return { compared: 1, differences: [], detail };
 }
@@ -121,8 +125,8 @@ function toolHasRestored([name, entry]: Named): Check[] {
   const check = recorded({
     kind: 'tool-restored',
     subject: name,
-    name: `${name}: its own tool has restored the backup`,
-    doesNotProve: 'that anything came back: a tool may restore nothing, and end without an error',
+    name: `${name}: the restore tool succeeded`,
+    doesNotProve: 'that any data was restored: a tool may restore nothing, and still succeed',
     covers: [],
     observation: {
       compared: 1,
@@ -164,6 +168,7 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
     const age = (now - Number(at)) / 1000;
     return age <= rpo ? [] : [`${name}: ${path} is ${formatAge(age)} old${by}, ${formatAge(rpo)} allowed`];
   });
+  const oldest = Math.max(0, ...files.map(({ at }) => (now - Number(at)) / 1000));
   return recorded({
     kind: 'backup-recent',
     name: 'the backup is recent',
@@ -173,7 +178,8 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
       compared: files.length,
       differences,
       excluded: stored.flatMap(({ item }) => item.doubts.map((what) => ({ what, count: 1 }))),
-      ...(differences[0] !== undefined && { detail: differences.join('; ') }),
+      detail:
+        differences.join('; ') || `the oldest part is ${formatAge(oldest)} old, ${formatAge(rpo)} allowed`,
     },
   });
 }

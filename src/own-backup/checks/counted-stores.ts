@@ -17,7 +17,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
     return checkOf(target.name, async () =>
       uncounted === undefined
         ? judge(restored, target, counted)
-        : { unproven: `nothing has counted what came back: ${uncounted}` },
+        : { unproven: `the restored data could not be counted: ${uncounted}` },
     );
   });
   const ofRunbook = countedServices(restored)
@@ -36,7 +36,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
 const checkOf = (name: string, observe: () => Promise<Observation>): Check => ({
   kind: 'store-has-data',
   subject: name,
-  name: `${name}: what its tool has restored is counted`,
+  name: `${name}: the restored database contains data`,
   required: false,
   doesNotProve: 'that it has all that production had',
   covers: [],

@@ -44,7 +44,7 @@ const thingsOf = ({ stacks, leftOut }: Session, targets: readonly Target[]): Thi
     const databases = services.filter(({ database }) => database !== undefined);
     const whyEmpty = (...names: string[]): string | undefined => {
       const target = targets.find((one) => names.includes(one.name));
-      return target?.kind === 'empty' ? `comes back empty: ${target.reason}` : undefined;
+      return target?.kind === 'empty' ? `is restored empty: ${target.reason}` : undefined;
     };
     return [
       ...databases.map((one) => ({

@@ -10,7 +10,7 @@ export const everyPlaceHasEntry = ({
   runbook,
 }: Pick<RestoredStacks, 'session' | 'runbook'>): Check => ({
   kind: 'places-have-entries',
-  name: 'every place with data has an entry in `restore`',
+  name: 'every volume and bind mount has a restore target',
   required: true,
   doesNotProve: 'that there is no other: an image may declare volumes that no compose file names',
   covers: [],

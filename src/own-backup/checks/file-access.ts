@@ -111,7 +111,7 @@ async function judgePlace(
   );
   const name = asWritten(source, session.stacks);
   const say = ({ service, user = [] }: Use, what: string, { owner }: VolumeFacts): string =>
-    `${service.name} runs as ${user.slice(0, 2).join(':')}, and can ${what} of ${name}, which came back with the owner ${owner}`;
+    `${service.name} runs as ${user.slice(0, 2).join(':')}, and can ${what} of ${name}, which was restored with the owner ${owner}`;
   const all = (facts: VolumeFacts): string =>
     `none of the ${count(facts.entries, 'file or folder', 'files and folders')}`;
   if (!seen.some(({ facts }) => facts?.entries)) return undefined;

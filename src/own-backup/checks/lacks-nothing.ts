@@ -47,10 +47,10 @@ function nothingIsEmpty(restored: RestoredStacks): Check[] {
   );
   if (parts.length === 0) return [];
   const describe = (some: typeof parts): string =>
-    `${some.map(({ name }) => name).join(', ')} came back empty`;
+    `${some.map(({ name }) => name).join(', ')} is empty after the restore`;
   const check: Check = {
     kind: 'places-have-data',
-    name: 'each place has its data',
+    name: 'no restored volume is empty',
     required: true,
     doesNotProve: '',
     covers: [],
@@ -71,7 +71,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
     .map(({ name, source, services }) => ({
       kind: 'links-lead-to-data',
       subject: name,
-      name: `${name}: its symbolic links lead to data`,
+      name: `${name}: its symlinks point to restored data`,
       required: true,
       doesNotProve: 'that links below its top do',
       covers: [],
@@ -92,7 +92,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `${count(length, 'entry', 'entries')} at its top came back as links that lead out of it, and the backup has only these links. Let the job back up what they lead to`,
+          unproven: `${count(length, 'entry', 'entries')} at its top were restored as symlinks that point outside it, and the backup has only the symlinks. Back up their targets`,
         };
       },
     }));
@@ -107,7 +107,7 @@ function allIsUsed({ found: { unused = [] } }: RestoredStacks): Check[] {
   const more = unused.length > SHOWN_UNUSED ? ` and ${unused.length - SHOWN_UNUSED} more` : '';
   return [
     unproven(
-      { kind: 'backup-all-used', name: 'all that the backup has is restored', required: first.isNeeded },
+      { kind: 'backup-all-used', name: 'everything in the backup is restored', required: first.isNeeded },
       `${reason}${more}: ${adviseOnUnused(first)}`,
     ),
   ];

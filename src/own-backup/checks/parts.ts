@@ -1,4 +1,4 @@
-// Checks of a backup that comes back in parts: whether tonight's has arrived, and whether all of it would in time.
+// Checks of a backup that is restored in parts: whether tonight's has arrived, and whether all of it would in time.
 import type { Check, Observation } from '../../model/check.ts';
 import type { PartFact } from '../../model/part.ts';
 import { formatSeconds } from '../../support/clock.ts';
@@ -22,7 +22,7 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
     const check: Check = {
       kind: 'part-arrived',
       subject: name,
-      name: `${name}: tonight's part has arrived`,
+      name: `${name}: the selected part was restored`,
       required: true,
       doesNotProve: 'that the other files can be restored: they have their turn in other drills',
       covers: ['volume contents'],
@@ -54,7 +54,7 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
     ...checks,
     {
       kind: 'whole-in-time',
-      name: 'a whole restore would meet the RTO',
+      name: 'a full restore would meet the RTO',
       required: false,
       doesNotProve: 'that it does: its time is estimated from those of the parts',
       covers: [],
@@ -74,7 +74,7 @@ export function judgeEstimate(
 ): Observation {
   let whole = tonight;
   for (const { fact, seconds } of parts) {
-    if (!fact.estimate) return { unproven: 'a part did not come back' };
+    if (!fact.estimate) return { unproven: 'a part was not restored' };
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);

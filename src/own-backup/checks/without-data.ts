@@ -40,7 +40,7 @@ export function needsData(
   return [
     {
       kind: 'needs-data',
-      name: 'the expectations need the data',
+      name: 'the expectations fail without the data',
       required: true,
       doesNotProve:
         'that they notice a part of the data that is missing, or that a command asks its service: it may only look at the files',
@@ -66,7 +66,7 @@ export function needsData(
 /** Names services whose data came back, and which may ignore it: no expectation has asked them. */
 const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered[]): Check => ({
   kind: 'services-asked',
-  name: 'services with restored data were asked',
+  name: 'every service with restored data was queried',
   required: false,
   doesNotProve: 'that they can use all of it',
   covers: [],

@@ -3,6 +3,7 @@
 const NAME = '[_a-z][_a-z0-9]*';
 const FORM = `${NAME}(?::?[-?][^}]*)?`;
 const VARIABLE = new RegExp(`\\$(?:(\\$)|(${FORM})|\\{(${FORM})\\}|)`, 'gi');
+const SINGLE_DOLLAR = 'a single $: write $$, or one of the forms ${A}, ${A:-default}, ${A:?message}';
 
 export function interpolate(text: string, env: Readonly<Record<string, string>>) {
   /** Those without a default, in the order of their use. */
@@ -15,7 +16,7 @@ export function interpolate(text: string, env: Readonly<Record<string, string>>)
     if (escaped) return escaped;
     const form = named ?? braced;
     if (form === undefined) {
-      refusal = 'a single $: write $$, or one of the forms ${A}, ${A:-default}, ${A:?message}';
+      refusal = SINGLE_DOLLAR;
       return '';
     }
     // A later variable hides the mistake: docker/cli keeps only the last result, and the `$` is gone.
@@ -36,5 +37,5 @@ export function interpolate(text: string, env: Readonly<Record<string, string>>)
       surprise = `Docker reads the hyphen in \${${form}} as a default: the value is always ${JSON.stringify(value)}`;
     return value;
   });
-  return { text: filled, variables, refusal, surprise };
+  return { text: filled, variables, refusal, surprise, suitsCompose: refusal === SINGLE_DOLLAR };
 }

@@ -41,13 +41,12 @@ export async function loadFile(file: string, source: ComposeSource): Promise<Com
     );
   const positionOf = (path: Path): Position => ({ file, line: tree.nearestTo(path, 'key').line });
   const fill = (value: string, path: Path): string => {
-    const { text: filled, variables, refusal, surprise } = interpolate(value, env);
+    const { text: filled, variables, refusal, surprise, suitsCompose } = interpolate(value, env);
     if (filled === value) return value;
     const position = positionOf(path);
     for (const name of variables) notes.variable(name, Object.hasOwn(env, name), position);
     const where = path.join('.');
-    if (refusal)
-      notes.refused(`${where}: ${refusal}`, position, { suitsCompose: refusal.startsWith('a single $') });
+    if (refusal) notes.refused(`${where}: ${refusal}`, position, { suitsCompose });
     if (surprise) notes.surprise(`${where}: ${surprise}`, position);
     return filled;
   };

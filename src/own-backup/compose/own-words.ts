@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { StackFacts } from './facts.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
+import { rewordAround } from '../../support/verbatim.ts';
 
 /** `restore../gitea` can't be read. */
 const withReadableEntries = (message: string): string =>
@@ -26,7 +27,8 @@ function withOwnPaths(stacks: readonly StackFacts[]): (message: string) => strin
     .map(escapeRegExp);
   if (others.length > 0 || mounted.length === 0) return withReadableEntries;
   // The first in each clause is the name. The backup may have the same path, which follows it.
-  const name = new RegExp(`(?<![\\w/]|\\b(?:no|has) )(?:${[...new Set(mounted)].join('|')})(?![\\w.-]*\\w)`);
+  const name = new RegExp(`(?<![\\w/])(?:${[...new Set(mounted)].join('|')})(?![\\w.-]*\\w)`);
   const reword = (clause: string): string => clause.replace(name, (path) => `.${path.slice(folder.length)}`);
-  return (message) => withReadableEntries(message.split('; ').map(reword).join('; '));
+  return (message) =>
+    withReadableEntries(rewordAround(message, (part) => part.split('; ').map(reword).join('; ')));
 }

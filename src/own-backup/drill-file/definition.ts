@@ -98,7 +98,7 @@ export const RestoreEntry = z.union([
     stopped: z.boolean().optional().describe('runs the command before the service starts'),
     from,
   }),
-  z.strictObject({ empty: text.describe('why nothing has to come back') }),
+  z.strictObject({ empty: text.describe('why it needs no restore') }),
   z.strictObject({
     project: text.describe('why it comes with the project: the lab gets what a fresh clone has'),
   }),
@@ -261,7 +261,7 @@ const Fields = z.strictObject({
   restore: z
     .record(text, RestoreEntry)
     .default({})
-    .describe('what brings the data back, by service, volume, or path of a bind mount'),
+    .describe('the restore targets, by service, volume, or path of a bind mount'),
   unused: z
     .record(text, text)
     .optional()

@@ -35,7 +35,7 @@ export function proposeEmbedded(
   const file = choices.choose(
     {
       about: `restore.${name}.${first.kind}`,
-      what: `the file that brings back the database of ${name}: a copy that the job has written is safer than the live file`,
+      what: `the file that restores the database of ${name}: a copy that the job has written is safer than the live file`,
       placeholder: 'TODO-database',
       otherwise: [{ value: NONE, note: `${name} has no such database` }],
     },

@@ -14,7 +14,7 @@ type Proposed = Omit<Entry, 'name'>;
 
 interface FoundForTool {
   readonly store: DataStore;
-  readonly backups: Candidates | undefined;
+  readonly backups: ReturnType<NonNullable<Sources['backupsOf']>> | undefined;
   /** Set if the backup has only the server's own files. */
   readonly topic?: Topic;
 }
@@ -26,7 +26,7 @@ export function proposeTool(
   choices: Choices,
 ): Proposed {
   const { value: load, todo } = chooseBackup(service, store.writtenBy, backups, choices, topic);
-  const { into, number } = backups?.others?.find(({ value }) => value === load) ?? {};
+  const { into, number } = backups?.others.find(({ value }) => value === load) ?? {};
   const untried = store.tool?.(service)
     ? undefined
     : askForCommand(store.name, load, store.manual?.(service, todo ? undefined : load));

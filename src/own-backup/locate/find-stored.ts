@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { pipeline, type Readable, Transform } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
 import { DUMPS } from '../../databases/all.ts';
-import type { ArtifactFact } from '../../model/artifact.ts';
+import type { ArtifactFact, BackupSource } from '../../model/artifact.ts';
 import { requireKey } from '../../store/archives/decrypt.ts';
 import { splitAtTar } from '../../store/archives/inside.ts';
 import { listingOnce } from '../../store/listed-once.ts';
@@ -178,6 +178,18 @@ export async function findStored(targets: readonly Target[], options: FindOption
     ),
   );
   return Promise.all(found.map((one) => dateInCopy(one, found, options)));
+}
+
+/** Returns each snapshot or archive once. A plain directory has the date of its newest part. */
+export function sourcesOf(stored: readonly StoredTarget[]): BackupSource[] {
+  const oldestFirst = stored
+    .map(({ item, store }) => ({
+      repository: store.name,
+      ...(item.pointName !== store.name && { id: item.pointName }),
+      takenAt: (item.location?.point.takenAt ?? item.changedAt).toISOString(),
+    }))
+    .sort((a, b) => a.takenAt.localeCompare(b.takenAt));
+  return [...new Map(oldestFirst.map((one) => [`${one.repository}\n${one.id}`, one])).values()];
 }
 
 /** Records for the report what was read. */

@@ -1,4 +1,4 @@
-// Asks for the entries that `restore` lacks: what is forgotten comes back empty, and no other check looks at it.
+// Asks for the entries that `restore` lacks: what is forgotten is restored empty, and no other check looks at it.
 import { posix } from 'node:path';
 import { DrillError } from '../../support/errors.ts';
 import { yamlLine } from '../../support/yaml.ts';
@@ -33,7 +33,7 @@ export function requireEntries(missing: readonly MissingEntry[]): never {
 
 /** Names these places, for errors that they may have caused. */
 export const describeMissing = (missing: readonly MissingEntry[]): string =>
-  `nothing says what brings back ${missing.map(({ text }) => text).join(', ')}`;
+  `there is no restore target for ${missing.map(({ text }) => text).join(', ')}`;
 
 /** For a list of what a drill needs. */
 export function describeEntry({ line, mend = '', place }: MissingEntry): string {

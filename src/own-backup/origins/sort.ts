@@ -139,7 +139,7 @@ function whyOnlyDatabase({ service, path }: KeptPlace, { targets }: SortContext)
   const [file] = targets.flatMap((one) =>
     one.kind === 'dump' && one.service === service && one.file?.mountedAt === path ? one.file.path : [],
   );
-  return file && `its entry brings back only ${file}, and no file beside it`;
+  return file && `its restore target has only ${file}, and no file beside it`;
 }
 
 /** Finds what the lab gets of the project, and what a fresh clone lacks of it. */

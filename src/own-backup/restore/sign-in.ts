@@ -7,9 +7,9 @@ import { servicesOf, type Session } from '../deploy/session.ts';
 import type { DumpTarget } from '../drill-file/targets.ts';
 
 const BECAUSE = {
-  missing: 'no such account came back',
-  'no password': 'it came back without a password',
-  'no login': 'it came back as a role that may not log in',
+  missing: 'no such account was restored',
+  'no password': 'it was restored without a password',
+  'no login': 'it was restored as a role that may not log in',
 };
 
 /**

@@ -8,7 +8,7 @@ export const runbookWorks = ({ runbook, trouble, worksAgain }: FollowedRunbook):
   subject: runbook.name,
   name: `${runbook.name}: no line fails`,
   required: true,
-  doesNotProve: 'that its lines bring back what they should: the expectations ask that',
+  doesNotProve: 'that its lines restore the right data: the expectations check that',
   covers: [],
   async observe() {
     const own = trouble.filter(({ isOfLab }) => !isOfLab);

@@ -108,7 +108,7 @@ function describe(
   // Of a line of Python, reports may show nothing.
   const other = command ?? (where.endsWith(quoteLine('…')) ? ran : undefined);
   const place = inside ?? (other && quoteLine(shownLines([other])[0]));
-  const text = `${where} ended with ${exitCode}${place ? ` (${place})` : ''}${more}${reason === undefined ? '' : `: ${reason}`}${advice ?? ''}`;
+  const text = `${where} exited with code ${exitCode}${place ? ` (${place})` : ''}${more}${reason === undefined ? '' : `: ${reason}`}${advice ?? ''}`;
   return { line, text, exitCode, isOfLab: limit !== undefined };
 }
 

@@ -20,7 +20,7 @@ export function findRunbookTargets(
     const isRepository = 'repository' in entry;
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
-        `restore.${name}: the runbook brings it back`,
+        `restore.${name}: the runbook restores it`,
         'Remove this entry. With a `runbook`, `restore` says where the backup lies on the manager: { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);

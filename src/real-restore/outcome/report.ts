@@ -62,6 +62,8 @@ export async function writeReport(
     reason: capitalize(reason),
     machines: report.machines.join(', '),
     checks: buildChecks({ checks }),
+    id: 'checks',
+    heading: 'Checks',
     hasDrill: steps.some(({ inDrill }) => inDrill !== null),
     steps: steps.map((step) => ({ ...step, wasDrilled: step.inDrill !== null })),
   });

@@ -128,8 +128,14 @@ function groupParallel(spans: readonly Span[]): Span[] {
   return groups.map((group) => (group.length === 1 && group[0] ? group[0] : mergeParallel(group)));
 }
 
+const nameOfGroup = ({ length }: readonly unknown[]): string => `${length} parallel steps`;
+
+/** Returns the steps that the drill itself took: those in a group of parallel ones are listed one by one. */
+export const ungroup = (steps: readonly Step[]): Step[] =>
+  steps.flatMap((step) => (step.name === nameOfGroup(step.parts) ? step.parts : step));
+
 const mergeParallel = (group: readonly Span[]): Span => ({
-  name: `${group.length} parallel steps`,
+  name: nameOfGroup(group),
   harness: group.every((span) => span.harness),
   start: Math.min(...group.map((span) => span.start)),
   end: Math.max(...group.map((span) => span.end)),

@@ -2,16 +2,16 @@
 import { listObjectives } from '../../drill/verdict/verdict.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
-import { countStatus, isUnresolved } from '../check-status.ts';
+import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 
-const BACKUP_JOB = 'Look at the log of the backup job: it has made no backup in time.';
+const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.';
 
 const READ_LOG =
-  'Read the log of this service, which `--keep` leaves running with its data: the data may be damaged, or of another version. If the service must not run in drills, name it in `leave-out`.';
+  'Run the drill with `--keep`, and read the log of this service. Its data may be damaged, or from another version. If the service must not run in drills, add it to `leave-out`.';
 const ASK_PRODUCTION =
-  'Ask production the same. If it answers as expected, the backup lacks this: repair its job. If not, change the expectation.';
+  'Run the same query against production. If it passes there, the backup lacks this data: fix the backup job. If not, change the expectation.';
 
 const ASK_RUNBOOK =
   'Look where the runbook has put the data, with `--keep`: it may fill another database or volume than the application reads. If it is nowhere, the backup lacks it: repair its job.';
@@ -30,7 +30,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'has-all',
-    'Keep the older backups: `swarm-drill run --last-good` finds the newest one with everything. If production still has the data, repair the backup job. If it has lost them, restore them. If they were deleted on purpose, the report has the command to accept that.',
+    'Keep the older backups: `swarm-drill run --last-good` finds the newest complete one. If production still has the data, fix the backup job. If production lost it, restore it. If it was deleted on purpose, run the `accept` command of the failure.',
   ],
   [
     'database-intact',
@@ -49,7 +49,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'application-answers',
-    'Ask production for the same pages: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If only the lab is the cause, accept it.',
+    'Request the same pages from production: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If only the lab is the cause, accept it.',
   ],
   ['services-run', READ_LOG],
   ['expectation', ASK_PRODUCTION],
@@ -75,7 +75,7 @@ export function adviseOn(report: Report): string {
       failure.hint ??
       (isRed
         ? REPAIR
-        : 'Nothing is known against the backup. Check the machine with `swarm-drill doctor`, and run the drill again.')
+        : 'This result says nothing about the backup. Check the machine with `swarm-drill doctor`, and run the drill again.')
     );
   const lacksManifest = checks.some(
     (one) =>
@@ -89,8 +89,8 @@ export function adviseOn(report: Report): string {
     return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
   if (!isRed)
     return complete && stored
-      ? `The backup is neither proven nor refuted. Change \`${report.file ?? 'the drill file'}\` as it says above, and run the drill again.`
-      : 'Nothing is known against the backup. Remove the cause, and run the drill again.';
+      ? `The drill could not tell whether the backup is good. Change \`${report.file ?? 'the drill file'}\` as the reason says, and run the drill again.`
+      : 'This result says nothing about the backup. Remove the cause, and run the drill again.';
   // A loss is why expectations fail, too.
   const failed = checks.filter(({ result }) => result === 'fail');
   const [, advice] = OF_FAILED.find(([kind]) => failed.some((check) => isOfKind(check, kind))) ?? [];
@@ -104,8 +104,7 @@ export function adviseOn(report: Report): string {
     return 'The data equals the baseline. Check this expectation against the fixtures.';
   if (failed.length > 0) return advice ?? REPAIR;
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
-  if (missed === 'RTO')
-    return 'See in the report which step took longest, and make it faster. Or agree on a longer RTO.';
+  if (missed === 'RTO') return 'Speed up the longest step in the report, or agree on a longer RTO.';
   return stored ? BACKUP_JOB : 'Back up more often, or agree on a longer RPO.';
 }
 
@@ -131,18 +130,13 @@ function adviseOnGreen({ checks, stored }: Report): string {
     const gap = kind && LEFT_OPEN[kind];
     if (gap !== undefined) return `No check has failed, but ${gap}${check.detail}`;
   }
-  const unproven = countStatus(checks, 'unproven');
-  const more =
-    unproven === 0
-      ? ''
-      : ` The report says why ${unproven === 1 ? 'one check is' : `${unproven} checks are`} unproven.`;
   const first = adviseOnRemarks(checks.filter((one) => one.findings && !isOfKind(one, 'matches-production')));
-  return `${first}${more}${stored ? ' A backup can break any night: `swarm-drill ci init` sets up a nightly drill.' : ''}`;
+  return `${first}${stored ? ' To run this drill every night, use `swarm-drill ci init`.' : ''}`;
 }
 
 function adviseOnRemarks(remarked: Report['checks']): string {
-  if (remarked.length === 0) return 'Nothing has to be repaired.';
+  if (remarked.length === 0) return 'Nothing needs fixing.';
   return remarked.every((check) => isOfKind(check, 'files-survive'))
     ? 'No check has failed. Keep a current copy of the named files in git or the backup.'
-    : 'No check has failed. Look whether production has what else was seen, too.';
+    : 'No check has failed. Check whether the warnings apply to production too.';
 }

@@ -31,6 +31,9 @@ export const formatInteger = (value: number): string => value.toLocaleString('en
 /** Formats a time as `2026-11-23 02:15:07 UTC`. */
 export const formatMoment = (utc: string): string => `${utc.slice(0, 10)} ${utc.slice(11, 19)} UTC`;
 
+/** Formats a time as `2026-11-23 02:15 UTC`. */
+export const formatMinute = (utc: string): string => `${utc.slice(0, 10)} ${utc.slice(11, 16)} UTC`;
+
 /** Formats a time as `23 November 2026, 02:15 UTC`. */
 export const formatLongDate = (utc: string): string =>
   `${new Date(utc).toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric', timeZone: 'UTC' })}, ${utc.slice(11, 16)} UTC`;

@@ -49,7 +49,7 @@ const say = (message: FromWatched): void => void process.send?.(message);
 async function watch({ drill: file, lab, run: settings }: Start): Promise<void> {
   const { name } = file;
   askForBackup(settings.at);
-  const view = new LineView((line) => console.log(line));
+  const view = new LineView((line) => console.log(line)).withSteps();
   let tracker = new ProgressTracker(name);
   let { drill, files } = await loadAnew(file);
   let sources = await readSources(drill, files);

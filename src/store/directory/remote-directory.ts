@@ -1,4 +1,4 @@
-// Files as they are in a bucket, or in another folder that rclone reads. They have no owners there: they come back as root's, readable by all.
+// Files as they are in a bucket, or in another folder that rclone reads. They have no owners there: they are restored as root's, readable by all.
 import { posix } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { runProgram } from '../../support/program/command.ts';

@@ -69,6 +69,6 @@ test('a drill restores the swarm, then the stack into it', async () => {
     verdict: 'recovered',
   });
   expect(report.checks).toContainEqual(
-    expect.objectContaining({ name: 'the swarm is that of its file', result: 'pass' }),
+    expect.objectContaining({ name: 'the swarm state matches its backup', result: 'pass' }),
   );
 });

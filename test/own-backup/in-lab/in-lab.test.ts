@@ -106,7 +106,9 @@ describe(
 
     test('a complete backup recovers, and the expectations that need no data are named', async () => {
       expect(reports.companion).toMatchObject({ verdict: 'recovered' });
-      const check = reports.companion.checks.find(({ name }) => name === 'the expectations need the data');
+      const check = reports.companion.checks.find(
+        ({ name }) => name === 'the expectations fail without the data',
+      );
       expect(check?.result).toBe('pass');
       const worthless = check?.excluded.map(({ what }) => what);
       expect(worthless).toContain('select 1: equal to 1 holds without any data');

@@ -48,7 +48,7 @@ describe('the store shows that', needs('restic'), () => {
     );
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: 'nothing says what brings back ./conf (web)',
+      reason: 'there is no restore target for ./conf (web)',
     });
     expect(failure?.detail).toContain('\n  ./conf: { files: TODO-path }\n');
     // What the store lacks is the result, whatever else is open.

@@ -147,7 +147,11 @@ describe('files', needs('root'), () => {
     ],
     ['of root are fine if the service only reads them', 'read', /^recovered/],
     ['of root with a database among them are of no use', 'sqlite', /^not-recovered: web runs as 1000:1000/],
-    ['with an empty folder are not proven', 'empty', /^inconclusive: .*uploads\/media came back empty/],
+    [
+      'with an empty folder are not proven',
+      'empty',
+      /^inconclusive: .*uploads\/media is empty after the restore/,
+    ],
     ['that are links to another disk are not proven', 'links', /^inconclusive: .*links that lead out of it/],
   ])('%s', ([, name, expected]) => {
     expect(outcome(reports[name] as Report)).toMatch(expected);

@@ -85,7 +85,7 @@ test('the first night restores a third, counts all files, and names what never w
     },
   ]);
   expect(report.checks).toContainEqual(
-    expect.objectContaining({ name: 'a whole restore would meet the RTO', result: 'pass' }),
+    expect.objectContaining({ name: 'a full restore would meet the RTO', result: 'pass' }),
   );
 });
 

@@ -313,7 +313,7 @@ test('a program that a container lacks is a mistake of the runbook', () => {
 });
 
 test('what an empty server answers, too, is no proof', () => {
-  const check = reports.script.checks.find(({ name }) => name === 'the expectations need the data');
+  const check = reports.script.checks.find(({ name }) => name === 'the expectations fail without the data');
   expect(check?.excluded.map(({ what }) => what)).toEqual([
     ':8080 accepts connections holds without any data',
   ]);
@@ -333,7 +333,7 @@ test('the six steps of a page run in one shell', () => {
 test('a line that fails while the script goes on is the reason, with what the tool says', () => {
   expect(reports.careless).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.careless.reason).toMatch(
-    /line 10: `docker run .* ended with 2, and the script went on: .*page\.tar: Cannot open/,
+    /line 10: `docker run .* exited with code 2, and the script went on: .*page\.tar: Cannot open/,
   );
 });
 
@@ -364,7 +364,7 @@ test('a line that never ends is named, with the service that it waits for', () =
 test('a runbook that works only the second time is not recovered, with that remark', () => {
   expect(reports.second).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.second.reason).toMatch(
-    /line 6: `cat \/srv\/new\/node` ended with 1, .*; no line fails when it is followed a second time/,
+    /line 6: `cat \/srv\/new\/node` exited with code 1, .*; no line fails when it is followed a second time/,
   );
 });
 

@@ -178,7 +178,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
         'db: rows match',
         'uploads: files match',
         'db: the dump is loaded',
-        'uploads: all that the backup lists has arrived',
+        'uploads: every file in the backup was restored',
       ]),
     );
   });

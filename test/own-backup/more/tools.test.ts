@@ -287,7 +287,7 @@ describe('a drill', needs('etcd'), () => {
       '100 keys',
       '51 entries',
       '1 queues',
-      expect.stringContaining('nothing has counted what came back') as string,
+      expect.stringContaining('the restored data could not be counted') as string,
     ]);
   });
 

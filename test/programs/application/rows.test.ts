@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { sqliteSource } from '../../../src/databases/sqlite/row-source.ts';
 import { FileNames } from '../../../src/own-backup/application/rows/file-names.ts';
+import { findNewestRecord } from '../../../src/own-backup/application/rows/newest-record.ts';
 import { compareRows } from '../../../src/own-backup/application/rows/rows-find-files.ts';
 import { folderCollector } from '../../../src/own-backup/application/survey.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
@@ -40,16 +41,20 @@ for table, rows in json.load(sys.stdin).items():
 db.commit()`;
 
 let made = 0;
+async function sourceWith(tables: Tables) {
+  const path = join(folder, `${made++} #?.db`);
+  await execa('python3', ['-c', FILL, path], { input: JSON.stringify(tables) });
+  return sqliteSource(path, async ([program = '', ...args], input, read) => {
+    const running = execa(program, args, { input, buffer: false });
+    await Promise.all([read(running.stdout), running]);
+  });
+}
+
 async function drill(
   { tables, files, copiedAt = BACKUP }: Backup,
   nights?: Awaited<ReturnType<typeof openNights>>,
 ) {
-  const path = join(folder, `${made++} #?.db`);
-  await execa('python3', ['-c', FILL, path], { input: JSON.stringify(tables) });
-  const source = sqliteSource(path, async ([program = '', ...args], input, read) => {
-    const running = execa(program, args, { input, buffer: false });
-    await Promise.all([read(running.stdout), running]);
-  });
+  const source = await sourceWith(tables);
   const names = new FileNames();
   const collector = folderCollector({ name: 'data', entry: 'data', copiedAt: new Date(copiedAt) });
   for (const [name, changedAt] of Object.entries(files)) {
@@ -259,7 +264,7 @@ describe('rows of which no file came back', () => {
         files: { ...others, 'app/': undefined, 'app/x': BACKUP, 'app/attachments/': undefined },
       }),
     ).toBe(
-      'unproven: attachment.uuid names files that did not come back, and a folder for them in data/app is empty',
+      'unproven: attachment.uuid names files that were not restored, and a folder for them in data/app is empty',
     );
   });
 
@@ -279,5 +284,20 @@ describe('rows of which no file came back', () => {
     expect(
       await drill({ tables: { session, migration }, files: { ...others, 'sessions/': undefined } }),
     ).toMatch(/^open: no database column matches/);
+  });
+});
+
+test('the newest record is no expiry date, and no row that the restored application has added', async () => {
+  const source = await sourceWith({
+    orders: [
+      ...rows(40).map((id) => ({ id, created_unix: timeOf(id) / 1000 })),
+      { id: 41, created_unix: BACKUP / 1000 + 60 },
+    ],
+    notes: rows(30).map((id) => ({ text: 'a', created_at: iso(timeOf(id)) })),
+    sessions: [BACKUP - HOUR, Date.now() + 48 * HOUR].map((time, id) => ({ id, expires_at: iso(time) })),
+  });
+  expect(await findNewestRecord(source, {}, BACKUP)).toEqual({
+    column: 'orders.created_unix',
+    at: timeOf(40),
   });
 });

@@ -40,7 +40,7 @@ test.for([
   [
     'traps of its own',
     'set -Eeu\nfinish() { rm /tmp/none; }\ntrap finish EXIT\ntrap \'echo "in $LINENO"\' ERR\nload() {\n  cat /tmp/none.sql\n}\nload',
-    /^line 6: `cat \/tmp\/none\.sql` ended with 1: cat: /,
+    /^line 6: `cat \/tmp\/none\.sql` exited with code 1: cat: /,
   ],
   [
     'a log',
@@ -108,7 +108,7 @@ test('a script that a page starts is blamed once, with its line and its words', 
     expect.stringMatching(/^line 2: .*\(load\.sh, line 3\): cat: /),
   ]);
   expect(await textsOf('bash ask.sh\ntrue')).toEqual([
-    expect.stringMatching(/^line 1: .* ended with 2, and the script went on: usage/),
+    expect.stringMatching(/^line 1: .* exited with code 2, and the script went on: usage/),
   ]);
 });
 

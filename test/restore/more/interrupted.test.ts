@@ -105,7 +105,7 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     expect(await machine.root.ok('docker ps -aq')).toBe('');
     const createdAt = () => machine.root.ok(`stat --format=%z ${UPLOADS}/1.bin`);
     const before = await createdAt();
-    expect(await expectGoodEnd()).toMatch(/pass +uploads: all that the backup lists has arrived/);
+    expect(await expectGoodEnd()).toMatch(/pass +uploads: every file in the backup was restored/);
     expect(await createdAt()).toBe(before);
   });
 

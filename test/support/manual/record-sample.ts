@@ -1,10 +1,13 @@
-// Records `reports/sample`: `node test/support/manual/record-sample.ts`, where drills can run and restic is installed. In the shop of the manual,
-// last night's backup lacks a table and most pictures: one drill restores it, and another one loses the only node. Then
-// `UPDATE_SAMPLE=1 npm test -- --project unit sample` writes the pages.
-import { cp, rm } from 'node:fs/promises';
+// Records `reports/sample` and `docs/pictures`. It needs a lab, restic and Chromium:
+//   node --import ./src/build/register.mjs test/support/manual/record-sample.ts
+//   UPDATE_SAMPLE=1 npm test -- --project unit sample
+// In the shop of the manual, last night's backup lacks a table and most pictures. One drill restores it, and another one loses the only node.
+import { cp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dumpOfFullShop } from '../../own-backup/support/full-shop.ts';
-import { ROOT } from '../program.ts';
+import { samplePages } from '../pages.ts';
+import { ROOT, swarmDrill } from '../program.ts';
+import { takePicture } from './pictures.ts';
 import { SampleProject } from './sample-project.ts';
 import { blocksOf } from './walk.ts';
 
@@ -20,13 +23,25 @@ const run = async (drills: string, expected: number): Promise<void> => {
   console.log(stdout);
   if (exitCode !== expected) throw new Error(`expected exit code ${expected}, got ${exitCode}: ${stderr}`);
 };
+const pageOf = (reports: string, drill: string): Promise<string> =>
+  readFile(join(shop.home, reports, 'latest', drill, 'report.html'), 'utf8');
 await run('shop', 0);
+await takePicture('green-drill', await pageOf('project/reports', 'shop'), 'header');
 await shop.write('project/drills/lost-node.drill.ts', scenario?.text ?? '');
 await shop.backUp(new Date(Date.now() - HOUR_MS), -36, dumpOfFullShop({ orders: 20_150, items: 0 }));
 await run('', 1);
+await takePicture('red-drill', await pageOf('project/reports', 'shop'), 'header');
 await rm(SAMPLE, { recursive: true, force: true });
 for (const drill of ['shop', 'lost-node'])
   for (const part of ['journal.jsonl', 'logs'])
     await cp(join(shop.home, 'project/reports/latest', drill, part), join(SAMPLE, drill, part), {
       recursive: true,
     });
+
+await swarmDrill('run', 'single-manager', '--reports', join(shop.home, 'built-in'));
+await takePicture('first-drill', await pageOf('built-in', 'single-manager'), 'header');
+const pages = await samplePages();
+const [, runbook = ''] = [...pages].find(([, html]) => html.includes('id="rehearsal-1"')) ?? [];
+await takePicture('runbook', runbook, '[aria-labelledby="rehearsal-1"]');
+await takePicture('all-runs', pages.get('all runs') ?? '', 'body');
+await takePicture('period', pages.get('the evidence of a period') ?? '', 'body');

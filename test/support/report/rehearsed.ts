@@ -185,7 +185,7 @@ export const rehearsedSamples = (): Readonly<Record<string, JournalEvent[]>> => 
   'a script that went on after an error': rehearsedSample(
     shopRunbook(),
     'shop',
-    'line 24: `gunzip … | docker exec … pg_restore` ended with 1, and the script went on',
+    'line 24: `gunzip … | docker exec … pg_restore` exited with code 1, and the script went on',
   ),
   'a runbook in Markdown': rehearsedSample(directoryRunbook(), 'directory'),
   'a long script that hung': rehearsedSample(

@@ -121,3 +121,37 @@ export const NO_WEB_SERVER = {
   compared: 0,
   detail: 'no service has a port that speaks HTTP',
 } as const;
+
+const LOSS = 'table orders (db): 9 rows on 2026-12-20, 20,090 on 2026-12-19';
+
+/** The same drill with its source, and with a counted database. @param rows 9 are a loss */
+export function countedSample(rows = 20_120): JournalEvent[] {
+  const history = [20_060, 20_090].map((count, day) => ({
+    takenAt: `2026-12-1${8 + day}T02:34:00.000Z`,
+    count,
+  }));
+  const changes = [{ text: LOSS, isLoss: true, accept: 'npx swarm-drill accept shop orders' }];
+  const events = storedSampleWith({
+    name: 'db: nothing is missing compared with earlier backups',
+    kind: 'has-all',
+    subject: 'db',
+    data: {
+      name: 'db',
+      unit: 'rows',
+      restored: rows,
+      tables: 3,
+      expected: { count: 20_090, from: 'previous backup' },
+      history,
+      backups: { count: 14, oldestAt: '2026-11-01T02:34:00.000Z' },
+    },
+    comparison: { of: 'db', production: false, backups: 2, last: null, changes: rows === 9 ? changes : [] },
+    ...(rows === 9 && { result: 'fail', mismatched: 1, differences: [LOSS] }),
+  });
+  const repository = 'restic repository rest:https://key:hunter2@backup.example/shop?token=1';
+  return events.toSpliced(
+    2,
+    0,
+    { t: 1, event: 'source', repository, id: 'snapshot 1a2b3c4d', takenAt: '2026-12-20T02:34:12.000Z' },
+    { t: 1, event: 'newest-record', of: 'db', column: 'orders.at', changedAt: '2026-12-20T02:31:00.000Z' },
+  );
+}

@@ -88,3 +88,12 @@ test.for([
     expect(report.verdict, report.reason).toBe(verdict);
   },
 );
+
+test('takes the name that a check had in a release, and keeps it for the ledger', () => {
+  const renamed = { ...files({}), kind: 'files-whole', name: 'files have a valid format' };
+  const [turnedRound] = checks.mustDiffer([renamed], ['files are what they claim to be']);
+  expect(turnedRound).toMatchObject({
+    mustDiffer: true,
+    name: expect.stringMatching(/^files are what they claim/),
+  });
+});

@@ -75,9 +75,9 @@ test('agrees with itself where a drill recovers, and is too slow over time', asy
   expect(html).toContain('Not all drills recovered in time');
   expect(html).toContain('1 of 2 drills recovered in time.');
   expect(html).toMatch(/<article class="bad" aria-labelledby="drill-quorum-loss">/);
-  const problem = '95 % of its last 20 recoveries have an RTA of up to 1 min 20.0 s, 60 s allowed';
+  const problem = '95 % of its last 20 recoveries have an RTA of up to 1 min 20 s, 60 s allowed';
   expect(html.split(problem)).toHaveLength(3);
-  expect(html).toContain('p95 1 min 20.0 s, RTO 90 s');
+  expect(html).toContain('p95 1 min 20 s, RTO 90 s');
 });
 
 test('says that the last night started nothing, and why', async () => {
@@ -141,7 +141,7 @@ test('draws values that follow each other as a line, and leaves a gap for what w
   const chart = /Recovery time \(RTA\).*?<\/figure>/.exec(html)?.[0] ?? '';
   expect(/class="trend" d="(.*?)"/.exec(chart)?.[1]).toBe('M0 70.0H167V60.0H333M500 55.0H667M833 10.0H1000');
   expect(/class="objective" d="(.*?)"/.exec(chart)?.[1]).toMatch(/^M0 10\.0H167V10\.0H333/);
-  expect(chart).toContain('of the last 4 results: 30.0 s to 1 min 30.0 s, median 40.0 s');
+  expect(chart).toContain('of the last 4 results: 30.0 s to 1 min 30 s, median 40.0 s');
 });
 
 test('never shows an RPO as met when the first write was lost', async () => {

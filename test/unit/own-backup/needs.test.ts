@@ -75,7 +75,7 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
     'expect: none: the drill would be inconclusive',
   ]);
   expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([
-    'restore: no entry brings anything of a backup',
+    'restore: no restore target reads from a backup',
   ]);
 });
 

@@ -80,7 +80,10 @@ test('a partial listing and a node without a manifest make the basis partial', (
 test('a drill that seeds its data compares with fixtures, and an older journal keeps its sentence', () => {
   const old = buildReport(recoveredSample());
   expect(old).not.toHaveProperty('basis');
-  expect(asCurrent(recoveredSample()).reason).toBe(`${old.reason}; compared with fixtures`);
+  expect(old.reason).toMatch(/ acknowledged writes lost, all from after the backup began$/);
+  expect(asCurrent(recoveredSample()).reason).toMatch(
+    /from before the backup was restored; compared with fixtures$/,
+  );
 });
 
 test('a red result shows its basis, the finding and its accept command', () => {
@@ -95,7 +98,7 @@ test('a red result shows its basis, the finding and its accept command', () => {
   ]);
   expect(report.reason).toBe(text);
   for (const output of outputsOf(report)) {
-    expect(output).toMatch(/(?<!not )compared with production/i);
+    expect(output).toMatch(/(?<!not )compared with production|Compared with<\/dt><dd><b>Production/);
     expect(output).toContain('accept shop avatars');
   }
   expect(renderReport(report)).toContain('Does the backup have what production had?');

@@ -83,10 +83,11 @@ test('escapes every name and output on both pages', () => {
   const run = buildRun([report]);
   const pages = [
     { html: renderReport(report), scripts: 0 },
-    { html: renderIndex(run, HOSTILE), scripts: 1 },
+    { html: renderIndex(run, HOSTILE), scripts: 0 },
+    { html: renderIndex(buildRun([report, report]), HOSTILE), scripts: 1 },
     ...run.failures.map((failure) => ({ html: renderFailure(failure, HOSTILE), scripts: 1 })),
   ];
-  expect(pages).toHaveLength(3);
+  expect(pages).toHaveLength(4);
   for (const { html, scripts } of pages) {
     expect(html.match(/<script/g) ?? []).toHaveLength(scripts);
     expect(html).not.toContain(`"onload`);
@@ -97,7 +98,10 @@ test('escapes every name and output on both pages', () => {
 });
 
 test('allows its own script by its hash, and no other', () => {
-  const html = renderIndex(buildRun([buildReport(recoveredSample())]), 'run');
+  const html = renderIndex(
+    buildRun([recoveredSample(), notRecoveredSample()].map((one) => buildReport(one))),
+    'run',
+  );
   const [, script = ''] = /<script>([^]*)<\/script>/.exec(html) ?? [];
   const hash = createHash('sha256').update(script).digest('base64');
   expect(script).toContain('addEventListener');

@@ -56,7 +56,7 @@ test('a drill that no shard ran is inconclusive, and names the shards that were 
   // Not the weeks from the drills to the merge.
   const page = await readFile(path.join(target, 'index.html'), 'utf8');
   expect(page).toContain('1 inconclusive, 2 recovered.');
-  expect(page).toContain('The run took 1 min 44.3 s.');
+  expect(page).toContain('The run took 1 min 44 s.');
   expect(run.drills.find(({ name }) => name === 'b')).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringContaining('no shard ran it (merged: 1 and 3 of 3)') as string,

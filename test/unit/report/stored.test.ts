@@ -10,9 +10,7 @@ const textOf = (one: typeof report): string =>
     .replaceAll(/<[^>]+>/g, ' ')
     .replaceAll('&#x2F;', '/')
     .replaceAll(/\s+/g, ' ');
-/** Its heading is also a link at the top of the page. */
-const firstSectionOf = (one: typeof report): string =>
-  /What came back(?! R)(.*?)What the recovery waited for/.exec(textOf(one))?.[1] ?? '';
+const firstScreenOf = (one: typeof report): string => textOf(one).split(' Steps Phase ')[0] ?? '';
 
 test('the RPA is the age of the backup when the recovery began', () => {
   expect(report).toMatchObject({ verdict: 'recovered', actual: { rpaSeconds: 1560, lostWrites: null } });
@@ -27,19 +25,13 @@ test('the RPA is the age of the backup when the recovery began', () => {
   });
 });
 
-test('the first section says what came back, and what nothing looked at', () => {
-  const first = firstSectionOf(report);
-  for (const text of [
-    '/srv/uploads',
-    'not compared with production',
-    'volume cache',
-    ':8080/',
-    'reserves no memory',
-  ])
-    expect(first).toContain(text);
+test('the first screen says what was not checked, and the page has the path and what the lab changed', () => {
+  for (const text of ['everything that production had', 'volume cache', ':8080/'])
+    expect(firstScreenOf(report)).toContain(text);
+  for (const text of ['/srv/uploads', 'reserves no memory']) expect(textOf(report)).toContain(text);
 });
 
-test('there, a service is named whose data came back, and which nothing asked for it', () => {
+test('it names a service with restored data that nothing queried', () => {
   const detail = 'no expectation asks etcd for its data';
   const silent = storedSample().map((event) =>
     event.event === 'check' && event.check.name === 'the expectations need the data'
@@ -47,7 +39,7 @@ test('there, a service is named whose data came back, and which nothing asked fo
           ...event,
           check: {
             ...event.check,
-            name: 'services with restored data were asked',
+            name: 'every service with restored data was queried',
             result: 'unproven',
             required: false,
             detail,
@@ -57,12 +49,12 @@ test('there, a service is named whose data came back, and which nothing asked fo
   );
   const named = buildReport(silent as never);
   expect(named.verdict).toBe('recovered');
-  expect(firstSectionOf(named)).toContain(`services that nothing asked : ${detail}`);
+  expect(firstScreenOf(named)).toContain(detail);
 });
 
 test('a drill that makes its own backup has no such section', () => {
   const others = storedSample().map((event) =>
     event.event === 'plan' ? { ...event, stored: undefined } : event,
   );
-  expect(renderReport(buildReport(others as never))).not.toContain('What came back');
+  expect(renderReport(buildReport(others as never))).not.toContain('What was restored');
 });

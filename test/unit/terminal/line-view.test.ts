@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { asText, recoveredSample } from '../../support/report/samples.ts';
+import { asText, notRecoveredSample, recoveredSample } from '../../support/report/samples.ts';
 import { LineView } from '../../../src/terminal/line-view.ts';
 import { tailJournal } from '../../../src/terminal/progress.ts';
 import { ProgressTracker } from '../../../src/terminal/progress-tracker.ts';
@@ -17,7 +17,7 @@ afterEach(() => rm(directory, { recursive: true }));
 
 function show(events: readonly JournalEvent[]): string[] {
   const lines: string[] = [];
-  const view = new LineView((line) => lines.push(line));
+  const view = new LineView((line) => lines.push(line)).withSteps();
   const tracker = new ProgressTracker('total-loss');
   for (const event of events) view.onEvent(tracker, event);
   return lines;
@@ -36,6 +36,20 @@ test('prints title, phases and finished steps with their durations, in order, wi
   expect(lines.at(-1)).toMatch(/^total-loss: {3}/);
 });
 
+test('without --verbose, prints an aligned line for each phase, and a failed check before the end of its phase', () => {
+  const lines: string[] = [];
+  const view = new LineView((line) => lines.push(line));
+  const tracker = new ProgressTracker('total-loss');
+  for (const event of notRecoveredSample()) view.onEvent(tracker, event);
+  const phases = lines.filter((line) => / (?:ok|failed) +[\d.]+ /.test(line));
+  expect(phases.length).toBeGreaterThan(5);
+  expect(new Set(phases.map(({ length }) => length)).size).toBe(1);
+  expect(phases.filter((line) => line.includes('failed'))).toEqual([expect.stringContaining('verify')]);
+  const at = lines.findIndex((line) => line.includes('check failed: rows match'));
+  expect(lines[at + 1]).toMatch(/verify +failed/);
+  expect(lines).toHaveLength(phases.length + 2);
+});
+
 test('prints why a step failed', () => {
   const lines = show([
     { t: 0, event: 'phase', phase: 'restore', at: '' },
@@ -47,7 +61,7 @@ test('prints why a step failed', () => {
 
 test('prints a wait once, after two seconds', () => {
   const lines: string[] = [];
-  const view = new LineView((line) => lines.push(line));
+  const view = new LineView((line) => lines.push(line)).withSteps();
   const tracker = new ProgressTracker('d');
   const events: JournalEvent[] = [
     { t: 0, event: 'phase', phase: 'seed', at: '' },
@@ -90,7 +104,7 @@ test('a long step says every half minute that it goes on, and how long it took l
   }
   expect(lines).toEqual([
     'd:   restore db: 30.0 s so far, last time 50.0 s',
-    'd:   restore db: 1 min 0.0 s so far, last time 50.0 s',
+    'd:   restore db: 1 min so far, last time 50.0 s',
   ]);
-  expect(tracker.describeProgress()).toBe('about 35 %, last time 3 min 20.0 s');
+  expect(tracker.describeProgress()).toBe('about 35 %, last time 3 min 20 s');
 });

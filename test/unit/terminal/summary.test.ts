@@ -24,7 +24,9 @@ test('says what to do about the error that ended a drill', () => {
     detail: '',
   } as const;
   expect(summaryOf(lastIs({ ...failed, hint }))).toContain(`  what to do: ${hint}`);
-  expect(summaryOf(lastIs(failed)).join('\n')).toContain('what to do: Nothing is known against the backup.');
+  expect(summaryOf(lastIs(failed)).join('\n')).toContain(
+    'what to do: This result says nothing about the backup.',
+  );
 });
 
 test('says what running side by side gained, if anything', () => {

@@ -43,5 +43,5 @@ test('finds an expectation in YAML, and the entry of a volume', () => {
     text: lines('restore:', '  uploads: { files: /srv }', 'expect:', '  - web: GET /healthz'),
   };
   expect(lineOfCheck(source, 'web: GET /healthz')).toBe(4);
-  expect(lineOfCheck(source, 'uploads: has all that the backups before had')).toBe(2);
+  expect(lineOfCheck(source, 'uploads: nothing is missing compared with earlier backups')).toBe(2);
 });

@@ -138,7 +138,7 @@ const toBackUp = managerOptions({
   limit: 'how long to try for a whole copy (default: 2)',
 });
 const toRestore = managerOptions({
-  limit: 'how long the engine may take to stop, to start, and to bring back what ran (default: 2)',
+  limit: 'how long the engine may take to stop, to start, and to restart what ran (default: 2)',
 });
 for (const option of [...toBackUp, jsonOption('the result')]) backupCommand.addOption(option);
 for (const option of [...toRestore, jsonOption('the result')]) restoreCommand.addOption(option);

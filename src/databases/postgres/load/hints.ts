@@ -37,19 +37,24 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
 ];
 
-const OF_OTHER_VERSION = 'The dump is of Postgres';
+const MISSING_EXTENSION = /^extension ".*" is not available|^could not open extension /;
 
-/** @param dumped version of the server that was dumped; undefined if the dump does not say it @param server version of this one */
-export function hintFor(reason: string, dumped: string | undefined, server: string): string {
-  const known = HINTS.find(([pattern]) => pattern.test(reason))?.[1];
-  if (known !== undefined) return known;
+/**
+ * Returns the hint, and the error code for a dump of `postgresDump`.
+ * @param dumped version of the server that was dumped; undefined if the dump does not say it @param server version of this one
+ */
+export function explainRefusal(
+  reason: string,
+  dumped: string | undefined,
+  server: string,
+): { readonly hint: string; readonly code: string } {
+  const hint = HINTS.find(([pattern]) => pattern.test(reason))?.[1];
+  if (hint !== undefined)
+    return { hint, code: MISSING_EXTENSION.test(reason) ? 'missing-extension' : 'postgres-failed' };
   if (dumped !== undefined && Number.parseInt(dumped) > Number.parseInt(server))
-    return `${OF_OTHER_VERSION} ${dumped}, and the server is ${server}: use the same version or a newer one.`;
-  return 'The output has everything that the server did not take.';
-}
-
-/** Returns the code for a dump of `postgresDump` that the server did not take. @param hint as `hintFor` returned it */
-export function codeFor(reason: string, hint: string): string {
-  if (/^extension ".*" is not available|^could not open extension /.test(reason)) return 'missing-extension';
-  return hint.startsWith(OF_OTHER_VERSION) ? 'older-server' : 'postgres-failed';
+    return {
+      hint: `The dump is of Postgres ${dumped}, and the server is ${server}: use the same version or a newer one.`,
+      code: 'older-server',
+    };
+  return { hint: 'The output has everything that the server did not take.', code: 'postgres-failed' };
 }

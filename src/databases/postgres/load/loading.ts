@@ -5,7 +5,7 @@ import type { Dump } from '../../common/dump-format.ts';
 import { listRefused } from '../../common/refused.ts';
 import type { PostgresServer } from '../server.ts';
 import { asSql, versionIn } from './archive.ts';
-import { codeFor, hintFor } from './hints.ts';
+import { explainRefusal } from './hints.ts';
 import { Problems } from './problems.ts';
 import { DumpScript, type ScriptOptions } from './script.ts';
 import { runScript } from './session.ts';
@@ -47,7 +47,7 @@ export class Loading {
 
   /**
    * @param loaded what there is now, for the output
-   * @param code default: as `codeFor`
+   * @param code default: as `explainRefusal`
    * @throws DrillError with the first error of the server, if it did not take everything; all others are its output
    */
   requireAll(loaded: string, code?: string): void {
@@ -55,13 +55,13 @@ export class Loading {
     const [reason] = reasons;
     if (reason === undefined) return;
     const { service, task, version } = this.#server;
-    const hint = hintFor(reason, this.#dumpedVersion, version);
+    const explained = explainRefusal(reason, this.#dumpedVersion, version);
     throw finding(`service ${service.service}: ${reason}`, {
-      code: code ?? codeFor(reason, hint),
+      code: code ?? explained.code,
       node: task.node.name,
       output: listRefused(loaded, reasons),
       isOwnOutput: true,
-      hint,
+      hint: explained.hint,
     });
   }
 }

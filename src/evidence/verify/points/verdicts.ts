@@ -155,8 +155,8 @@ function checkClaims(
 }
 
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
-type Claim = Pick<Report['checks'][number], 'name' | 'result' | 'notChecked'>;
-const nameResult = ({ name, result, notChecked }: Claim): Claim => ({ name, result, notChecked });
+type Claim = Pick<Report['checks'][number], 'name' | 'result' | 'notChecked' | 'data'>;
+const nameResult = ({ name, result, notChecked, data }: Claim): Claim => ({ name, result, notChecked, data });
 
 /** The drills that ran are those of the plan, with the criteria that it fixed. */
 function checkPlan(run: StoredRun, drills: readonly RenderedDrill[], findings: Findings): void {

@@ -32,7 +32,7 @@ export function findEmptyBesideRows(
           ? empty.find(({ path }) => !path.includes('/'))
           : undefined);
       if (!place) continue;
-      const text = `${label} names files that did not come back, and ${describePlace(place.folder.name, place.path)} is empty`;
+      const text = `${label} names files that were not restored, and ${describePlace(place.folder.name, place.path)} is empty`;
       findings.set(table, { thing: label, text, is: 'doubt', number: 1 });
     }
   }

@@ -1,4 +1,4 @@
-// The check that rows find their files: a dump of last night beside the uploads of last month loads without an error.
+// The check that files that rows refer to exist: a dump of last night beside the uploads of last month loads without an error.
 import type { RowSource } from '../../../databases/common/row-source.ts';
 import { openRows } from '../../../databases/query.ts';
 import { count } from '../../../support/count.ts';

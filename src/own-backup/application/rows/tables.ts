@@ -36,12 +36,15 @@ const OF_FILES = /(?:^|_|file|byte)size$|mime|content_?type|file_?name/i;
 const TRIED_TIMES = 3;
 
 /** Returns those with a column that may name files. */
-export async function listTables(source: RowSource): Promise<Table[]> {
+export const listTables = async (source: RowSource): Promise<Table[]> =>
+  (await listAllTables(source)).filter(({ texts }) => texts.length > 0);
+
+export async function listAllTables(source: RowSource): Promise<Table[]> {
   const columns: string[][] = [];
   await source.listColumns((output) => readRows(output, (row) => columns.push(row)));
-  return [...groupBy(columns, ([schema, table]) => `${schema}\0${table}`).values()]
-    .map((ofTable) => describeTable(source, ofTable))
-    .filter(({ texts }) => texts.length > 0);
+  return [...groupBy(columns, ([schema, table]) => `${schema}\0${table}`).values()].map((ofTable) =>
+    describeTable(source, ofTable),
+  );
 }
 
 function describeTable(source: RowSource, rows: readonly (readonly string[])[]): Table {

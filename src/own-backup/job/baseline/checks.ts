@@ -96,6 +96,7 @@ function databaseCheck(
       };
     if (restored instanceof DrillError) throw restored;
     return observe({
+      name: key,
       before: before?.get(name),
       after: after?.get(name),
       restored: [restored?.get(name) ?? []].flat(),
@@ -131,6 +132,7 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
       'files that changed during the backup job, timestamps and extended attributes, or that there are no additional files',
     observe: () =>
       observe({
+        name: name + where,
         before: before?.files,
         after: after?.files,
         restored: restored.map((copy) => copy.files),
@@ -149,6 +151,7 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
     const file = path === '.' ? name : `${name}/${path}`;
     return rowsCheck(file + where, () =>
       observe({
+        name: file + where,
         before: before?.databases.get(path),
         after: after?.databases.get(path),
         restored: restored.flatMap((copy) => copy.databases.get(path) ?? []),

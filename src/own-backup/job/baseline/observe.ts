@@ -1,5 +1,6 @@
 // Judges one database, or one node's copy of a mount, by its data and its marker.
 import { type Exclusion, notChecked, type Observation } from '../../../model/check.ts';
+import { comparedWithFixtures, type DataFact } from '../../../model/data.ts';
 import { count } from '../../../support/count.ts';
 import { withoutSecrets } from '../../../support/redaction/names.ts';
 import { compare, countOf, FAILURES, type Group } from './compare.ts';
@@ -7,6 +8,7 @@ import { listUncompared, select } from './describe.ts';
 import type { Item, Spool } from './spool.ts';
 
 export interface Subject {
+  readonly name: string;
   readonly before: Spool | undefined;
   readonly after: Spool | undefined;
   /** A mount may have a copy on each node. One of them has to match. */
@@ -47,6 +49,7 @@ interface Result {
   readonly differences: readonly string[];
   readonly detail: string;
   readonly excluded: readonly Exclusion[];
+  readonly data: DataFact;
 }
 
 function judge(subject: Subject, restored: Spool | undefined, groups: readonly Group[]): Result {
@@ -86,5 +89,10 @@ function judge(subject: Subject, restored: Spool | undefined, groups: readonly G
     equal > 0 || hasMarker
       ? `${count(equal, unit)}${hasMarker ? ' and the marker' : ''} restored unchanged`
       : `${compared} compared, nothing is missing`;
-  return { compared, mismatched, differences, detail: differences[0] ?? summary, excluded };
+  const items = groups.filter(({ kind }) => kind === (unit === 'file' ? 'file' : 'row'));
+  const data = comparedWithFixtures(subject.name, `${unit}s`, {
+    restored: isLost ? 0 : equal,
+    expected: equal + countOf(items, ...FAILURES),
+  });
+  return { compared, mismatched, differences, detail: differences[0] ?? summary, excluded, data };
 }

@@ -37,7 +37,6 @@ export async function runInService(
     return output;
   } catch (error) {
     if (!(error instanceof DrillError) || error.code !== 'not-loaded') throw error;
-    const exitCode = Number(/exit code (\d+)/.exec(error.message)?.[1] ?? 1);
-    throw notLoaded(program, exitCode, [...printed, error.output].join('\n'));
+    throw notLoaded(program, error.exitCode ?? 1, [...printed, error.output].join('\n'));
   }
 }

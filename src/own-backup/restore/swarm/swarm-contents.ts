@@ -75,7 +75,7 @@ const imageOf = ({ Spec }: ServiceInspection): string =>
 /** Checks that the swarm has what its file lists, except for the services: the compose files define them again. */
 export const swarmCameBack = (swarm: Swarm, { cluster, objects, createdAt }: Manifest): Check => ({
   kind: 'swarm-of-file',
-  name: 'the swarm is that of its file',
+  name: 'the swarm state matches its backup',
   required: true,
   doesNotProve: 'that its secrets have the right values: an expectation can read one in a task',
   covers: ['cluster identity', ...KINDS],

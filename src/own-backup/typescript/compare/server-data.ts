@@ -2,6 +2,7 @@
 import type { KeyDigests } from '../../../databases/database.ts';
 import { databaseOf } from '../../../databases/recognise.ts';
 import type { Check, Observation } from '../../../model/check.ts';
+import { comparedWithFixtures } from '../../../model/data.ts';
 import type { Numbers } from '../../../model/contents.ts';
 import { count } from '../../../support/count.ts';
 import { askOwn } from '../../../support/own-question.ts';
@@ -39,6 +40,9 @@ export async function readServerData(
 
 export const sizeOf = ({ keys, counts }: ServerData): number => keys.size + Object.keys(counts).length;
 
+const totalOf = ({ keys, counts }: ServerData): number =>
+  Object.values(counts).reduce((sum, one) => sum + one, keys.size);
+
 export const serverDataMatches = (
   name: string,
   before: ServerData,
@@ -51,7 +55,12 @@ export const serverDataMatches = (
     before.keys.size > 0
       ? 'keys that expire, values of module types, or that there are no additional keys'
       : 'the contents of documents: they are only counted',
-  observe: async () => compareServerData(before, await read()),
+  async observe() {
+    const now = await read();
+    const counts = { restored: totalOf(now), expected: totalOf(before) };
+    const data = comparedWithFixtures(name, before.keys.size > 0 ? 'keys' : 'documents', counts);
+    return { ...compareServerData(before, now), data };
+  },
 });
 
 export function compareServerData(before: ServerData, now: ServerData): Observation {

@@ -8,6 +8,7 @@ import {
 } from '../../../databases/common/contents.ts';
 import type { SqlAccount, SqlServer } from '../../../databases/sql-server.ts';
 import type { Check, Exclusion, Observation } from '../../../model/check.ts';
+import { comparedWithFixtures } from '../../../model/data.ts';
 import { OWN_SCHEMA } from '../../../model/own-writes.ts';
 import { count } from '../../../support/count.ts';
 import { usage } from '../../../support/errors.ts';
@@ -35,7 +36,7 @@ export function sqlOf(service: ServiceFacts): SqlServer {
 export const noSqlServer = ({ name, database }: Pick<ServiceFacts, 'name' | 'database'>): Error =>
   usage(
     `${name}: expected a Postgres, MariaDB or MySQL server, got ${database ?? 'a service without a database'}`,
-    'Name the service of the database itself. Other data comes back with the files of its volume, in `volumes`.',
+    'Name the service of the database itself. Other data is restored with the files of its volume, in `volumes`.',
   );
 
 export interface StackDatabase extends DatabaseContents {
@@ -128,7 +129,13 @@ export function databaseChecks(
       required: true,
       covers: ['database rows'],
       doesNotProve: 'that rows written after the backup are there: they are counted as lost writes',
-      observe: observe((now, all) => rowsObservation(before.rows, now.rows, all.rows)),
+      observe: observe((now, all) => ({
+        ...rowsObservation(before.rows, now.rows, all.rows),
+        data: comparedWithFixtures(name, 'rows', {
+          restored: sumRows(now.rows),
+          expected: sumRows(before.rows),
+        }),
+      })),
     },
     {
       kind: 'schema-matches',
@@ -153,11 +160,14 @@ export function databaseChecks(
   ];
 }
 
+const sumRows = ({ tables }: DatabaseRows): number =>
+  Object.values(tables).reduce((sum, one) => sum + one.count, 0);
+
 /** @param all with the drill's own table */
 export function rowsObservation(before: DatabaseRows, now: DatabaseRows, all: DatabaseRows): Observation {
   const tables = Object.entries(before.tables);
   if (tables.length === 0) return { unproven: 'it had no table before the backup: fill it in `seed`' };
-  const rows = tables.reduce((sum, [, one]) => sum + one.count, 0);
+  const rows = sumRows(before);
   const own = Object.values(all.tables).reduce((sum, one) => sum + one.own, 0);
   const uncounted: Exclusion[] = tables
     .filter(([, { hash }]) => hash === null)

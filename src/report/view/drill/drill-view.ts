@@ -1,9 +1,7 @@
 // What report.mustache shows of one drill, in addition to the fields of its report.
-import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
-import { isUnresolved, rankOf } from '../../check-status.ts';
+import { countStatus, countSuffix, isOfLab, rankOf } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { formatOthers } from '../../measure/side-by-side.ts';
-import { buildAnswers } from '../answers-view.ts';
 import { capitalize, formatInteger, formatTime, phaseLabel, pluralize } from '../format.ts';
 import { signOfCheck, VERDICT_SIGNS } from '../verdict-view.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
@@ -17,6 +15,8 @@ import { buildRecovery } from './recovery-view.ts';
 import { buildRehearsal } from './rehearsal-view.ts';
 import { buildRestore } from './restore-view.ts';
 import { buildRunbook } from './runbook-view.ts';
+import { buildSteps } from './steps-view.ts';
+import { buildSummary } from './summary-view.ts';
 import { buildWaterfall } from './timeline-view.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { buildProduction } from './production-view.ts';
@@ -31,7 +31,8 @@ export function buildDrillView(report: Report) {
     swarm:
       !isProject && `${pluralize(topology.managers, 'manager')}, ${pluralize(topology.workers, 'worker')}`,
     commit: environment?.commit ?? 'unknown',
-    answers: buildAnswers(report),
+    summary: buildSummary(report),
+    ownSteps: buildSteps(report),
     production: buildProduction(report),
     findings: buildFindings(report),
     figures: buildFigures(report),
@@ -39,11 +40,7 @@ export function buildDrillView(report: Report) {
       ...report.stored,
       read: listRead(report),
       parts: buildParts(report),
-      open: listOpen(report),
       changes: buildChanges(report),
-      isUncompared:
-        report.basis?.comparedWith !== 'production' &&
-        !report.checks.some(({ comparison }) => comparison?.production),
     },
     job: job && { ...job, paused: job.pausedSeconds > 0 && formatTime(job.pausedSeconds) },
     recovery: buildRecovery(report),
@@ -54,7 +51,7 @@ export function buildDrillView(report: Report) {
     runbookTitle: report.runbooks ? "The drill's commands" : 'Runbook',
     availability: buildAvailability(report),
     timeline: buildWaterfall(report),
-    checks: buildChecks(report),
+    ...groupChecks(report),
     attachments: report.attachments && buildAttachments(report.attachments),
     coverage: report.coverage.map((row) => ({
       ...row,
@@ -62,6 +59,9 @@ export function buildDrillView(report: Report) {
       checkedBy: row.checkedBy.join(', '),
       excluded: row.excluded.join('; '),
     })),
+    methodLimits: [...groupBy(report.artifacts, ({ method }) => method)]
+      .map(([method, own]) => ({ method, limits: [...new Set(own.flatMap(({ limits }) => limits))] }))
+      .filter(({ limits }) => limits.length > 0),
     proof: report.disaster.map((row) => ({ ...row, same: row.after === row.before })),
     swarms: [
       { when: 'Before', nodes: topologies.before.map(describeNode) },
@@ -83,29 +83,31 @@ const listRead = ({ artifacts, stored }: Report) =>
     return { ...artifact, part, path, changedAt };
   });
 
-/** What no check of a stored backup looked at. */
-const listOpen = ({ coverage, checks, basis }: Report) => [
-  ...coverage
-    .filter(({ checkedBy }) => checkedBy.length === 0)
-    .map(({ object, reason }) => ({ what: object, why: reason })),
-  ...checks
-    .filter((check) => isOfKind(check, 'needs-data'))
-    .flatMap(({ excluded }) => excluded)
-    .map(({ what }) => ({ what, why: 'it says nothing about the backup' })),
-  ...checks
-    .filter((check) => isOfKind(check, 'services-run') && isUnresolved(check))
-    .map(({ detail }) => ({ what: 'services that do not run', why: detail })),
-  ...checks
-    .filter((check) => isOfKind(check, 'services-asked') && isUnresolved(check))
-    .map(({ detail }) => ({ what: 'services that nothing asked', why: detail })),
-  ...checks
-    .filter((check) => isOfKind(check, 'has-all') && check.result === 'unproven')
-    .filter(
-      ({ subject }) =>
-        !basis?.subjects?.some((one) => one.name === subject && one.comparedWith === 'production'),
-    )
-    .map((check) => ({ what: `contents of ${identifyCheck(check).subject}`, why: check.detail })),
-];
+function groupChecks({ checks, cleanup }: Report) {
+  const [own, ofLab] = [checks.filter((check) => !isOfLab(check)), checks.filter(isOfLab)];
+  const others = (['unproven', 'not checked'] as const).map((status) => countSuffix(own, status)).join('');
+  const failed = countStatus(own, 'fail');
+  return {
+    checkCounts: `${failed > 0 ? `${failed} failed, ` : ''}${countStatus(own, 'pass')} passed${others}`,
+    hasOpenChecks: failed > 0,
+    hasLabProblem:
+      countStatus(ofLab, 'fail') > 0 ||
+      (cleanup?.leaked.length ?? 0) > 0 ||
+      cleanup?.shellCommand !== undefined,
+    ownChecks: {
+      id: 'checks',
+      heading: 'Checks of the restored data',
+      lead: '',
+      checks: buildChecks({ checks: own }),
+    },
+    labChecks: ofLab.length > 0 && {
+      id: 'lab-checks',
+      heading: 'Checks of the lab',
+      lead: "These show that the drill itself was sound. They say nothing about your backups: the vault is the lab's own backup server, and a sentinel is a test write.",
+      checks: buildChecks({ checks: ofLab }),
+    },
+  };
+}
 
 /** Sorts failures first, then unproven checks; required checks before the others. */
 export const buildChecks = ({ checks }: { readonly checks: readonly CheckResult[] }) =>

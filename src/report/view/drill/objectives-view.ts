@@ -38,9 +38,9 @@ export function buildFigures(report: Report) {
         `${formatInteger(availability.failed)} of ${formatInteger(availability.attempts)} writes failed`,
       ),
     figure(
-      'Time to proven',
+      'Time to the last check',
       formatTime(actual.provenSeconds),
-      `${stored ? 'empty lab' : 'disaster'} to last check`,
+      `from the ${stored ? 'empty lab' : 'disaster'}`,
     ),
     figure(
       'Checks passed',

@@ -1,4 +1,4 @@
-// What the page of a drill shows of a backup that comes back in parts.
+// What the page of a drill shows of a backup that is restored in parts.
 import { describeEstimate, describeTooLarge, listNever, shareOf } from '../../../drill/describe-part.ts';
 import { RECENT_DAYS } from '../../../model/part.ts';
 import { formatShare, formatSize } from '../../../support/size.ts';

@@ -1,8 +1,5 @@
 // The comparison with production, for the page and the terminal: the verdict's basis, the manifests, the findings and other images.
-import { describeBasis } from '../../../drill/verdict/basis.ts';
-import { describeAdvice } from '../../../model/production.ts';
 import type { Report } from '../../schema.ts';
-import { capitalize, pluralize } from '../format.ts';
 import { isAboutProduction, listFindings } from './findings-view.ts';
 
 /** Null if there was no manifest. */
@@ -24,17 +21,3 @@ export function buildProduction({ checks, production }: Report) {
 }
 
 const shortId = (id: string): string => id.replace('sha256:', '').slice(0, 12);
-
-/** Returns the sentences below the verdict. A green verdict has its basis in its own sentence. */
-export function describeGrounds({ basis, verdict, production, checks }: Report): string[] {
-  const accept = listFindings(checks.filter(isAboutProduction))[0]?.accept;
-  const images = production?.otherImages.length ?? 0;
-  return [
-    ...(basis && verdict !== 'recovered' ? [`${capitalize(describeBasis(basis))}.`] : []),
-    ...(accept === undefined ? [] : [`If the first difference is intended, run \`${accept}\`.`]),
-    ...(production?.advice && basis?.comparedWith !== 'production'
-      ? [describeAdvice(production.advice)]
-      : []),
-    ...(images > 0 ? [`Warning: ${pluralize(images, 'service')} ran another image than in production.`] : []),
-  ];
-}

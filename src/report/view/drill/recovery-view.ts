@@ -24,7 +24,7 @@ export function buildRecovery({ marks, actual, steps, job }: Report) {
       within: within.join(' › '),
       seconds,
       share: formatShare(seconds, rta),
-      width: cssPercent(seconds, longest[0]?.seconds ?? 0),
+      width: cssPercent(seconds, rta),
       causes: step.causes ?? [],
       waits: step.waits.toSorted((a, b) => b.seconds - a.seconds),
     })),

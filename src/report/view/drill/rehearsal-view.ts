@@ -35,7 +35,7 @@ export function buildRehearsal(runbook: RunbookFact, number: number) {
 function describeOutcome({ exitCode, seconds }: RunbookFact, lines: readonly RehearsedLine[]): string {
   const time = formatTime(seconds);
   if (exitCode === null) return `It did not end, and was stopped after ${time}`;
-  const ended = `It ended with ${exitCode} after ${time}`;
+  const ended = `It exited with code ${exitCode} after ${time}`;
   const failed = lines.filter(({ hasFailed }) => hasFailed).length;
   if (failed > 0) return `${ended}${exitCode === 0 ? ', although' : ';'} ${pluralize(failed, 'line')} failed`;
   return lines.some(({ tone }) => tone) ? `${ended}; all failures were allowed` : `${ended}; no line failed`;

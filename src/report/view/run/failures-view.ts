@@ -1,4 +1,5 @@
 // The table "failure by recovery time": a group for each kind of failure, a row with a bar for each drill.
+import { labelOfFailure } from '../../../drill/failure-class.ts';
 import { formatRpa } from '../../../drill/writes/data-loss.ts';
 import { VERDICTS } from '../../../drill/verdict/verdict.ts';
 import type { FailureClass, FailureRow } from '../../schema.ts';
@@ -25,11 +26,13 @@ export function buildFailureTable(classes: readonly FailureClass[], root: string
   const scale = Math.max(0, ...times) * 1.02;
   return {
     groups: classes.map(({ failure, page, rows: own }) => ({
-      failure: capitalize(failure),
+      failure: capitalize(labelOfFailure(failure)),
       page: `${root}${page}`,
       isSingle: own.length === 1,
       drills: pluralize(own.length, 'drill'),
-      rows: own.map((row) => buildRow(row, own.length === 1 ? failure : row.title, root, scale)),
+      rows: own.map((row) =>
+        buildRow(row, own.length === 1 ? labelOfFailure(failure) : row.title, root, scale),
+      ),
     })),
     unproven: listUnproven(rows, root),
     verdicts: VERDICTS.map((verdict) => ({ value: verdict, word: VERDICT_SIGNS[verdict].word })),
@@ -88,7 +91,7 @@ export function buildFailureView(one: FailureClass, run: string) {
   const byMethod = groupBy(one.rows, ({ method }) => method || 'no backup method');
   return {
     ...buildFailureTable([one], '../'),
-    failure: one.failure,
+    failure: labelOfFailure(one.failure),
     run,
     engines,
     methods: [...byMethod].map(([method, rows]) => ({

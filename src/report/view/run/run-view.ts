@@ -2,8 +2,8 @@
 import { describeGain } from '../../concurrency.ts';
 import { WORST_FIRST } from '../../failures.ts';
 import type { Report, Run } from '../../schema.ts';
-import { buildAnswers } from '../answers-view.ts';
 import { refusalsOf } from '../drill/restore-view.ts';
+import { buildSummary } from '../drill/summary-view.ts';
 import { capitalize, formatTime, pluralize } from '../format.ts';
 import { buildFailureTable } from './failures-view.ts';
 import { LEGEND, buildMatrixViews } from './matrix-view.ts';
@@ -11,12 +11,12 @@ import { VERDICT_SIGNS } from '../verdict-view.ts';
 
 const SHOWN_DRILLS = 3;
 
-const describeDrill = (report: Report) => ({
+const describeDrill = (report: Report, level: number) => ({
   ...VERDICT_SIGNS[report.verdict],
   drill: report.name,
   link: `${encodeURIComponent(report.name)}/report.html`,
   reason: capitalize(report.reason),
-  answers: buildAnswers(report),
+  drillSummary: buildSummary(report, level),
 });
 
 export function buildRunView(run: Run, name: string) {
@@ -30,14 +30,14 @@ export function buildRunView(run: Run, name: string) {
   const [only] = run.drills.length === 1 ? run.drills : [];
   const isFew = run.drills.length <= SHOWN_DRILLS;
   return {
-    only: only && describeDrill(only),
+    only: only && describeDrill(only, 2),
     // Of many, the table has those that recovered.
     first: only
       ? []
       : worstFirst
           .filter((report) => isFew || report.verdict !== 'recovered' || refusalsOf(report).length > 0)
           .slice(0, SHOWN_DRILLS)
-          .map(describeDrill),
+          .map((report) => describeDrill(report, 3)),
     name,
     verdict: VERDICT_SIGNS[run.verdict],
     startedAt: run.startedAt,

@@ -193,7 +193,7 @@ describe('entries that are there on both sides', () => {
     expect(differences).toEqual(['f: attributes was none, is user.new (n1)']);
   });
 
-  test('finds no difference in written zeros that come back as a hole', async () => {
+  test('finds no difference in written zeros that are restored as a hole', async () => {
     const { aspects, mismatched } = await compare([file('f')], [file('f', { sparse: true })]);
     expect(mismatched).toBe(0);
     expect(aspects.map(({ aspect }) => aspect)).not.toContain('sparse files');

@@ -184,8 +184,8 @@ describe('a drill is', () => {
     ],
     [{ checks: [skipped] }, `not proven that ${skipped.name}: ${skipped.detail}`],
     [
-      { checks: [{ ...skipped, name: 'uploads: has all that the backups before had' }] },
-      `not proven that uploads: has all that the backups before had: ${skipped.detail}`,
+      { checks: [{ ...skipped, name: 'uploads: nothing is missing compared with earlier backups' }] },
+      `not proven that uploads: nothing is missing compared with earlier backups: ${skipped.detail}`,
     ],
   ])("a drill of a user's own backup gives the reason alone: %#", (facts, reason) => {
     expect(judge({ ...good, ...facts, stored: true }).reason).toBe(reason);

@@ -20,6 +20,7 @@ import {
 import { named, SampleReports, withTriedCheck } from '../../../support/evidence/signed-run.ts';
 import { addAttestation } from '../../../support/evidence/verified.ts';
 import { inconclusiveSample, notRecoveredSample, recoveredSample } from '../../../support/report/samples.ts';
+import { countedSample } from '../../../support/report/stored.ts';
 
 /** Returns the text of a page without its markup. */
 const textOf = (html: string): string =>
@@ -52,19 +53,41 @@ test('shows on the page of a run what an auditor asks for, and what is not there
   for (const expected of [
     'Restore drills of Shop',
     'Not recovered',
-    'SOC 2 A1.3 recovery is tested how it is approved',
+    'SOC 2 A1.3 (evidence for: recovery is tested; not evidence for: how it is approved)',
     'Reviewer Rita',
     'Not approved',
-    'registry logins none in use Ada 2027-06-01',
+    'registry logins: none in use. Accepted by Ada until 2027-06-01',
     'due 2026-12-31',
     'This run recorded no negative test',
     'one machine instead of five',
-    'no outside time',
+    'none from a timestamp authority',
     reports.key.id,
     'that the machine which ran the drills was honest',
   ])
     expect(page).toContain(expected);
   expect(page).not.toContain('Not reviewed');
+});
+
+test('says on both pages which backup was restored, how, and what was expected and found', async () => {
+  await using reports = await SampleReports.create();
+  const { directory } = await reports.addRun({ facts: FACTS, drills: [countedSample(9)] });
+  const view = await readRunView(directory);
+  // The page needs nothing of the reports for this.
+  const ofStatement = { ...view, run: { ...view.run, drills: [] } };
+  const period = await readPeriod(reports.path, '2026-11-01', '2026-12-31');
+  for (const page of [renderRunPage(ofStatement), renderPeriodPage(period)].map(textOf)) {
+    for (const expected of [
+      'System Shop Owner Platform team Policy BCP-7 Controls SOC 2 A1.3',
+      'Snapshot 1a2b3c4d of 2026-12-20 02:34 UTC',
+      'Backups kept 14, the oldest from 2026-11-01',
+      'Production data',
+      'Steps: restore uploads.',
+      'Recovery time objective (RTO) at most 4 h 12.0 s met',
+      'db: rows 20,090 (previous backup) 9 not met',
+    ])
+      expect(page).toContain(expected);
+    expect(page).not.toMatch(/hunter2|token/);
+  }
 });
 
 test('says once why the only drill of a run did not recover', async () => {
@@ -75,7 +98,7 @@ test('says once why the only drill of a run did not recover', async () => {
   const stamped = 'plan time-stamped by http://tsa.example';
   const integrity = { ...view.predicate.integrity, outsideTime: { plan: stamped, signature: 'none' } };
   expect(textOf(renderRunPage({ ...view, predicate: { ...view.predicate, integrity } }))).toContain(
-    'Outside time plan time-stamped by ',
+    'Timestamp plan time-stamped by ',
   );
 });
 
@@ -90,11 +113,11 @@ test('misses no recovery from before the ledger, and says when it begins', async
   expect(await pageOf('2026-11-23')).not.toContain('the ledger begins');
 });
 
-test('cuts long lists of a run, so that it fits on four pages, and says by how much', async () => {
+test('truncates the list of drills, and says by how much', async () => {
   await using reports = await SampleReports.create();
   const drills = Array.from({ length: 33 }, (_, index) => named(recoveredSample(), `drill-${index}`));
   const page = textOf(renderRunPage(await readRunView((await reports.addRun({ drills })).directory)));
-  expect(page).toContain('And 3 drills more, in evidence and in run.json.');
+  expect(page).toContain('The statement has 3 more drills.');
 });
 
 test('shows the worst findings of a run, and how many more there are', async () => {
@@ -104,10 +127,9 @@ test('shows the worst findings of a run, and how many more there are', async () 
     named(notRecoveredSample(), 'failed'),
   ];
   const evidence = await readRunView((await reports.addRun({ drills })).directory);
-  const [, findings = ''] = textOf(renderRunPage(evidence)).split('Findings, and what happens about them');
-  expect(findings).toMatch(/^ Drill Finding What became of it failed /);
-  const more = evidence.predicate.exceptions.length - 12;
-  expect(findings).toContain(`And ${more} findings more, in evidence and in run.json.`);
+  const [, findings = ''] = textOf(renderRunPage(evidence)).split('Findings and corrective actions');
+  expect(findings).toMatch(/^ Drill Finding Corrective action failed /);
+  expect(findings).toContain('The statement has 9 more findings.');
 });
 
 test('shows on the page of a period the population, findings with remediation, and what is missing', async () => {

@@ -75,13 +75,13 @@ test.for([
 
 test('names the snapshot and the measured numbers on the page', async () => {
   const view = await viewOf(
-    storedSampleWith({ detail: '2 tables with 1034 rows' }).map((event) =>
+    storedSampleWith({ kind: 'dump-loaded', detail: '2 tables with 1034 rows' }).map((event) =>
       event.event === 'artifact'
         ? { ...event, artifact: { ...event.artifact, recoveryPoint: 'snapshot 1a2b3c4d' } }
         : event,
     ),
   );
-  expect(renderRunPage(view)).toMatch(/2 tables with 1034 rows[^]*snapshot 1a2b3c4d/);
+  expect(renderRunPage(view)).toMatch(/Snapshot 1a2b3c4d[^]*2 tables with 1034 rows/);
 });
 
 test('lists a check that no longer applies as not checked, without a finding', async () => {
@@ -97,5 +97,5 @@ test('lists a check that no longer applies as not checked, without a finding', a
   expect(view).toMatchObject({ isSatisfied: true, circumstances: [], predicate: { exceptions: [] } });
   expect(view.predicate.results.drills[0]?.checks.at(-1)).toMatchObject({ notChecked: true, reason: detail });
   for (const text of exportsOf(view)) expect(text).toContain(`${name}: ${detail}`);
-  expect(renderRunPage(view)).toContain('2 of 2, 1 not checked');
+  expect(renderRunPage(view)).toContain('2 passed, 0 failed, 1 not checked');
 });

@@ -111,7 +111,9 @@ test('a finding closes when its check passes, and not when it can no longer be m
   const [blind, good] = [await night(3, { drills: [shopNight('unproven')] }), await night(4)];
   const retest = async ({ directory }: typeof red) =>
     requireRetest(await readUnchangedRun(directory), 'shop', await readUnchangedRun(red.directory));
-  await expect(retest(blind)).rejects.toThrow('without "uploads: has all that the backups before had"');
+  await expect(retest(blind)).rejects.toThrow(
+    'without "uploads: nothing is missing compared with earlier backups"',
+  );
   await expect(retest(good)).resolves.toBe(good.sealed.digest);
   const close = async ({ directory }: typeof red) => {
     await addAttestation(reports, red.directory, {
@@ -236,5 +238,5 @@ test('a ledger that is begun anew without the red night shows only next to the h
 
 test('the page says why a night proved nothing', async () => {
   await night(2, { drills: [unstartedNight()] });
-  expect(await page()).toMatch(/Nights that proved nothing.*shop: the journal stops/);
+  expect(await page()).toMatch(/Inconclusive runs.*shop: the journal stops/);
 });

@@ -46,7 +46,7 @@ test('prints how much has arrived: soon at first, then every ten seconds', async
     'pulling web:1: 10 MB',
     'pulling web:1: 50 of 100 MB',
     'pulling web:1: 100 MB, unpacking',
-    'pulling web:1: done, 100 MB in 5 min 0.0 s',
+    'pulling web:1: done, 100 MB in 5 min',
   ]);
 });
 
@@ -59,6 +59,6 @@ test('says that nothing arrives, and gives up after three minutes of it', async 
   expect(error).toMatchObject({
     code: 'stalled',
     blame: 'lab',
-    message: 'pulling web:1: nothing has arrived for 3 min 0.0 s (10 of 90 MB)',
+    message: 'pulling web:1: nothing has arrived for 3 min (10 of 90 MB)',
   });
 });

@@ -226,7 +226,7 @@ describe('a webhook that fails', () => {
       body: 'slow down',
     }));
     const delivery = await failWith(server);
-    expect(delivery?.reason).toBe('the server answered 429: slow down (it asks to wait 60 min 0.0 s)');
+    expect(delivery?.reason).toBe('the server answered 429: slow down (it asks to wait 1 h)');
     expect(server.received).toHaveLength(1);
   });
 

@@ -1,4 +1,4 @@
-// A place with data that the drill file forgets comes back empty: it is named, and the drill is not green.
+// A place with data that the drill file forgets is restored empty: it is named, and the drill is not green.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { StackFacts } from '../../../../src/own-backup/compose/facts.ts';
 import { ownWordsOf } from '../../../../src/own-backup/compose/own-words.ts';
+import { missing } from '../../../../src/store/match.ts';
 
 const stack = {
   files: ['/opt/git/compose.yml'],
@@ -10,10 +11,10 @@ const stack = {
 test.for([
   ['restore /opt/git/data', 'restore ./data'],
   [
-    '/opt/git/data: /opt/git/data is 3 d old; /opt/git/data/avatars came back empty',
-    './data: /opt/git/data is 3 d old; ./data/avatars came back empty',
+    '/opt/git/data: /opt/git/data is 3 d old; /opt/git/data/avatars is empty after the restore',
+    './data: /opt/git/data is 3 d old; ./data/avatars is empty after the restore',
   ],
-  ['no /opt/git/data in snapshot 1a2b', 'no /opt/git/data in snapshot 1a2b'],
+  [missing('no /opt/git/data in snapshot 1a2b').message, 'no /opt/git/data in snapshot 1a2b'],
   ['/opt/git/database and /backup/opt/git/data', '/opt/git/database and /backup/opt/git/data'],
   ['restore./srv/lfs: is one file', 'restore["/srv/lfs"]: is one file'],
 ] as const)('%s', ([message, shown]) => expect(ownWordsOf([stack])(message)).toBe(shown));

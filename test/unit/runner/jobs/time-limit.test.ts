@@ -11,7 +11,7 @@ afterEach(() => void vi.useRealTimers());
 const RECOVERED: DrillEnd = { kind: 'reported', verdict: 'recovered' };
 const INCONCLUSIVE: DrillEnd = { kind: 'reported', verdict: 'inconclusive' };
 const KILLED: DrillEnd = { kind: 'died', reason: 'its process was killed by SIGKILL' };
-const REASON = 'it took longer than 30 min 0.0 s, the limit of a drill';
+const REASON = 'it took longer than 30 min, the limit of a drill';
 
 /** Starts a drill that may take 30 minutes. */
 function startDrill({ onStop }: { onStop?: DrillEnd } = {}) {
@@ -53,7 +53,7 @@ test('kills one that does not end then, but not before the time for logs and cle
   vi.advanceTimersByTime(1);
   expect(await result).toMatchObject({
     kind: 'died',
-    reason: `${REASON}; it did not end within 3 min 0.0 s, and was killed`,
+    reason: `${REASON}; it did not end within 3 min, and was killed`,
     hint: expect.stringContaining('--drill-limit') as string,
   });
 });
@@ -74,6 +74,6 @@ test('kills a drill that does not end after a Ctrl-C: no one presses it again in
   vi.advanceTimersByTime(1);
   expect(await result).toMatchObject({
     kind: 'died',
-    reason: 'the drill was stopped; it did not end within 3 min 0.0 s, and was killed',
+    reason: 'the drill was stopped; it did not end within 3 min, and was killed',
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeFor, hintFor } from '../../../../../src/databases/postgres/load/hints.ts';
+import { explainRefusal } from '../../../../../src/databases/postgres/load/hints.ts';
 
 test.for([
   ['unsupported version (1.16) in file header', '17.6', 'older-server'],
@@ -8,7 +8,7 @@ test.for([
   ['could not open extension control file "/postgis.control": No such file', '17.6', 'missing-extension'],
   ['could not create unique index "users_mail"', '17.6', 'postgres-failed'],
 ] as const)('gives "%s" of a dump of %s the code %s', ([reason, dumped, code]) => {
-  expect(codeFor(reason, hintFor(reason, dumped, '16.4 (Debian 16.4-1)'))).toBe(code);
+  expect(explainRefusal(reason, dumped, '16.4 (Debian 16.4-1)').code).toBe(code);
 });
 
 test.for([
@@ -17,5 +17,5 @@ test.for([
   ['operator class "public.gin_trgm_ops" does not exist for access method "gin"', 'leave extensions out'],
   ['function unaccent(text) does not exist', 'search path'],
 ] as const)('%s: %s', ([reason, advice]) => {
-  expect(hintFor(reason, '17.5', '17.5')).toContain(advice);
+  expect(explainRefusal(reason, '17.5', '17.5').hint).toContain(advice);
 });

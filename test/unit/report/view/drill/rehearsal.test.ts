@@ -23,7 +23,7 @@ describe('above the runbook', () => {
     expect(top.map(({ line, told, time }) => [line, told, time])).toEqual([
       [24, 'Exit 1: the script went on', '3.7 s'],
       [26, 'Exit 1: the script went on', '2.1 s'],
-      [36, '', '1 min 36.2 s'],
+      [36, '', '1 min 36 s'],
       [32, '', '41.6 s'],
       [15, '', '12.1 s'],
     ]);
@@ -46,23 +46,23 @@ describe('above the runbook', () => {
     [
       'warns of an exit code that hides failures',
       shopRunbook(),
-      'It ended with 0 after 2 min 42.2 s, although 2 lines failed',
+      'It exited with code 0 after 2 min 42 s, although 2 lines failed',
     ],
     [
       'counts failures of a script that says so',
       { ...shopRunbook(), exitCode: 1 },
-      'It ended with 1 after 2 min 42.2 s; 2 lines failed',
+      'It exited with code 1 after 2 min 42 s; 2 lines failed',
     ],
-    ['says that a script hung', tenantsRunbook(), 'It did not end, and was stopped after 21 min 9.5 s'],
+    ['says that a script hung', tenantsRunbook(), 'It did not end, and was stopped after 21 min 10 s'],
     [
       'forgives what may fail',
       directoryRunbook(),
-      'It ended with 0 after 1 min 9.2 s; all failures were allowed',
+      'It exited with code 0 after 1 min 9 s; all failures were allowed',
     ],
     [
       'says that nothing failed',
       { ...directoryRunbook(), lines: [], seconds: 1 },
-      'It ended with 0 after 1.0 s; no line failed',
+      'It exited with code 0 after 1.0 s; no line failed',
     ],
   ])('%s', (_, runbook, outcome) => {
     expect(buildRehearsal(runbook, 1).outcome).toBe(outcome);

@@ -1,0 +1,93 @@
+// The table of restored data: a row for each database and volume, with what was expected, the newest record and a trend.
+import type { CheckResult } from '../../../model/check.ts';
+import type { DataFact } from '../../../model/data.ts';
+import { formatSize } from '../../../support/size.ts';
+import type { Report } from '../../schema.ts';
+import { formatInteger, formatMinute, pluralize } from '../format.ts';
+
+export interface DataRow {
+  readonly name: string;
+  /** `20,150 rows`. */
+  readonly restored: string;
+  /** `4 tables`, `2.9 MB`, or empty. */
+  readonly size: string;
+  /** Empty if nothing says what to expect. */
+  readonly expected: string;
+  readonly expectedFrom: string;
+  readonly newest: string;
+  readonly newestIn: string;
+  readonly trend: Trend | null;
+  readonly hasFailed: boolean;
+}
+
+interface Trend {
+  readonly words: string;
+  readonly bars: readonly { x: number; y: number; height: number; isLast: boolean }[];
+}
+
+const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> = {
+  fixtures: 'in the fixtures',
+  production: 'in production',
+  'previous backup': 'in the previous backup',
+};
+
+/** Failed rows first. What was read and not counted has only its size. */
+export function listData(report: Report): DataRow[] {
+  const { checks, stored, artifacts } = report;
+  const counted = checks.flatMap((check) => (check.data ? rowOf(check, check.data, report) : []));
+  const uncounted = (stored ? artifacts : []).flatMap((artifact): DataRow[] => {
+    const [name = ''] = artifact.name.split(': ');
+    return counted.some((row) => row.name === name)
+      ? []
+      : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: 'not counted' }];
+  });
+  const rows = [...counted, ...new Map(uncounted.map((row) => [row.name, row])).values()];
+  return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
+}
+
+function emptyRow(name: string, { stored, checks }: Report, subject = name): DataRow {
+  const record = stored?.newestRecords?.find(({ of }) => of === subject);
+  const newest = record ?? stored?.newestFiles?.find(({ of }) => of === subject);
+  return {
+    name,
+    restored: '',
+    size: '',
+    expected: '',
+    expectedFrom: '',
+    newest: newest ? formatMinute(newest.changedAt) : '',
+    newestIn: record?.column ?? '',
+    trend: null,
+    hasFailed: checks.some((one) => one.subject === subject && one.result === 'fail'),
+  };
+}
+
+function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report): DataRow {
+  const { restored, unit, tables, bytes, expected } = data;
+  // A stored backup has the names of the compose file in `data`, and the node's path in `subject`.
+  const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
+  return {
+    ...row,
+    restored: `${formatInteger(restored)} ${restored === 1 ? unit.replace(/^(\w+)s$/, '$1') : unit}`,
+    size: tables === undefined ? (bytes === undefined ? '' : formatSize(bytes)) : pluralize(tables, 'table'),
+    expected: expected ? formatInteger(expected.count) : '',
+    expectedFrom: expected ? FROM[expected.from] : '',
+    trend: buildTrend(data),
+    hasFailed: row.hasFailed || result === 'fail',
+  };
+}
+
+const TREND = { bars: 14, step: 6, height: 20 };
+
+/** The bars start at zero, so that ordinary growth does not look like a jump. */
+function buildTrend({ history = [], restored, unit }: DataFact): Trend | null {
+  const counts = [...history.map(({ count }) => count), restored].slice(-TREND.bars);
+  if (counts.length < 2) return null;
+  const most = Math.max(1, ...counts);
+  return {
+    words: `${unit} in the last ${counts.length} backups: ${counts.map(formatInteger).join('; ')}`,
+    bars: counts.map((count, index) => {
+      const height = Math.max(1, Math.round((TREND.height * count) / most));
+      return { x: index * TREND.step, y: TREND.height - height, height, isLast: index === counts.length - 1 };
+    }),
+  };
+}

@@ -1,0 +1,127 @@
+// What needs the reader's attention: failures, warnings, and what was not checked, each with the next command if there is one.
+import { describeShare } from '../../../drill/describe-part.ts';
+import type { CheckResult } from '../../../model/check.ts';
+import { isOfKind } from '../../../model/released-words.ts';
+import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
+import type { Report } from '../../schema.ts';
+import { isAboutProduction } from './findings-view.ts';
+import { buildProduction } from './production-view.ts';
+import { refusalsOf } from './restore-view.ts';
+
+export interface Notice {
+  readonly text: string;
+  /** What to do, with commands in backticks. */
+  readonly next?: string | undefined;
+}
+
+const acceptWith = (command: string | undefined): string | undefined =>
+  command === undefined ? undefined : `If that is intended, run \`${command}\``;
+
+/** A comparison says what is missing, so it comes before the expectation that fails because of it. */
+export function listFailures({ checks, stored, job }: Report): Notice[] {
+  const rankOf = (check: CheckResult): number => (isAboutProduction(check) ? 0 : check.comparison ? 1 : 2);
+  return checks
+    .filter(({ result }) => result === 'fail')
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .flatMap(({ name, detail, differences, findings = [], comparison }): Notice[] => {
+      if (!(stored ?? job) || differences.length === 0) return [{ text: `${name}: ${detail}` }];
+      const acceptable = [...findings, ...(comparison?.changes ?? [])];
+      return differences.map((text) => ({
+        text,
+        next: acceptWith(acceptable.find((one) => one.text === text)?.accept),
+      }));
+    });
+}
+
+/** The name of a built-in check states what it wants to show, and would read as a result. */
+function asQuestion({ name, kind, subject }: CheckResult): string {
+  if (kind === undefined || kind === 'expectation' || kind === 'own-tests') return name;
+  const prefix = `${subject}: `;
+  return name.startsWith(prefix) ? `Whether ${name.slice(prefix.length)} (${subject})` : `Whether ${name}`;
+}
+
+function noticesOf(check: CheckResult): Notice[] {
+  const doubts = (check.findings ?? []).filter(({ is }) => is === 'doubt');
+  return doubts.length > 0
+    ? doubts.map(({ text, accept }) => ({ text, next: acceptWith(accept) }))
+    : [{ text: `${asQuestion(check)}: ${check.detail}` }];
+}
+
+function remarksOf(check: CheckResult): Notice[] {
+  const { findings = [], result, detail } = check;
+  const next = isOfKind(check, 'files-survive')
+    ? 'Keep a copy in git or in the backup, or say in `copies` where it is'
+    : undefined;
+  // A check that could not be made is listed as not checked, with the same text.
+  return findings
+    .filter(({ is, text }) => is === 'remark' && (result !== 'unproven' || text !== detail))
+    .map(({ text }) => ({ text, next }));
+}
+
+/** The required checks that keep the drill from a verdict. */
+export const listUnproven = ({ checks }: Report): Notice[] =>
+  checks.filter((check) => isUnresolved(check) && check.required).flatMap(noticesOf);
+
+export function listWarnings(report: Report): Notice[] {
+  const { checks } = report;
+  return [
+    ...refusalsOf(report).map(({ subject, detail, fix }) => ({
+      text: `A real restore would refuse to start. ${subject}: ${detail}`,
+      next: fix,
+    })),
+    ...checks
+      .flatMap(({ comparison }) => comparison?.changes ?? [])
+      .filter(({ isHalved }) => isHalved)
+      .map(({ text }) => ({
+        text,
+        next: "Compare it with production: the earlier backups can't tell whether that is usual",
+      })),
+    ...checks.flatMap(remarksOf),
+    ...(buildProduction(report)?.images ?? []).map((text) => ({ text })),
+  ];
+}
+
+export function listUnchecked(report: Report): Notice[] {
+  const { checks, coverage, stored } = report;
+  const uncovered = coverage.filter(({ checkedBy, count }) => checkedBy.length === 0 && count !== 0);
+  const own = checks.filter((check) => !isOfLab(check));
+  return [
+    ...describeBasisGap(report),
+    ...(stored?.parts ?? []).map((part) => ({
+      text: `Only a part of ${part.of} was restored: ${describeShare(part)}`,
+    })),
+    ...own.filter((check) => isUnresolved(check) && !check.required).flatMap(noticesOf),
+    ...(stored
+      ? uncovered.map(({ object, reason }) => ({ text: `${object}: ${reason}` }))
+      : [{ text: `No check compared: ${uncovered.map(({ object }) => object).join(', ')}` }].slice(
+          0,
+          uncovered.length,
+        )),
+    ...own
+      .filter((check) => isOfKind(check, 'needs-data'))
+      .flatMap(({ excluded }) => excluded)
+      .map(({ what }) => ({ text: `${what}, so it says nothing about the backup` })),
+    ...own.filter(isNotApplicable).flatMap(noticesOf),
+  ];
+}
+
+function describeBasisGap({ basis, production, stored, job, artifacts, startedAt }: Report): Notice[] {
+  const isOfFixtures =
+    !stored && (job !== undefined || artifacts.every(({ createdAt }) => createdAt >= startedAt));
+  if (isOfFixtures)
+    return [
+      {
+        text: "Production's backups: this drill uses fixtures",
+        next: 'To test a stored backup, run `swarm-drill init <compose file> --from <backup>`',
+      },
+    ];
+  if (basis?.comparedWith === 'production')
+    return basis.except?.length ? [{ text: `Not compared with production: ${basis.except.join(', ')}` }] : [];
+  const { command, note } = production?.advice ?? {};
+  return [
+    {
+      text: 'Whether the backup has everything that production had',
+      next: command && `Run \`${command}\` before each backup. ${note}`,
+    },
+  ];
+}

@@ -1,0 +1,152 @@
+// The first screen of a drill, below its verdict: which backup, the times against their objectives, the data, and what needs attention.
+import { describeEstimate } from '../../../drill/describe-part.ts';
+import { listObjectives } from '../../../drill/verdict/verdict.ts';
+import { formatRpa } from '../../../drill/writes/data-loss.ts';
+import type { Report } from '../../schema.ts';
+import { adviseOn } from '../advice.ts';
+import {
+  capitalize,
+  formatInteger,
+  formatMinute,
+  formatObjective,
+  formatTime,
+  NOT_MEASURED,
+  pluralize,
+} from '../format.ts';
+import { describeOwnBackup, listSources } from './backup-view.ts';
+import { listData } from './data-view.ts';
+import { listFailures, listUnchecked, listUnproven, listWarnings, type Notice } from './notices-view.ts';
+
+interface Fact {
+  readonly label: string;
+  readonly value: string;
+  readonly notes: readonly string[];
+  readonly isMissed?: boolean;
+}
+
+/** The others are folded. */
+const SHOWN = { rows: 8, notices: 4, sources: 3 };
+
+/** @param level of its headings */
+export function buildSummary(report: Report, level = 2) {
+  const rows = listData(report);
+  const columns = {
+    hasNewest: rows.some(({ newest }) => newest !== ''),
+    hasTrend: rows.some(({ trend }) => trend !== null),
+  };
+  const [first, rest] = [rows.slice(0, SHOWN.rows), rows.slice(SHOWN.rows)];
+  const lists: readonly (readonly [heading: string, tone: string, Notice[]])[] = [
+    ['Failures', 'bad', listFailures(report)],
+    ['Not proven', 'open', listUnproven(report)],
+    ['Warnings', 'open', listWarnings(report)],
+    ['Not checked', 'neutral', listUnchecked(report)],
+  ];
+  return {
+    level,
+    next: adviseOn(report),
+    facts: listFacts(report),
+    data: first.length > 0 && { ...columns, rows: first, label: 'Restored data' },
+    moreData: rest.length > 0 && {
+      ...columns,
+      rows: rest,
+      label: `${rest.length} more databases and volumes`,
+    },
+    noData: rows.length === 0 && report.verdict !== 'recovered',
+    lists: lists
+      .filter(([, , notices]) => notices.length > 0)
+      .map(([heading, tone, notices]) => {
+        const all = notices.map(({ text, next = '' }) => ({ text, next, hasNext: next !== '' }));
+        return { heading, tone, notices: all.slice(0, SHOWN.notices), more: all.slice(SHOWN.notices) };
+      }),
+  };
+}
+
+export const listFacts = (
+  report: Report,
+): readonly [backup: Fact, recovery: Fact, age: Fact, basis: Fact] => [
+  describeBackup(report),
+  describeRecovery(report),
+  describeAge(report),
+  describeComparison(report),
+];
+
+function describeBackup(report: Report): Fact {
+  const [newest, ...others] = listSources(report);
+  if (!newest) {
+    const { value, note } = describeOwnBackup(report);
+    return { label: 'Backup', value, notes: [note] };
+  }
+  const more = others.length - (SHOWN.sources - 1);
+  return {
+    label: report.stored?.earlier === undefined ? 'Backup' : 'Backup (not the newest)',
+    value: newest.id ?? formatMinute(newest.takenAt),
+    notes: [
+      ...(newest.id === undefined ? [] : [formatMinute(newest.takenAt)]),
+      newest.repository,
+      ...others
+        .slice(0, SHOWN.sources - 1)
+        .map(({ id, repository, takenAt }) => `and ${id ?? repository}, ${formatMinute(takenAt)}`),
+      ...(more > 0 ? [`and ${more} more`] : []),
+    ],
+  };
+}
+
+function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'notes' | 'isMissed'> {
+  const { objectives, drillObjectives: own = objectives } = report;
+  const field = name === 'RTO' ? 'rtoSeconds' : 'rpoSeconds';
+  const set = listObjectives(report).find(({ objective }) => objective === name);
+  if (!set) return { notes: [`no objective (${name}) is set`] };
+  const state = set.measured === null ? '' : set.isMissed ? ': missed' : ': met';
+  return {
+    notes: [`objective (${name}) ${formatObjective(objectives[field], own[field])}${state}`],
+    isMissed: set.isMissed,
+  };
+}
+
+function describeRecovery(report: Report): Fact {
+  const { notes, ...state } = againstObjective(report, 'RTO');
+  const estimates = (report.stored?.parts ?? []).flatMap((part) =>
+    part.estimate ? `all of ${part.of} would take ${describeEstimate(part)}` : [],
+  );
+  const value = formatTime(report.actual.rtaSeconds);
+  return { label: 'Recovery time', value, notes: [...notes, ...estimates], ...state };
+}
+
+function describeAge(report: Report): Fact {
+  const { notes, ...state } = againstObjective(report, 'RPO');
+  const writes = describeLostWrites(report);
+  return {
+    label: 'Data age',
+    value: formatRpa(report.actual, NOT_MEASURED),
+    notes: writes === undefined ? notes : [...notes, writes],
+    ...state,
+  };
+}
+
+/** Returns undefined if the drill made no test writes, or could not look for them. */
+function describeLostWrites({ actual }: Report): string | undefined {
+  const { lostWrites, lostBeforeBackup, acknowledgedWrites } = actual;
+  if (lostWrites === null) return undefined;
+  if (lostWrites === 0) return `none of ${pluralize(acknowledgedWrites, 'test write')} was lost`;
+  return lostBeforeBackup === 0
+    ? `${pluralize(lostWrites, 'test write')} from after the backup ${lostWrites === 1 ? 'is' : 'are'} absent, as expected`
+    : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;
+}
+
+const BASIS_NOTES = {
+  fixtures: 'test data that the drill wrote',
+  production: 'counted when the backup was made',
+  'earlier-backups': 'not with production',
+  nothing: 'neither production nor earlier backups',
+};
+
+function describeComparison({ basis, stored, checks }: Report): Fact {
+  // Reports of 0.2.0 and earlier have no basis.
+  const before = checks.some(({ comparison }) => comparison) ? 'earlier-backups' : 'nothing';
+  const comparedWith = basis?.comparedWith ?? (stored ? before : 'fixtures');
+  return {
+    label: 'Compared with',
+    value: capitalize(comparedWith.replace('-', ' ')),
+    notes: [basis?.isPartial ? `except ${basis.except?.join(', ')}` : BASIS_NOTES[comparedWith]],
+  };
+}

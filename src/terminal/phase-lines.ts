@@ -1,0 +1,46 @@
+// The progress of a drill without `--verbose`: a line for each phase when it ends, and for each check or step that fails.
+import type { JournalEvent, Phase } from '../drill/events.ts';
+import { phaseLabel } from '../report/view/format.ts';
+import { formatSeconds } from '../support/clock.ts';
+import type { Palette } from './palette.ts';
+
+/** Of `service answers`, `failed` and `59 min 59 s`. */
+const WIDTHS = { phase: 15, result: 6, time: 11 };
+/** A phase that did nothing gets no line. */
+const SHORTEST_SECONDS = 0.05;
+
+type Labels = Readonly<Partial<Record<Phase, string>>>;
+
+/** A drill of a stored backup makes no backup, and destroys nothing. */
+const OF_STORED: Labels = { backup: 'find backup', disaster: 'check empty lab' };
+
+/** Returns what turns each event of one drill into lines, without the drill's name. */
+export function createPhaseLines({ green, red }: Palette): (event: JournalEvent) => string[] {
+  let current: { readonly phase: Phase; readonly start: number; hasFailed: boolean } | undefined;
+  let labels: Labels = {};
+  const endPhase = (end: number): string[] => {
+    if (!current || (!current.hasFailed && end - current.start < SHORTEST_SECONDS)) return [];
+    const { phase, start, hasFailed } = current;
+    const result = (hasFailed ? red : green)((hasFailed ? 'failed' : 'ok').padEnd(WIDTHS.result));
+    return [
+      `${(labels[phase] ?? phaseLabel(phase)).padEnd(WIDTHS.phase)} ${result} ${formatSeconds(end - start).padStart(WIDTHS.time)}`,
+    ];
+  };
+  const fail = (text: string): string[] => {
+    if (current) current.hasFailed = true;
+    return [red(`  ${text}`)];
+  };
+  let hasAnswered = false;
+  return (event) => {
+    if (event.event === 'plan' && event.stored) labels = OF_STORED;
+    if (event.event === 'mark' && event.mark === 'first-response') hasAnswered = true;
+    if (event.event === 'failed') return fail(event.reason);
+    if (event.event === 'check' && event.check.result === 'fail')
+      return fail(`check failed: ${event.check.name}: ${event.check.detail}`);
+    if (event.event !== 'phase' && event.event !== 'end') return [];
+    if (current?.phase === 'first-response' && !hasAnswered) current.hasFailed = true;
+    const lines = endPhase(event.t);
+    current = event.event === 'phase' ? { phase: event.phase, start: event.t, hasFailed: false } : undefined;
+    return lines;
+  };
+}

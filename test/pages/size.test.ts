@@ -1,0 +1,55 @@
+// How much there is to read: a green report as it opens, and the auditor's page on paper.
+import type { Browser } from 'puppeteer-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { renderRunPage } from '../../src/evidence/export/run-page.ts';
+import { readRunView } from '../../src/evidence/export/view.ts';
+import { buildReport } from '../../src/report/build.ts';
+import { renderReport } from '../../src/report/html.ts';
+import { startBrowser } from '../support/browser.ts';
+import { FACTS } from '../support/evidence/pages.ts';
+import { named, SampleReports } from '../support/evidence/signed-run.ts';
+import { needs } from '../support/needs.ts';
+import { notRecoveredSample, recoveredSample } from '../support/report/samples.ts';
+import { countedSample } from '../support/report/stored.ts';
+
+describe('the length of pages', needs('Chromium'), () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await startBrowser();
+  }, 120_000);
+  afterAll(() => browser?.close());
+
+  test.each([recoveredSample, countedSample])(
+    'a green report opens with at most 600 words',
+    async (sample) => {
+      const report = buildReport(sample());
+      const page = await browser.newPage();
+      await page.setContent(renderReport(report));
+      const read = async () => String(await page.evaluate('document.body.innerText'));
+      expect((await read()).split(/\s+/).length).toBeLessThanOrEqual(600);
+      await page.evaluate('document.querySelectorAll("details").forEach((one) => (one.open = true))');
+      const unfolded = await read();
+      const kept = [
+        ...report.checks.map(({ name }) => name),
+        ...report.artifacts.map(({ sha256 }) => sha256),
+      ];
+      expect(kept.filter((text) => !unfolded.includes(text))).toEqual([]);
+    },
+  );
+
+  test.each([1, 3, 30])(
+    "the auditor's page of a run with %i drills has at most two pages",
+    async (length) => {
+      await using reports = await SampleReports.create();
+      const samples = [() => countedSample(9), notRecoveredSample];
+      const drills = Array.from({ length }, (_, index) =>
+        named((samples[index] ?? recoveredSample)(), `drill-${index}`),
+      );
+      const { directory } = await reports.addRun({ facts: FACTS, drills });
+      const page = await browser.newPage();
+      await page.setContent(renderRunPage(await readRunView(directory)));
+      const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
+      expect([1, 2]).toContain(pdf.match(/\/Type \/Page\b/g)?.length);
+    },
+  );
+});

@@ -1,0 +1,24 @@
+// Takes the pictures of the manual.
+import { join } from 'node:path';
+import { startBrowser } from '../browser.ts';
+import { ROOT } from '../program.ts';
+
+const WIDTH = 1000;
+const MOST_HEIGHT = 900;
+
+/** Writes `docs/pictures/<name>.png`. @param part a CSS selector; the picture shows the first element that matches */
+export async function takePicture(name: string, html: string, part: string): Promise<void> {
+  const browser = await startBrowser();
+  try {
+    const page = await browser.newPage();
+    await page.setViewport({ width: WIDTH, height: MOST_HEIGHT });
+    await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: 'light' }]);
+    await page.setContent(html);
+    const box = await (await page.$(part))?.boundingBox();
+    if (!box) throw new Error(`the page for ${name} has no ${part}`);
+    const clip = { x: 0, y: box.y, width: WIDTH, height: Math.min(MOST_HEIGHT, box.height) };
+    await page.screenshot({ path: join(ROOT, 'docs/pictures', `${name}.png`), clip });
+  } finally {
+    await browser.close();
+  }
+}
