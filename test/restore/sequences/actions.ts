@@ -200,9 +200,17 @@ export const restore = (options: Restore): Action =>
       model.output += said;
       await expectNothingLost(model, machine, said.includes('Left to do'));
       expect(await writesIn(machine, others), said).toEqual(unselected);
+      // The expectation asks for a file of the uploads, which the owner may have moved away.
+      const lacksUploads =
+        others.includes(UPLOADS) && (await machine.root.sh(`test -f ${UPLOADS}/1.txt`)).exitCode !== 0;
       const mayRefuse = !setsAside && !(model.isResumable && !only);
       expect(
-        [0, ...(mayRefuse ? [64] : []), ...(trouble ? [trouble === 'damage' ? 1 : 137] : [])],
+        [
+          0,
+          ...(lacksUploads ? [1] : []),
+          ...(mayRefuse ? [64] : []),
+          ...(trouble ? [trouble === 'damage' ? 1 : 137] : []),
+        ],
         model.output,
       ).toContain(exitCode);
       if (exitCode === 64) return expect(await writesIn(machine)).toEqual(live);
