@@ -1,8 +1,8 @@
 // A manager is lost, and its backup is restored while the other managers of the old cluster still run. Now there are two clusters with one
 // identity: workers follow the one that answers first, and both accept changes.
 //
-// The recovery fences the old managers before the restore: it stops them for good. The worker that is left finds the restored manager at the
-// address that it knows.
+// The recovery fences the old managers before the restore: it stops them for good. The worker that is left is told to forget them, and
+// finds the restored manager at the address that it knows.
 //
 // https://github.com/moby/swarmkit/issues/2539
 import { checks, disasters, drill, methods, minutes, recoveries } from 'swarm-drill';

@@ -12,11 +12,19 @@ import { RUN_LABEL, TOOL_LABEL } from './labels.ts';
 export type ChosenEngine =
   { readonly kind: 'embedded' } | { readonly kind: 'named' | 'found'; readonly address: string };
 
+interface Wanted {
+  readonly engine?: string | undefined;
+  readonly images?: LabOptions['images'];
+  /** Default: whether one of the images is of a Compose project. */
+  readonly isForProject?: boolean;
+}
+
 /** @throws DrillError `no-engine` with what was tried; `engine-in-use` */
 export async function chooseEngine({
   engine,
-  images,
-}: Pick<LabOptions, 'engine' | 'images'>): Promise<ChosenEngine> {
+  images = [],
+  isForProject = images.some((image) => isNamed(image) && image.isOfProject === true),
+}: Wanted): Promise<ChosenEngine> {
   const named = namedEngine(engine);
   const obstacle = embeddedObstacle();
   if (named !== undefined && !isEmbedded(named)) return { kind: 'named', address: named };
@@ -28,7 +36,6 @@ export async function chooseEngine({
     });
   }
   const { host, tried } = await findEngine();
-  const isForProject = images.some((image) => isNamed(image) && image.isOfProject === true);
   const others = host !== undefined && isForProject ? await listOfOthers(host) : [];
   if (host !== undefined && others.length === 0) return { kind: 'found', address: host };
   if (obstacle === undefined) return { kind: 'embedded' };

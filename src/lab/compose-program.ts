@@ -13,19 +13,23 @@ type Program = readonly [file: string, ...words: string[]];
 const INSTALLED: readonly Program[] = [['docker', 'compose'], ['docker-compose']];
 const IN_IMAGE = './usr/libexec/docker/cli-plugins/docker-compose';
 
+export const INSTALL_COMPOSE =
+  'Install Docker Compose 2 or newer, such as the package docker-compose-plugin. It needs no running engine.';
+
 let program: Promise<Program> | undefined;
 
 /** Returns the installed Compose. Without one, root takes Debian's from the image of the lab. @throws DrillError `no-compose` */
 export const findCompose = (): Promise<Program> => (program ??= lookForCompose());
 
 async function lookForCompose(): Promise<Program> {
-  for (const installed of INSTALLED) if (await isUsable(installed)) return installed;
+  const installed = await findInstalledCompose();
+  if (installed) return installed.program;
   const ofDebian = canBuildImages() ? await unpackCompose().catch(blameLab) : undefined;
-  if (ofDebian && (await isUsable(ofDebian))) return ofDebian;
+  if (ofDebian && (await usableVersionOf(ofDebian))) return ofDebian;
   throw new DrillError('this machine has no `docker compose` to read the project with', {
     code: 'no-compose',
     blame: 'lab',
-    hint: 'Install Docker Compose 2 or newer, such as the package docker-compose-plugin. It needs no running engine.',
+    hint: INSTALL_COMPOSE,
   });
 }
 
@@ -36,10 +40,18 @@ function blameLab(cause: unknown): never {
   );
 }
 
-/** Version 1 is another program, which reads other files. */
-async function isUsable([file, ...words]: Program): Promise<boolean> {
-  const version = await runProgram(file, [...words, 'version', '--short']).catch(() => '');
-  return Number(/^v?(\d+)\./.exec(version)?.[1]) >= 2;
+export async function findInstalledCompose(): Promise<{ program: Program; version: string } | undefined> {
+  for (const one of INSTALLED) {
+    const version = await usableVersionOf(one);
+    if (version !== undefined) return { program: one, version };
+  }
+  return undefined;
+}
+
+/** Version 1 is another program, which reads other files. A build of a later one without a version, such as conda-forge's, prints `dev`. */
+async function usableVersionOf([file, ...words]: Program): Promise<string | undefined> {
+  const version = (await runProgram(file, [...words, 'version', '--short']).catch(() => '')).trim();
+  return version === 'dev' || Number(/^v?(\d+)\./.exec(version)?.[1]) >= 2 ? version : undefined;
 }
 
 async function unpackCompose(): Promise<Program> {

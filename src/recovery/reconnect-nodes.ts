@@ -1,29 +1,34 @@
 // Workers that outlived their managers reconnect by themselves if a manager has an address that they remember.
+import type { Member } from '../lab/engine/api.ts';
 import { seconds, type Seconds } from '../support/clock.ts';
 import { waitUntil } from '../support/poll.ts';
-import { step } from '../support/trace.ts';
+import { operatorCommand, step } from '../support/trace.ts';
 import type { Node } from '../swarm/node/node.ts';
+import { parsePeers } from '../swarm/peers.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 
 /**
- * Waits until the nodes are ready in the restored swarm with their old ids, and adds them to it.
+ * Waits until the nodes are ready in the restored swarm with their old ids, and adds them to it. A node that also remembers managers that
+ * are gone is told to forget them, which restarts its engine.
  * @param limit default 60 s; agents pause up to 8 s between attempts
  * @throws DrillError `not-reconnected`, a finding, with the state of each
  */
 export async function reconnectNodes(
   swarm: Swarm,
-  nodes: readonly Node[],
+  survivors: readonly Node[],
   { limit = seconds(60) }: { readonly limit?: Seconds } = {},
 ): Promise<Swarm> {
+  const members = await swarm.members();
+  const nodes = await Promise.all(survivors.map((node) => forgetLostManagers(node, members)));
   await step(`${nodes.map(({ name }) => name).join(', ')} reconnect`, () =>
     waitUntil(
-      'the surviving nodes to come back',
+      'the surviving nodes to reconnect',
       async () => {
-        const members = await swarm.members();
+        const now = await swarm.members();
         const missing = [];
         for (const { name, engine } of nodes) {
           const { NodeID, Error } = (await engine.info()).Swarm;
-          const state = members.find(({ ID }) => ID === NodeID)?.Status.State ?? 'not a member';
+          const state = now.find(({ ID }) => ID === NodeID)?.Status.State ?? 'not a member';
           if (state !== 'ready') missing.push(`${name} is ${state}${Error && ` (${Error})`}`);
         }
         return missing.length === 0 ? { done: true } : { notYet: missing.join('; ') };
@@ -38,4 +43,25 @@ export async function reconnectNodes(
   );
   for (const node of nodes) swarm.replace(node);
   return swarm;
+}
+
+const STATE = '/var/lib/docker/swarm/state.json';
+
+/** An agent picks one of the managers in its `state.json` at random for each attempt, and may pick dead ones for minutes. */
+async function forgetLostManagers(node: Node, members: readonly Member[]): Promise<Node> {
+  const { NodeID } = (await node.engine.info()).Swarm;
+  const addresses = members.flatMap(({ ManagerStatus }) => ManagerStatus?.Addr ?? []);
+  const known = parsePeers(await node.exec(['cat', STATE]).catch(() => undefined));
+  const alive = known.filter(({ address }) => addresses.includes(address));
+  const isReady = members.some(({ ID, Status }) => ID === NodeID && Status.State === 'ready');
+  if (isReady || alive.length === 0 || alive.length === known.length) return node;
+  const input = JSON.stringify(alive.map(({ id, address }) => ({ node_id: id, addr: address })));
+  return step(
+    `${node.name} forgets the lost managers`,
+    async () => {
+      await node.exec(['sh', '-c', `cat >${STATE}`], { input });
+      return (await node.stop()).start();
+    },
+    operatorCommand(node, `echo '${input}' >${STATE} && systemctl restart docker`),
+  );
 }

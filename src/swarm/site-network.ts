@@ -1,6 +1,7 @@
 // The internal network of a site, without a route out.
 import type { Labels } from '../lab/engine/api.ts';
 import type { Engine } from '../lab/engine/engine.ts';
+import { listFreeSubnets, NO_SUBNET } from '../lab/subnets.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
 import type { NodeIdentity, NodeRole } from './node/container.ts';
 
@@ -33,8 +34,7 @@ function addressesIn(prefix: string) {
 }
 
 /**
- * Creates the network in the first free subnet of 172.31.240.0/20. Engines in nodes use others: 172.17 and 172.18 for bridges, 10.0.0.0/8
- * for overlays.
+ * Creates the network in the first free subnet. Another drill may take one meanwhile, so each is tried.
  * @throws DrillError `no-subnet`
  */
 export async function createSiteNetwork(
@@ -43,8 +43,7 @@ export async function createSiteNetwork(
   labels: Labels,
 ): Promise<SiteAddresses> {
   const refusals: string[] = [];
-  for (let third = 240; third < 256; third++) {
-    const prefix = `172.31.${third}`;
+  for (const prefix of await listFreeSubnets(engine)) {
     try {
       await engine.networks.create({
         Name: name,
@@ -58,8 +57,8 @@ export async function createSiteNetwork(
       refusals.push(`${prefix}.0/24: ${reasonOf(error)}`);
     }
   }
-  throw new DrillError(`no subnet is free for the drill: ${refusals.join('; ')}`, {
+  throw new DrillError([NO_SUBNET.reason, ...refusals].join('; '), {
     code: 'no-subnet',
-    hint: 'Remove networks that overlap 172.31.240.0/20.',
+    hint: NO_SUBNET.hint,
   });
 }

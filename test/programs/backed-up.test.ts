@@ -55,7 +55,7 @@ const read = async (...given: Parameters<typeof load>) =>
 const outcome = (...given: Parameters<typeof load>): Promise<string> =>
   read(...given).then((stack) => JSON.stringify(stack), describeError);
 
-describe('compose files in the backup', needs('root'), () => {
+describe('compose files in the backup', needs('root', 'GNU tar'), () => {
   test('are read with .env, override, include, extends, env files and secrets, at the paths of their machine', async () => {
     const stack = await read({
       'compose.yml': {

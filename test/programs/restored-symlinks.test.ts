@@ -40,7 +40,7 @@ const outcome = async (...given: Parameters<typeof load>): Promise<string> =>
 
 const refusalOf = (link: string): RegExp => new RegExp(`symlink \\S*/${link} of the backup[^]*realpath`);
 
-describe('a restored symlink', needs('root'), () => {
+describe('a restored symlink', needs('root', 'GNU tar'), () => {
   test.for(['out', 'up', 'chain', 'loop', 'parent'])('is refused above a bind mount: %s', async (link) => {
     expect(await outcome([`./data/${link}/inner:/inner`])).toMatch(refusalOf(link));
   });

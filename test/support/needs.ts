@@ -49,6 +49,7 @@ const KNOWN = {
   etcd: { ...large('etcd-server', 'etcd-client'), ...allOf('etcd', 'etcdctl') },
   git: tool('git'),
   'GNU find': { isThere: () => succeeds('find', '--version') },
+  'GNU tar': { isThere: () => succeeds('tar', '--sort=name', '--version') },
   gpg: { ...tool('gpg', 'gpg-agent'), ...allOf('gpg', 'gpg-agent') },
   groovyc: large('groovy', 'default-jre-headless'),
   promtool: large('prometheus'),

@@ -6,6 +6,7 @@ import { isForbidden } from '../engine/reach.ts';
 import { checkEmbeddedLab } from './embedded-rows.ts';
 import { checkEngine } from './engine-rows.ts';
 import { checkKernel, OTHER_KERNEL } from './kernel-rows.ts';
+import { checkProjects } from './project-rows.ts';
 import { type DoctorRow, ok } from './row.ts';
 
 /** @param engine as given with --engine. Default: found as for a run, or else the embedded lab @returns `lab`: whether drills can run here */
@@ -27,6 +28,7 @@ export async function runDoctor(engine?: string) {
     ok('Node.js', `${process.version} on ${platform()} ${process.arch}`),
     ...engineRows,
     ...labRows,
+    ...(await checkProjects(engine)),
     ...(isHere ? checkKernel() : [OTHER_KERNEL]),
   ];
   return { observed, lab: deciding.every(({ state }) => state !== "can't") };

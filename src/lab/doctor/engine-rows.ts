@@ -12,6 +12,7 @@ import { nodeRecipe } from '../image/engine-versions.ts';
 import { canBuildImages, toolsRecipe } from '../image/images.ts';
 import { isInSwarm } from '../open.ts';
 import { obstacleIn } from '../settings.ts';
+import { listFreeSubnets, NO_SUBNET } from '../subnets.ts';
 import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 
 /** Images of nodes and tools, and what is unpacked from them. */
@@ -43,6 +44,9 @@ export async function checkEngine(
   return [
     ok(subject, `${ServerVersion} at ${host}`),
     await checkImages(engine, info),
+    ...((await listFreeSubnets(engine)).length > 0
+      ? []
+      : [impossible('networks', NO_SUBNET.reason, NO_SUBNET.hint)]),
     ...(await checkEngineDisk(info)),
   ];
 }

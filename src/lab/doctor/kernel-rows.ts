@@ -54,7 +54,10 @@ function readProfiles(): string {
 
 function kernelPart(module: string, state: "can't" | 'unproven', consequence: string): DoctorRow {
   const subject = `kernel: ${module}`;
-  if (hasKernelPart(module)) return ok(subject, `in ${release()}`);
+  if (isLoaded(module) || (isAvailable(module) && !NOT_LOADED_ON_DEMAND.includes(module)))
+    return ok(subject, `in ${release()}`);
+  if (isAvailable(module))
+    return { subject, state, detail: `not loaded: ${consequence}`, fix: `Run \`sudo modprobe ${module}\`.` };
   return {
     subject,
     state,
@@ -63,11 +66,13 @@ function kernelPart(module: string, state: "can't" | 'unproven', consequence: st
   };
 }
 
-/** Loaded or built in, or available as a module. Those that have parameters, as these do, are in /sys also when they are built in. */
-function hasKernelPart(module: string): boolean {
-  const available = join('/lib/modules', release(), 'modules.dep');
-  return (
-    existsSync(`/sys/module/${module}`) ||
-    (existsSync(available) && readFileSync(available, 'utf8').includes(`/${module}.ko`))
-  );
+/** Docker runs `modprobe` for it, which can't reach the host's modules from inside a node. */
+const NOT_LOADED_ON_DEMAND = ['ip_vs'];
+
+/** Modules that have parameters, as these do, are in /sys also when they are built in. */
+const isLoaded = (module: string): boolean => existsSync(`/sys/module/${module}`);
+
+function isAvailable(module: string): boolean {
+  const list = join('/lib/modules', release(), 'modules.dep');
+  return existsSync(list) && readFileSync(list, 'utf8').includes(`/${module}.ko`);
 }

@@ -5,7 +5,7 @@ import { finished } from 'node:stream/promises';
 import { z } from 'zod';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { readNames } from '../../support/dates-in-names.ts';
-import type { DrillError } from '../../support/errors.ts';
+import { type DrillError, usage } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
 import { sha256 } from '../../support/sha256.ts';
@@ -72,7 +72,9 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
   };
   const pointOf = listedPoints();
   const list = ['list', '--bypass-lock', '--json', '--format', '{hostname}'];
-  const listed = JSON.parse(await askTool(tool, list)) as RepositoryList;
+  const listed = JSON.parse(
+    await askTool(tool, list).catch((error: unknown) => blameVersion(tool, error)),
+  ) as RepositoryList;
   // Their times have whole seconds. Of two in the same second, borg lists the newer one last, and the first one counts here.
   const archives = listed.archives.toReversed();
   // `{hostname}-{now}` is usual.
@@ -120,6 +122,18 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
       }
     },
   };
+}
+
+/** borg 2 has other commands and options, and its complaint would read like a fault of the repository. */
+async function blameVersion(tool: Tool, error: unknown): Promise<never> {
+  const printed = await askTool(tool, ['--version']).catch(() => '');
+  const [version = '', major] = /(\d+)\.\d+\S*/.exec(printed) ?? [];
+  if (Number(major) >= 2)
+    throw usage(
+      `expected borg 1 on this machine, got ${version}`,
+      'Put borg 1.2 or 1.4 first on the PATH. For a repository of borg 2, extract the backup with `fetch`.',
+    );
+  throw error;
 }
 
 /** Returns the tool for a new repository in that folder. What borg remembers of it goes with the cache of this run. */

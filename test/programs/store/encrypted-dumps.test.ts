@@ -100,7 +100,7 @@ test(
   },
 );
 
-describe('with a private key of GPG', needs('restic', 'borg', 'gpg'), () => {
+describe('with a private key of GPG', needs('restic', 'borg', 'gpg', 'Linux'), () => {
   let key: GpgKey;
   let source: StoreSource;
   beforeAll(async () => {

@@ -27,7 +27,7 @@ const WANTED = [
 ];
 const OTHERS = ['2025/02/d.jpg', '2026/05/c.jpg.xmp', 'odd/a [1]xy.jpg', '2024/first-name.jpg'];
 
-describe('parts', needs('restic', 'borg', 'rclone'), () => {
+describe('parts', needs('restic', 'borg', 'rclone', 'GNU tar'), () => {
   let stage: Stage;
   const pick = async (source: StoreSource, path: string) =>
     pickItem(await openStore({ ...source, env: 'env' }, { base: stage.path }), path, { now: new Date() });
