@@ -60,7 +60,8 @@ export default defineConfig({
     retry: 0,
     sequence: { sequencer: InOrderOfTable },
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    reporters: ['default', new SkippedReporter()],
+    // In this order, the totals come last.
+    reporters: [new SkippedReporter(), 'default'],
     projects: [...scheduled, DRILLS].map((test) => ({ extends: true, test })),
   },
 });

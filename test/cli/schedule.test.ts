@@ -83,7 +83,7 @@ test('the scripts are refused a time that the table does not have', async () => 
   });
 });
 
-test('skipped tests are counted and named, with what they lack', async () => {
+test('skipped tests are counted, in one line for each thing that they lack', async () => {
   const folder = await folderWith({
     'vitest.config.mjs': `
       import { SkippedReporter } from '${ROOT}/test/schedule/skipped.ts';
@@ -99,12 +99,8 @@ test('skipped tests are counted and named, with what they lack', async () => {
   await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
   const { stdout } = await execa(join(ROOT, 'node_modules/.bin/vitest'), ['run'], { cwd: folder });
   expect(stdout.split('\n')).toEqual([
-    'skipped: 2 tests, because this machine lacks a lamp',
-    'skipped:   some.test.mjs: with a lamp > reads 1',
-    'skipped:   some.test.mjs: with a lamp > reads 2',
-    'skipped: 1 test, because this machine lacks a pen',
-    'skipped:   some.test.mjs: begins',
-    'skipped: 1 test, without a reason',
-    'skipped:   some.test.mjs: is forgotten',
+    'skipped: 2 tests, because this machine lacks a lamp (some.test.mjs)',
+    'skipped: 1 test, because this machine lacks a pen (some.test.mjs)',
+    'skipped: 1 test, without a reason (some.test.mjs)',
   ]);
 });

@@ -1,4 +1,4 @@
-// A reporter of vitest that counts and names the skipped tests, by what the machine lacks. What they would prove is unproven here.
+// A reporter of vitest that counts the skipped tests, in one line for each thing that the machine lacks. What they would prove is unproven here.
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 import { groupBy } from '../../src/support/backports/collections.ts';
 import { count } from '../../src/support/count.ts';
@@ -17,9 +17,9 @@ export class SkippedReporter implements Reporter {
       .filter((test) => !isFiltered || test.meta().lacks !== undefined);
     // .ci/steps.sh collects the lines that begin with `skipped`.
     for (const [reason, tests] of groupBy(skipped, reasonOf)) {
-      const names = tests.map(({ module, fullName }) => `${module.relativeModuleId}: ${fullName}`);
-      const heading = `skipped: ${count(tests.length, 'test')}, ${reason}`;
-      this.#vitest?.logger.log([heading, ...names].join('\nskipped:   '));
+      const [file, ...others] = new Set(tests.map(({ module }) => module.relativeModuleId));
+      const files = others.length > 0 ? `${file} and ${count(others.length, 'more file')}` : file;
+      this.#vitest?.logger.log(`skipped: ${count(tests.length, 'test')}, ${reason} (${files})`);
     }
   }
 }
