@@ -176,3 +176,19 @@ test.for(pages)('every link of %s leads to a file and a heading that exist', (pa
     });
   expect(broken).toEqual([]);
 });
+
+test('every link in the package leads to a file that the package contains', () => {
+  const { files } = JSON.parse(read('package.json')) as { files: string[] };
+  const packed = globSync(['README.md', 'LICENSE', ...files.flatMap((one) => [one, `${one}/**`])], {
+    cwd: ROOT,
+  });
+  const dead = pages
+    .filter((page) => packed.includes(page))
+    .flatMap((page) =>
+      [...read(page).matchAll(/\]\((?!https?:)([^)\s#]+)/g)].map(([, link = '']) =>
+        join(dirname(page), link),
+      ),
+    )
+    .filter((target) => !packed.includes(target));
+  expect(dead).toEqual([]);
+});

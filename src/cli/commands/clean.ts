@@ -52,7 +52,7 @@ export const cleanSubcommand = new Command('clean')
   )
   .option(
     '--reports <directory>',
-    'with --old-runs or --published: where reports of runs are',
+    'with --old-runs or --published: directory of the reports',
     DEFAULT_REPORTS,
   )
   .addOption(evidenceOption())

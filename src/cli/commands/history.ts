@@ -38,7 +38,7 @@ Examples:
 export const historySubcommand = new Command('history')
   .description('list earlier runs, or the results of one drill; save a baseline to compare with')
   .argument('[drill]', 'name of a drill')
-  .option('--reports <directory>', 'where reports of runs are', DEFAULT_REPORTS)
+  .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(ledgerBranchOption())
   .addOption(evidenceOption())
   .addOption(jsonOption('them'))

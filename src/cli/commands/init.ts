@@ -50,7 +50,7 @@ export const initSubcommand = new Command('init')
     '--from <store>',
     'look into the store of the backups: a restic or borg repository, archives, a directory',
   )
-  .option('--env <file>', 'file with what the store needs, such as RESTIC_PASSWORD, as NAME=value')
+  .option('--env <file>', 'env file with the credentials of the backup, such as RESTIC_PASSWORD')
   .addOption(
     new Option('--example', 'write an example: a stack, fixtures, a backup script and its drills').conflicts([
       'name',

@@ -17,7 +17,7 @@ import { jsonOption } from './options.ts';
 
 export const listSubcommand = new Command('list')
   .description('list the drills with their tags, topology, objectives and last result')
-  .option('--reports <directory>', 'where reports of runs are', DEFAULT_REPORTS)
+  .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(jsonOption('the list'))
   .action(async ({ json, reports }: { readonly json?: true; readonly reports: string }) => {
     const files = listDrillFiles(PROJECT);

@@ -35,9 +35,11 @@ export const manifestSubcommand = new Command('manifest')
     '--engine <host>',
     'unix://…, tcp://…, ssh://user@host, or a docker context (default: as the docker CLI)',
   )
-  .addOption(timeoutOption('--timeout', 'record whatever is left after this time as unknown', '10m'))
   .addOption(
-    timeoutOption('--count-timeout', 'time for the exact row counts of each server or SQLite file', '1m'),
+    timeoutOption('--timeout', 'timeout; whatever was not read by then is recorded as unknown', '10m'),
+  )
+  .addOption(
+    timeoutOption('--count-timeout', 'timeout for the exact row counts of each server or SQLite file', '1m'),
   )
   .option('--no-hashes', 'do not hash a sample of the files')
   .option('--strict', 'exit with code 2 after a failure or a warning')

@@ -12,7 +12,7 @@ Examples:
   swarm-drill open shop admin:9000   also opens a port that is not published`;
 
 export const openSubcommand = new Command('open')
-  .description('open the application that `run --keep` kept, for a browser on this machine')
+  .description('forward the ports of an application that `run --keep` left running, to open it in a browser')
   .argument('[drill]', 'name of the drill (default: the only one that is kept)')
   .argument('[service:port...]', 'further ports of containers')
   .option('--lab <name>', 'the lab, as `run --keep` printed it (default: the newest with this drill)')

@@ -140,7 +140,7 @@ const switchFor = (variable: string, flag: string, description: string): Option 
 export const offlineOption = (): Option => switchFor(OFFLINE, '--offline', 'ask no registry for images');
 
 export const redactOption = (): Option =>
-  switchFor(REDACT, '--redact', 'show at a terminal only what reports show of what other programs say');
+  switchFor(REDACT, '--redact', 'redact the output of other programs on a terminal too, as in reports');
 
 export const verboseOption = (): Option =>
   switchFor(VERBOSE, '--verbose', 'print every step and wait, instead of a line for each phase');

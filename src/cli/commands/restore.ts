@@ -22,9 +22,10 @@ export const restoreSubcommand = new Command('restore')
   .argument('[drill...]', 'names of drills of your own backups, or the paths of their files')
   .option('--all', 'restore the backups of all drills')
   .addOption(
-    new Option('--only <target>', "restore only this entry of the drill's `restore` (repeatable)").argParser(
-      repeated(String),
-    ),
+    new Option(
+      '--only <target>',
+      "restore only this restore target of the drill's `restore` (repeatable)",
+    ).argParser(repeated(String)),
   )
   .option(
     '--engine <host>',
@@ -33,9 +34,9 @@ export const restoreSubcommand = new Command('restore')
   .option('--at <day or name>', 'restore an older backup: the last one until this day or time, or a snapshot')
   .option('--dry-run', 'show the plan, and end')
   .option('--yes', 'do not ask')
-  .option('--set-aside', 'stop what runs there, keep its data under other names, and write a rollback script')
+  .option('--set-aside', 'stop the running services, move existing data aside, and write a rollback script')
   .option('--print-env', "only print the variables of the drill's `env` for a shell, with their passwords")
-  .option('--reports <directory>', 'where the reports of the drills are', DEFAULT_REPORTS)
+  .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(offlineOption())
   .addOption(redactOption())
   .optionsGroup('For a swarm:')

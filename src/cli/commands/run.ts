@@ -79,7 +79,7 @@ export const runSubcommand = new Command('run')
   .option('--keep', 'keep the lab with the restored data, and print how to open it in a shell or browser')
   .option(
     '--in-full <file>',
-    'write what other programs say, which reports show only in part, into this file for you alone',
+    'write the unredacted output of other programs into this private file',
   )
   .addOption(verboseOption())
   .addOption(redactOption())

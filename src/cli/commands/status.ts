@@ -51,7 +51,7 @@ Exit codes: 0 every drill recovered in time, 1 one did not or is overdue, 2 not 
 
 export const statusSubcommand = new Command('status')
   .description('print the state of all drills: last result, last recovery, what is overdue')
-  .option('--reports <directory>', 'where reports of runs are', DEFAULT_REPORTS)
+  .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(ledgerBranchOption())
   .addOption(evidenceOption())
   .addOption(jsonOption('the state'))

@@ -28,7 +28,7 @@ const exits = `
 Exit codes: 0 nothing is missing, 1 something is missing, 2 the files of some drills are wrong, 64 those of all are, or a usage error.`;
 
 export const validateSubcommand = new Command('validate')
-  .description('check what drills need before they run: files, values, the backup in its store, the disk')
+  .description('check drill files, backups, images and disk space, without running anything')
   .argument('[drill...]', 'names of drills, or paths of their files (default: all)')
   .addOption(offlineOption())
   .addOption(redactOption())

@@ -56,7 +56,11 @@ export const exportSubcommand = new Command('export')
   )
   .option('--from <date>', 'first day of a period, e.g. 2026-07-01; only with --format page', parseDate)
   .option('--to <date>', 'last day of a period, e.g. 2026-09-30', parseDate)
-  .option('--at <UTC>', 'with --from and --to: count what was due until then. Default: now', parseTime)
+  .option(
+    '--at <UTC>',
+    'with --from and --to: check for overdue runs up to this time (default: now)',
+    parseTime,
+  )
   .addOption(ledgerBranchOption())
   .option(
     '--output <path>',

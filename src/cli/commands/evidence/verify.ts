@@ -28,13 +28,17 @@ export const verifySubcommand = new Command('verify')
   .option('--people <yml>', 'your copy of evidence.yml: who has which role, and their keys', readPeople)
   .option('--person-key <pem>', 'public key of a person who attests (repeatable)', repeated(readPublicKey))
   .option('--tsa-chain <pem>', 'certificates of the time-stamp authority, up to its root', readChain)
-  .option('--artifact <file>', 'backup that a run should have restored (repeatable)', repeated(readable))
+  .option(
+    '--artifact <file>',
+    'backup file that a run must have restored, by its hash (repeatable)',
+    repeated(readable),
+  )
   .option(
     '--earlier-head <file>',
     'your earlier copy of ledger.sigstore.json, which the ledger has to continue',
     readable,
   )
-  .option('--at <UTC>', 'count what was due until then (default: now)', parseTime)
+  .option('--at <UTC>', 'check for overdue runs up to this time (default: now)', parseTime)
   .addOption(jsonOption('the result'))
   .addHelpText(
     'after',
