@@ -6,8 +6,8 @@ import { ROOT } from '../program.ts';
 const WIDTH = 1000;
 const MOST_HEIGHT = 900;
 
-/** Writes `docs/pictures/<name>.png`. @param part a CSS selector; the picture shows the first element that matches */
-export async function takePicture(name: string, html: string, part: string): Promise<void> {
+/** @param name in `docs/pictures`; undefined writes no file @param part a CSS selector; the picture shows the first element that matches */
+export async function takePicture(name: string | undefined, html: string, part: string): Promise<Uint8Array> {
   const browser = await startBrowser();
   try {
     const page = await browser.newPage();
@@ -15,9 +15,10 @@ export async function takePicture(name: string, html: string, part: string): Pro
     await page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: 'light' }]);
     await page.setContent(html);
     const box = await (await page.$(part))?.boundingBox();
-    if (!box) throw new Error(`the page for ${name} has no ${part}`);
+    if (!box) throw new Error(`the page has no ${part}`);
     const clip = { x: 0, y: box.y, width: WIDTH, height: Math.min(MOST_HEIGHT, box.height) };
-    await page.screenshot({ path: join(ROOT, 'docs/pictures', `${name}.png`), clip });
+    const path = name && (`${join(ROOT, 'docs/pictures', name)}.png` as const);
+    return await page.screenshot({ clip, ...(path && { path }) });
   } finally {
     await browser.close();
   }

@@ -1,11 +1,10 @@
 // Records `reports/sample` and `docs/pictures`. It needs a lab, restic and Chromium:
 //   node --import ./src/build/register.mjs test/support/manual/record-sample.ts
-//   UPDATE_SAMPLE=1 npm test -- --project unit sample
+//   UPDATE_SAMPLE=1 npm test -- --project unit --project pages sample pictures
 // In the shop of the manual, last night's backup lacks a table and most pictures. One drill restores it, and another one loses the only node.
 import { cp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dumpOfFullShop } from '../../own-backup/support/full-shop.ts';
-import { samplePages } from '../pages.ts';
 import { ROOT, swarmDrill } from '../program.ts';
 import { takePicture } from './pictures.ts';
 import { SampleProject } from './sample-project.ts';
@@ -40,8 +39,3 @@ for (const drill of ['shop', 'lost-node'])
 
 await swarmDrill('run', 'single-manager', '--reports', join(shop.home, 'built-in'));
 await takePicture('first-drill', await pageOf('built-in', 'single-manager'), 'header');
-const pages = await samplePages();
-const [, runbook = ''] = [...pages].find(([, html]) => html.includes('id="rehearsal-1"')) ?? [];
-await takePicture('runbook', runbook, '[aria-labelledby="rehearsal-1"]');
-await takePicture('all-runs', pages.get('all runs') ?? '', 'body');
-await takePicture('period', pages.get('the evidence of a period') ?? '', 'body');
