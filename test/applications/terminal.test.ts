@@ -80,7 +80,7 @@ test('a person sees the cause and the last lines, without the passwords; reports
   // Things are called as the compose file calls them.
   expect(seen).toContain('restore ./library');
   const page = await readFile(join(shop.path, 'reports/latest/photos/report.html'), 'utf8');
-  expect(page).not.toMatch(/The swarm before|<dt>Swarm/);
+  expect(page).not.toMatch(/The swarm before|1 manager, /);
 });
 
 test('a job of CI that has a terminal sees what reports show', async () => {

@@ -13,7 +13,7 @@ test('prints name, title, tags, topology, objectives, last run and file of every
   expect(exitCode).toBe(0);
   expect(JSON.parse(stdout)).toContainEqual({
     name: 'total-loss',
-    title: 'total loss: the ledger comes back from the off-site backup',
+    title: 'total loss: the sample application is restored from the off-site backup',
     tags: ['smoke', 'nightly'],
     topology: { managers: 3, workers: 2 },
     objectives: { rtoSeconds: expect.any(Number) as number, rpoSeconds: expect.any(Number) as number },

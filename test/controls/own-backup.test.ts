@@ -377,7 +377,7 @@ const CONTROLS: readonly Control[] = [
     'lacking',
     'the backup has a link in place of the folder',
     'unproven',
-    /links that lead out/,
+    /symlinks that point outside/,
   ],
   ['tar-in-place', 'lacking', 'the tar has the files one folder too deep', 'unproven', /a folder themes/],
   ['backup-all-used', 'lacking', 'no entry restores the dump of a second database', 'unproven', /wiki/],

@@ -26,6 +26,8 @@ test(
     const { verdict, checks } = JSON.parse(await read('report.json')) as Report;
     expect(verdict).toBe('recovered');
     expect(checks.map(({ name }) => name)).toContain('inventory matches');
-    expect(await read('report.html')).toContain('the ledger comes back after its only disk is lost');
+    expect(await read('report.html')).toContain(
+      'the sample application is restored after its only disk is lost',
+    );
   },
 );

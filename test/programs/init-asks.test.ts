@@ -297,7 +297,7 @@ describe('a runbook', () => {
     expect((await follow(LOAD)).restore).toEqual({ 'TODO-folder': { files: 'TODO-path' } });
     await write({ 'gitea/back.sh': `${LOAD} <"$1"`, [DRILL]: 'runbook: { run: ../back.sh }' });
     expect(await validate()).toMatch(
-      /^missing restore: no entry brings.*^missing back.sh, line 1: reads the argument/ms,
+      /^missing restore: no restore target reads.*^missing back.sh, line 1: reads the argument/ms,
     );
   });
 

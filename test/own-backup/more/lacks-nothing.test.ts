@@ -152,7 +152,11 @@ describe('files', needs('root'), () => {
       'empty',
       /^inconclusive: .*uploads\/media is empty after the restore/,
     ],
-    ['that are links to another disk are not proven', 'links', /^inconclusive: .*links that lead out of it/],
+    [
+      'that are links to another disk are not proven',
+      'links',
+      /^inconclusive: .*symlinks that point outside it/,
+    ],
   ])('%s', ([, name, expected]) => {
     expect(outcome(reports[name] as Report)).toMatch(expected);
   });
