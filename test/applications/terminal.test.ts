@@ -66,7 +66,7 @@ const published = async (pattern: string): Promise<string> =>
 
 test('a person sees the cause and the last lines, without the passwords; reports have none of it', async () => {
   const file = join(shop.path, 'said.log');
-  const seen = await atTerminal({ CI: 'false' }, '--in-full', file);
+  const seen = await atTerminal({ CI: 'false' }, '--verbose', '--in-full', file);
   expect(seen).toMatch(
     /^(?:not-recovered|inconclusive): photos: .*no such file or directory, open Brunhilde with …/m,
   );

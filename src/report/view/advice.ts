@@ -30,7 +30,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'has-all',
-    'Keep the older backups: `swarm-drill run --last-good` finds the newest complete one. If production still has the data, fix the backup job. If production lost it, restore it. If it was deleted on purpose, run the `accept` command of the failure.',
+    'Keep the older backups: `swarm-drill run --last-good` finds the newest complete one. If production still has the data, fix the backup job. If production lost it, restore it. If it was deleted on purpose, run the `accept` command that is shown with the failure.',
   ],
   [
     'database-intact',
@@ -89,7 +89,7 @@ export function adviseOn(report: Report): string {
     return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
   if (!isRed)
     return complete && stored
-      ? `The drill could not tell whether the backup is good. Change \`${report.file ?? 'the drill file'}\` as the reason says, and run the drill again.`
+      ? `The drill could not tell whether the backup is good. Change \`${report.file ?? 'the drill file'}\` as the verdict above says, and run the drill again.`
       : 'This result says nothing about the backup. Remove the cause, and run the drill again.';
   // A loss is why expectations fail, too.
   const failed = checks.filter(({ result }) => result === 'fail');

@@ -4,6 +4,7 @@ import type { DataFact } from '../../../model/data.ts';
 import { formatSize } from '../../../support/size.ts';
 import type { Report } from '../../schema.ts';
 import { formatInteger, formatMinute, pluralize } from '../format.ts';
+import { openGapsOf } from './restore-view.ts';
 
 export interface DataRow {
   readonly name: string;
@@ -41,7 +42,12 @@ export function listData(report: Report): DataRow[] {
       ? []
       : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: 'not counted' }];
   });
-  const rows = [...counted, ...new Map(uncounted.map((row) => [row.name, row])).values()];
+  const restored = [...counted, ...new Map(uncounted.map((row) => [row.name, row])).values()];
+  // Without these rows, the table of a drill that skips a volume would look complete.
+  const skipped = openGapsOf(report)
+    .filter(({ subject }) => !restored.some(({ name }) => name === subject))
+    .map(({ subject }) => ({ ...emptyRow(subject, report), restored: 'not restored' }));
+  const rows = [...restored, ...skipped];
   return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
 }
 

@@ -41,21 +41,18 @@ function asQuestion({ name, kind, subject }: CheckResult): string {
 }
 
 function noticesOf(check: CheckResult): Notice[] {
-  const doubts = (check.findings ?? []).filter(({ is }) => is === 'doubt');
-  return doubts.length > 0
-    ? doubts.map(({ text, accept }) => ({ text, next: acceptWith(accept) }))
-    : [{ text: `${asQuestion(check)}: ${check.detail}` }];
+  const { findings = [], detail } = check;
+  const doubts = findings.filter(({ is }) => is === 'doubt');
+  if (doubts.length > 0) return doubts.map(({ text, accept }) => ({ text, next: acceptWith(accept) }));
+  const isWarning = findings.some(({ is, text }) => is === 'remark' && text === detail);
+  return [{ text: `${asQuestion(check)}: ${isWarning ? 'see the warning' : detail}` }];
 }
 
 function remarksOf(check: CheckResult): Notice[] {
-  const { findings = [], result, detail } = check;
   const next = isOfKind(check, 'files-survive')
-    ? 'Keep a copy in git or in the backup, or say in `copies` where it is'
+    ? 'Keep a copy in git or in the backup, or name its location under `copies` in the drill file'
     : undefined;
-  // A check that could not be made is listed as not checked, with the same text.
-  return findings
-    .filter(({ is, text }) => is === 'remark' && (result !== 'unproven' || text !== detail))
-    .map(({ text }) => ({ text, next }));
+  return (check.findings ?? []).filter(({ is }) => is === 'remark').map(({ text }) => ({ text, next }));
 }
 
 /** The required checks that keep the drill from a verdict. */

@@ -39,6 +39,14 @@ test('names the backup without its credentials, both objectives, and each databa
   expect(renderReport(report)).toContain('rows in the last 3 backups: 20,060; 20,090; 20,120');
 });
 
+test('a volume that the drill does not restore has a row, too', () => {
+  const report = buildReport(countedSample());
+  const gaps = [{ subject: 'media', detail: 'it has no restore target' }];
+  const restoreForecast = { refusals: [], requirements: [], warnings: [], gaps };
+  const stored = { differences: [], restoreForecast };
+  expect(firstScreen({ ...report, stored })).toContain('media not restored');
+});
+
 test('a red page has the command that accepts the loss', () => {
   expect(firstScreen(buildReport(countedSample(9)))).toMatch(
     /db failed 9 rows .* Failures table orders .* If that is intended, run npx swarm-drill accept shop orders/,
