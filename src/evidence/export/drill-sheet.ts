@@ -23,7 +23,7 @@ export const listStated = ({ predicate, run }: RunView): StatedDrill[] =>
   predicate.results.drills.flatMap(({ procedure, ...stated }) => {
     if (procedure) return { ...stated, procedure };
     const report = run.drills.find(({ name }) => name === stated.drill);
-    return report ? (buildResult(report, []) as StatedDrill) : [];
+    return report ? buildResult(report, []) : [];
   });
 
 /** Up to so many drills get a section each, and share so many rows of values. More get one row each. */

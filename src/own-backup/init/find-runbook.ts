@@ -103,7 +103,8 @@ async function withSourced(script: string, folder: string, depth = 3): Promise<s
     const path = /^(?:source|\.|(?:ba)?sh)$/.test(program) ? words[1] : words[0];
     if (path === undefined || !/^[\w.][\w./-]*\.(?:ba)?sh$/.test(path) || !existsSync(join(here, path)))
       continue;
-    lines[line - 1] += `\n${await withSourced(await readText(join(here, path)), here, depth - 1)}`;
+    const sourced = await withSourced(await readText(join(here, path)), here, depth - 1);
+    lines[line - 1] = `${lines[line - 1] ?? ''}\n${sourced}`;
   }
   return lines.join('\n');
 }

@@ -127,7 +127,7 @@ export async function openArchives(source: ArchivesSource, base: string, keys: K
     isEncrypted: found.every(({ name }) => isCalledEncrypted(name)),
     others: listed.flatMap(({ name }) => (isArchive(name) ? [] : name)),
     archives: {
-      all: files.map(({ name, changedAt }) => ({ path: `/${name}`, changedAt: Number(changedAt) })),
+      all: files.map(({ name, changedAt }) => ({ path: `/${name}`, changedAt })),
       matched: found.map(({ name }) => `/${name}`),
     },
     points: async () => points,

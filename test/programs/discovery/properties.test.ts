@@ -199,7 +199,7 @@ test('redaction never shows a known secret', () => {
   const secret = fc.oneof(
     fc.tuple(words, fc.constantFrom(' ', '-', '_', '')).map(([all, gap]) => all.join(gap)),
     fc
-      .string({ unit: fc.constantFrom(...'abcXYZ019$\\"\'#@:/=-'), minLength: 9, maxLength: 24 })
+      .string({ unit: fc.constantFrom(...Array.from('abcXYZ019$\\"\'#@:/=-')), minLength: 9, maxLength: 24 })
       .map((text) => `k${text}`),
   );
   const around = fc.constantFrom<(text: string) => string>(
