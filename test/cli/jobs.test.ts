@@ -249,7 +249,7 @@ test('the journal of a drill that died gets the reason, and keeps what was recor
   expect(await writeDrillReport(join(directory, 'total-loss'))).toMatchObject({
     verdict: 'inconclusive',
     reason: 'the harness stopped in restore: its process was killed by SIGKILL',
-    title: 'total loss: the sample application is restored from the off-site backup',
+    title: 'total loss: the ledger comes back from the off-site backup',
     damagedLines: 1,
     complete: false,
   });

@@ -139,7 +139,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   'backup-jobs-real': { when: 'tuesday', files: ['backup-jobs/real/*'], workers: 1 },
   // What else can be wrong with the shop's backup, a drill for each.
   'own-backup-more': { when: 'friday', files: ['own-backup/more/**/*'], workers: 1 },
-  // Dumps and archives with options that a seed draws; each must are restored as with its own tool.
+  // Dumps and archives with options that a seed draws; each must be restored as with its own tool.
   options: { when: 'friday', files: ['options/**/*'], workers: 2, limit: 60 },
   // Projects of `docker compose` in several shapes, with whole backups and with broken ones.
   compose: { when: 'saturday', files: ['compose/*'], workers: 1 },

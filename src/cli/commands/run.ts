@@ -77,10 +77,7 @@ export const runSubcommand = new Command('run')
   .addOption(enginesOption())
   .addOption(engineVersionOption())
   .option('--keep', 'keep the lab with the restored data, and print how to open it in a shell or browser')
-  .option(
-    '--in-full <file>',
-    'write the unredacted output of other programs into this private file',
-  )
+  .option('--in-full <file>', 'write the unredacted output of other programs into this private file')
   .addOption(verboseOption())
   .addOption(redactOption())
   .addOption(offlineOption())

@@ -10,7 +10,7 @@ export interface KeptPlace extends DataPlace {
   readonly server: ServiceFacts | undefined;
   /** Whether it is gone after each restart anyway. */
   readonly isInMemory: boolean;
-  /** Why it may are restored empty, as the words in its path suggest. A mail server has its accounts in such places, too: never decide by it. */
+  /** Why it may be restored empty, as the words in its path suggest. A mail server has its accounts in such places, too: never decide by it. */
   readonly guess: string | undefined;
 }
 

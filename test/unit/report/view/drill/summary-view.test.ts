@@ -41,7 +41,7 @@ test('names the backup without its credentials, both objectives, and each databa
 
 test('a volume that the drill does not restore has a row, too', () => {
   const report = buildReport(countedSample());
-  const gaps = [{ subject: 'media', detail: 'it has no restore target' }];
+  const gaps = [{ subject: 'media', detail: 'it has no restore target', isDeclared: false }];
   const restoreForecast = { refusals: [], requirements: [], warnings: [], gaps };
   const stored = { differences: [], restoreForecast };
   expect(firstScreen({ ...report, stored })).toContain('media not restored');
