@@ -1,6 +1,7 @@
 // Makes the projects of vitest from the table of test/schedule/projects.ts.
 // Node.js loads the modules itself, as in the program: a test that imports a source gets its file in dist/.
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { pathWithGnuTar } from './test/schedule/gnu-tar.ts';
 import { InOrderOfTable } from './test/schedule/order.ts';
 import { HANG_LIMIT, patternsOf, PROJECTS, type Tests } from './test/schedule/projects.ts';
 import { pathWithOwnPython } from './test/schedule/python.ts';
@@ -12,6 +13,7 @@ const LOADER = new URL('src/build/register.mjs', import.meta.url).href;
 // This process runs what `globalSetup` names.
 await import(LOADER);
 process.env['PATH'] = pathWithOwnPython();
+process.env['PATH'] = pathWithGnuTar();
 // No test looks up a host outside. One that starts a registry of its own takes this away.
 process.env['SWARM_DRILL_OFFLINE'] ??= '1';
 

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import type { CheckedNeed } from '../../drill/plan.ts';
 import type { DoctorRow } from '../../lab/doctor/row.ts';
+import { DrillError } from '../../support/errors.ts';
 import { asReachedHere } from '../../support/project.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { wrapWords } from '../../terminal/wrap-words.ts';
@@ -15,9 +16,11 @@ export const doctorSubcommand = new Command('doctor')
   .addOption(jsonOption('the results'))
   .action(async ({ engine, json }: { readonly engine?: string; readonly json?: true }) => {
     const { runDoctor } = await import('../../lab/doctor/doctor.ts');
-    const result = await runDoctor(engine);
-    const { observed, lab } = result;
-    console.log(json ? JSON.stringify(result, undefined, 2) : observed.map(formatFinding).join('\n'));
+    const { observed: rows, lab } = await runDoctor(engine);
+    const observed = [...rows, ...(await checkTar())];
+    console.log(
+      json ? JSON.stringify({ observed, lab }, undefined, 2) : observed.map(formatFinding).join('\n'),
+    );
     if (!json)
       console.log(
         lab
@@ -26,6 +29,19 @@ export const doctorSubcommand = new Command('doctor')
       );
     if (!lab) process.exitCode = EXIT.inconclusive;
   });
+
+/** Only drills that read backups on this machine need GNU tar, so its absence does not rule out all drills. */
+async function checkTar(): Promise<DoctorRow[]> {
+  const { gnuTar } = await import('../../store/gnu-tar.ts');
+  try {
+    gnuTar();
+    return [];
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    const detail = `drills of your own backups will fail: ${error.message}`;
+    return [{ subject: 'tar', state: 'unproven', detail, fix: error.hint ?? '' }];
+  }
+}
 
 /** Returns what was found and, where something is wrong, what to do. */
 export function formatFinding({ subject, state, detail, fix }: DoctorRow | CheckedNeed): string {

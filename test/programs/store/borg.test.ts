@@ -151,6 +151,18 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
     expect(describeError(error)).not.toContain('Geheimnis');
   });
 
+  test('blames borg 2, not the repository, when borg 2 rejects the options', async () => {
+    const script =
+      '[ "$1" = --version ] && exec echo borg 2.0.0b14\necho "unrecognized arguments" >&2\nexit 2';
+    await stage.run({}, 'mkdir', 'borg-2');
+    await writeFile(join(stage.path, 'borg-2/borg'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    const path = process.env['PATH'];
+    vi.stubEnv('PATH', `${join(stage.path, 'borg-2')}:${path}`);
+    const error: unknown = await open().catch((thrown: unknown) => thrown);
+    vi.stubEnv('PATH', path);
+    expect(error).toMatchObject({ blame: 'usage', message: 'expected borg 1 on this machine, got 2.0.0b14' });
+  });
+
   test('fails with a finding when the repository lost the contents of a file', async () => {
     await stage.run({}, 'cp', '-a', 'repo', 'damaged');
     const item = await pick('dumps/shop-*.dump', 'damaged');
