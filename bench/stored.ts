@@ -52,7 +52,7 @@ export async function stored(lab: Lab): Promise<void> {
         console.log(`  ${what}: ${(monotonic() - began).toFixed(2)} s`);
         return result;
       };
-      const item = await measured('look into the store', async () => {
+      const item = await measured('inspect the backup', async () => {
         const store = await openStore({ restic: 'repository', env: 'restic.env' }, { base: home });
         return pickItem(store, data, { now: new Date() });
       });

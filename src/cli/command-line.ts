@@ -94,7 +94,7 @@ function requireNotEmpty(command: Command): void {
   const name = option?.flags ?? (argument && `<${argument.name()}>`);
   if (name === undefined) return;
   throw usage(
-    `${pathOf(command).slice(1).join(' ')}: expected a value for ${name}, got an empty text`,
+    `${pathOf(command).slice(1).join(' ')}: expected a value for ${name}, got an empty string`,
     'Pass a value. If it comes from a variable, the variable is not set.',
   );
 }

@@ -79,7 +79,7 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
     throw finding(`volume ${name}: not empty on ${node.name}, left unchanged`, {
       code: 'volume-not-empty',
       node: node.name,
-      hint: 'Restore before a label lets the service start there, or remove the volume first.',
+      hint: 'Restore the volume before adding the node label that starts the service, or remove the volume first.',
     });
 }
 
@@ -124,7 +124,7 @@ export async function emptyVolume(volume: Volume): Promise<void> {
     throw finding(`volume ${name}: could not be emptied on ${node.name}`, {
       code: NOT_EMPTIED,
       node: node.name,
-      hint: `Empty or remove it before a service starts on half a restore: \`docker volume rm ${name}\`.`,
+      hint: `Empty or remove it before a service starts on partly restored data: \`docker volume rm ${name}\`.`,
       output: emptied.stderr,
     });
 }

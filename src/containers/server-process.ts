@@ -31,10 +31,10 @@ export async function findServerProcess(task: ServiceTask, name: string, program
 /** The program that reads `/proc` finds at least itself there. @throws DrillError `connection-broke`, of the lab */
 function requireAnswer({ service, node }: ServiceTask, output: string): void {
   if (output.trim() !== '') return;
-  throw labFailure(`service ${service}: the connection to its container broke before it had answered`, {
+  throw labFailure(`service ${service}: the connection to its container was lost during a command`, {
     code: 'connection-broke',
     node: node.name,
-    hint: 'This says nothing about the backup. Look at the connection to the engine, and run the drill again.',
+    hint: 'This says nothing about the backup. Check the connection to the engine, and run the drill again.',
   });
 }
 

@@ -103,7 +103,7 @@ export async function compareContents(
       {
         code: 'restore-incomplete',
         node: volume.node.name,
-        hint: 'Restore another backup, and do not start a service on this one: nothing of it was left in the volume.',
+        hint: 'Restore another backup. The files of this one were removed from the volume, so do not start the service yet.',
         output: named.join('\n'),
       },
     );

@@ -39,7 +39,7 @@ function requireOnDisk(
   throw finding(`volume ${name}: is in the memory of ${node.name} (type tmpfs)`, {
     code: 'volume-in-memory',
     node: node.name,
-    hint: 'Leave it out: it is empty again as soon as no container mounts it, so nothing can be restored into it before its service starts.',
+    hint: 'Exclude this volume. A tmpfs volume is emptied when no container mounts it, so it cannot be restored before its service starts.',
   });
 }
 
@@ -65,7 +65,7 @@ export function requireSameKind(
     {
       code: 'other-volume',
       node: node.name,
-      hint: `Remove it with \`docker volume rm ${name}\`, and the restore creates it as it was; or create it with the options that it should have now.`,
+      hint: `Remove it with \`docker volume rm ${name}\`, so that the restore recreates it with its original options. Or create it yourself with the options that you need.`,
     },
   );
 }
@@ -90,7 +90,7 @@ export async function createDefined(
         {
           code: 'volume-not-created',
           node: node.name,
-          hint: 'Install its driver there; or create the volume with the options that it should have now, and restore into that.',
+          hint: 'Install the volume driver on that node. Or create the volume yourself with the options that you need, and restore into it.',
           cause,
         },
       );

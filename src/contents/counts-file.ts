@@ -53,7 +53,10 @@ export function parseCounts(
   { file, ...counting }: Counting & { readonly file: string },
 ): Counts {
   if (text.trim() === '')
-    throw usage(`${file} is empty: the backup job could not count`, 'Run its lines by hand.');
+    throw usage(
+      `${file} is empty: the counting commands of the backup job failed`,
+      'Run the counting commands of the backup job by hand to see the error.',
+    );
   const lines = text
     .split(/\r?\n/)
     .flatMap((line, index) => readLine(line, file, index + 1) ?? [])
@@ -120,7 +123,7 @@ function readLine(line: string, file: string, at: number): Line | undefined {
   const place = `${file}, line ${at}`;
   if (/^\s*(?:\(\d+ rows?\))?\s*$/.test(line)) return undefined;
   const [, number, gap = '', name] = /^\s*(\d+)(\s*\|\s*|\s+)(.*\S)\s*$/.exec(line) ?? [];
-  const hint = 'See docs/changes.md: psql and find write such lines.';
+  const hint = 'See docs/changes.md for the format of a counts file.';
   if (number === undefined || name === undefined) throw usage(`${place}: expected a number and a name`, hint);
   if (/^\s*\d{1,3}[ \u00a0\u202f]\d{3}\s/.test(line))
     throw usage(`${place}: expected a number without spaces in it`, hint);

@@ -30,7 +30,6 @@ export const reasonToRemove = (accepted: readonly Accepted[], of: string, gone: 
 /** @param now the newest backup that is left @param reason why somebody removed the other one on purpose */
 export const changeOf = (gone: Backup, now: Backup, reason: string | undefined): Change => ({
   ...lossOf(gone),
-  name: `the newest backup is older than ${gone.backup} of ${gone.takenAt.slice(0, 16).replace('T', ' ')} UTC, which came back before`,
   since: now.takenAt,
   isLoss: reason === undefined,
   ...(reason !== undefined && { because: `accepted: ${reason}` }),

@@ -44,7 +44,7 @@ export async function fillDisk(
   if (leave >= TRIED_BYTES)
     throw usage(
       `fillDisk: expected less than ${TRIED_BYTES} bytes to stay free, got ${leave}`,
-      'Leave less: a disk with room for more is not full.',
+      'Leave fewer bytes free, or writes will not fail.',
     );
   return causeFailure({
     name: `fill ${PLACES[part]} of ${namesOf(nodes)}`,

@@ -28,7 +28,7 @@ export const describeEstimate = ({ estimate }: PartFact): string | undefined =>
 export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
   tooLarge === 0
     ? undefined
-    : `no part has room for ${count(tooLarge, 'file')}: raise \`part\`, or name ${tooLarge === 1 ? 'it' : 'them'} in \`always\``;
+    : `${count(tooLarge, 'file')} would not fit into any part: raise \`part\`, or name ${tooLarge === 1 ? 'it' : 'them'} in \`always\``;
 
 /** All of it, in one line. */
 export function describeProgress(fact: PartFact): string {

@@ -59,13 +59,13 @@ function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASE
   const names = missing.map((phase) => `\`${phase}\``).join(', ');
   throw usage(
     `drill ${name}: ${missing.length === 1 ? `phase ${names} is` : `phases ${names} are`} missing`,
-    'Add a function of that name to the plan; docs/writing-drills.md has an example of each.',
+    'Add a function of that name to the drill definition. docs/writing-drills.md has an example of each.',
   );
 }
 
 function validate(name: string, plan: Conditions): void {
   const { topology, objectives, variant, tags, runsAlone } = plan;
-  const hint = `Correct the plan of the drill "${name}".`;
+  const hint = `Correct the definition of the drill "${name}".`;
   if (typeof topology !== 'object')
     throw usage(
       `drill ${name}: \`topology\` is missing`,

@@ -41,10 +41,10 @@ export async function chooseEngine({
   if (obstacle === undefined) return { kind: 'embedded' };
   if (host !== undefined)
     throw new DrillError(
-      `the engine that was found, ${host}, may be production's: it has ${describeOthers(others)}; the embedded lab: ${obstacle}`,
+      `the engine that was found, ${host}, may be a production engine: it has ${describeOthers(others)}; the embedded lab: ${obstacle}`,
       {
         code: 'engine-in-use',
-        hint: `Run the drill as root on Debian or Ubuntu: it then starts an engine of its own. Or name one on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
+        hint: `Run the drill as root on Debian or Ubuntu: it then starts an engine of its own. Or use an engine on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
       },
     );
   throw new DrillError(`no Docker engine to drill on: ${tried.join('; ')}; the embedded lab: ${obstacle}`, {

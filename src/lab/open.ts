@@ -66,10 +66,13 @@ async function openEngine(
   await requireAnswer(address, host);
   const engine = connect(host);
   if (isFound && (await isInSwarm(engine)))
-    throw new DrillError(`the engine that was found, ${address}, is in a swarm, which may be in production`, {
-      code: 'engine-in-swarm',
-      hint: 'Drills start privileged containers. If this engine may be used for them, name it with --engine or DOCKER_HOST.',
-    });
+    throw new DrillError(
+      `the engine that was found, ${address}, is part of a swarm, and may be a production engine`,
+      {
+        code: 'engine-in-swarm',
+        hint: 'Drills start privileged containers. If this engine may be used for them, name it with --engine or DOCKER_HOST.',
+      },
+    );
   const info = await engine.info();
   requireFit(address, info);
   await sweep(engine, { all: false });
@@ -112,6 +115,6 @@ export async function requireAnswer(address: string, host: string): Promise<void
     code: 'no-engine',
     hint:
       howToReach(reason) ??
-      'Start it, correct --engine, DOCKER_HOST or DOCKER_CONTEXT, or omit them to use an engine that is found.',
+      'Start it, correct --engine, DOCKER_HOST or DOCKER_CONTEXT, or omit them to detect an engine automatically.',
   });
 }

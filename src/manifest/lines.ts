@@ -21,7 +21,7 @@ const KEY = '"swarm-drill-manifest"';
 export const tooLarge = (name: string, what: string, limit: number): Error =>
   finding(`${name} is too large: the limit for ${what} is ${formatSize(limit)}`, {
     code: 'manifest-refused',
-    hint: 'Record only the projects of this drill in it.',
+    hint: 'Pass only the projects of this drill to `swarm-drill manifest`.',
   });
 
 /** Yields batches of JSON texts. @throws DrillError `no-manifest` if the file begins like something else */
@@ -35,7 +35,7 @@ export async function* readElements(
   const { head, from } = decompress ? await readStart(decompress(raw.from(0))) : raw;
   const start = head.toString('latin1').replaceAll(/\s/g, '');
   if (!(start.startsWith('[{') && start.includes(`${KEY}:`)) && !`[{${KEY}`.startsWith(start))
-    throw finding(`${name} is not a manifest of swarm-drill`, {
+    throw finding(`${name} is not a swarm-drill manifest`, {
       code: NO_MANIFEST,
       hint: 'Correct `manifest` in the drill.',
     });

@@ -140,7 +140,7 @@ const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
   detail: 'no restore target reads from a backup',
-  fix: 'Add an entry to `restore`. For a runbook, it says where the backup lies on the manager: { /srv/backup: { files: / } }.',
+  fix: 'Add a restore target to `restore`. For a runbook, it is the path of the backup on the manager: { /srv/backup: { files: / } }.',
 };
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
@@ -150,7 +150,7 @@ const unproven = (subject: string, detail: string, fix: string): CheckedNeed => 
   fix,
 });
 
-/** Names what is empty in the backup, and what it has that no entry restores. */
+/** Names what is empty in the backup, and what it has that no restore target covers. */
 function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], request: Needs): CheckedNeed[] {
   return [
     ...request.targets
@@ -159,7 +159,7 @@ function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], re
       )
       .map(({ name, advice }) => unproven(`restore.${name}`, 'is empty in the backup', advice)),
     ...unused.map((one): CheckedNeed => {
-      const detail = `no entry restores ${describeUnused(one)}`;
+      const detail = `no restore target covers ${describeUnused(one)}`;
       const advice = adviseOnUnused(one);
       return one.isNeeded
         ? unproven('restore', detail, `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`)
@@ -327,7 +327,7 @@ function describeItem(
   if (rpo === undefined || age <= rpo) return text;
   throw finding(`${text}, ${formatAge(rpo)} allowed`, {
     code: 'too-old',
-    hint: `Look at the log of the backup.${datedBy === NEWEST_FILE ? ' If nothing has changed since, let the job `touch` a file in that folder.' : ''}`,
+    hint: `Check the log of the backup job.${datedBy === NEWEST_FILE ? ' If nothing has changed since, let the job `touch` a file in that folder.' : ''}`,
   });
 }
 

@@ -83,7 +83,7 @@ export function checkRoom(
   };
   const speeds = `${SPEED.files / 1e6} MB/s for files and ${SPEED.dump / 1e6} MB/s for databases`;
   const time = { subject: 'time', detail: `about ${formatAge(Math.ceil(seconds / 60) * 60)}, at ${speeds}` };
-  const makeRoom = 'room, or name an engine on another machine with --engine.';
+  const makeRoom = 'more disk space available, or use an engine on another machine with --engine.';
   return [
     free > needed
       ? free > needed + ofImages
@@ -96,7 +96,9 @@ export function checkRoom(
           ...time,
           state: 'unproven',
           detail: `${time.detail}: longer than a night`,
-          fix: (!largest?.item.isSlow && proposal) || 'Drill it weekly, with a higher --drill-limit.',
+          fix:
+            (!largest?.item.isSlow && proposal) ||
+            'Run this drill weekly, with a longer timeout (--drill-limit).',
         },
   ];
 }

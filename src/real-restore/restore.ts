@@ -60,7 +60,10 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
     [...request.drills].map(([name, drill]) => ({ ...requireRestorable(name, drill), name })),
   );
   if (request.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
-    throw usage('--node: a project runs on one machine', 'Name that with --engine.');
+    throw usage(
+      '--node does not apply to a Compose project, which runs on one machine',
+      'Select the machine with --engine.',
+    );
   // The projects count as unfinished until the end: after a kill, the same command can run again.
   await using opened = new AsyncDisposableStack();
   const restoredInThisRun: Job['restoredInThisRun'] = new Map();
@@ -68,7 +71,7 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
   for (const read of drills)
     await follow(read.name, async () => {
       const { machines, silent } = await openMachines(request, read, opened);
-      const found = await step('look into the store', () => findJob(read.name, read, request));
+      const found = await step('inspect the backup', () => findJob(read.name, read, request));
       const providers = await findProviders(
         machines[0],
         read.stacks,

@@ -40,7 +40,7 @@ export async function attemptInVain(
         if (reason === undefined)
           throw finding(`${what}: expected this to fail, but it worked`, {
             code: 'worked-anyway',
-            hint: 'Change the drill: this works now.',
+            hint: 'The operation no longer fails, so update the drill.',
           });
         return { what, reason };
       }),

@@ -21,7 +21,7 @@ export async function fenceNodes(nodes: readonly Node[]): Promise<StoppedNode[]>
   if (alive.length > 0)
     throw finding(`${alive.join(', ')}: still answers after it was stopped`, {
       code: 'not-fenced',
-      hint: 'Cut its power or its network before you restore.',
+      hint: 'Power the node off, or disconnect it from the network, before you restore.',
     });
   return stopped;
 }

@@ -37,7 +37,7 @@ export async function reconnectNodes(
         limit,
         code: 'not-reconnected',
         blame: 'finding',
-        hint: 'No manager answers at the addresses that they know: let them leave (docker swarm leave --force) and join again.',
+        hint: 'No manager answers at the addresses that these nodes know. Run `docker swarm leave --force` on each, and join it again.',
       },
     ),
   );

@@ -150,7 +150,7 @@ export const Report = z.object({
       newestFiles: z
         .array(z.object({ of: z.string(), changedAt: utc }))
         .optional()
-        .describe('time of the newest file of each restored folder'),
+        .describe('time of the newest file of each restored directory'),
       newestRecords: z
         .array(z.object({ of: z.string(), column: z.string(), changedAt: utc }))
         .optional()
@@ -160,7 +160,7 @@ export const Report = z.object({
       restoreForecast: RestoreForecast.optional().describe(
         'what that command would say on an empty machine; it does not affect the verdict',
       ),
-      inParts: z.array(z.string()).optional().describe('the entries of which only a part is restored'),
+      inParts: z.array(z.string()).optional().describe('the restore targets that are only partly restored'),
       parts: z.array(PartFact).optional().describe('of those of them that the drill got to'),
     })
     .optional()

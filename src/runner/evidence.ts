@@ -93,7 +93,7 @@ export function recordEvidence(
         for (const warning of warnings) print(`warning: ${warning}`);
       } catch (error) {
         print(
-          `warning: the plan of this run was not recorded: ${reasonOf(error)}\nwhat to do: Make room in ${directory}.`,
+          `warning: the plan of this run was not recorded: ${reasonOf(error)}\nwhat to do: Free disk space in ${directory}.`,
         );
       }
     },
@@ -103,7 +103,9 @@ export function recordEvidence(
       const report = await writeRunReport(directory, approval).catch(async (error: unknown) => {
         console.error(
           `warning: the report of this run is missing: ${reasonOf(error)}\n` +
-            asReachedHere(`what to do: Make room, then write it with \`swarm-drill report ${directory}\`.`),
+            asReachedHere(
+              `what to do: Free disk space, then write it with \`swarm-drill report ${directory}\`.`,
+            ),
         );
         await noteUnreported(directory, reasonOf(error));
       });
@@ -112,7 +114,9 @@ export function recordEvidence(
         (error: unknown) =>
           print(
             `warning: this run has no evidence: ${describeError(error)}\n` +
-              asReachedHere(`what to do: Make room, then seal it with \`swarm-drill report ${directory}\`.`),
+              asReachedHere(
+                `what to do: Free disk space, then seal it with \`swarm-drill report ${directory}\`.`,
+              ),
           ),
       );
     },

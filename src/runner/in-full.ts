@@ -13,8 +13,11 @@ import { systemReason } from '../support/system-error.ts';
 export function writeInFull(file: string, reports: string): void {
   const path = resolve(file);
   if (!relative(resolve(reports), path).startsWith('..'))
-    throw usage(`--in-full ${file}: is among the reports, which others read`, 'Name a file elsewhere.');
-  if (!isOwnFile(path, file)) throw usage(`--in-full ${file}: is no regular file`, 'Name a new file.');
+    throw usage(
+      `--in-full ${file}: is inside the reports directory, which is meant to be shared`,
+      'Choose a file outside the reports directory.',
+    );
+  if (!isOwnFile(path, file)) throw usage(`--in-full ${file}: is not a regular file`, 'Name a new file.');
   process.env[IN_FULL] = path;
 }
 

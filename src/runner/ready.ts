@@ -17,7 +17,11 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
   const hasStored = ({ plan, file }: Drill): boolean =>
     'listBackups' in plan || storesOfDrill(file).length > 0;
   const other = drills.find((drill) => at !== undefined && !drill.mistake && !hasStored(drill));
-  if (other) throw usage(`--at: ${other.name} restores no stored backup`, 'Name the drills that do.');
+  if (other)
+    throw usage(
+      `--at: ${other.name} restores no stored backup`,
+      'Name only drills that restore an existing backup.',
+    );
   const mistakes = await Promise.all(
     drills.map(async ({ name, plan, file, mistake }) => {
       if (mistake) return mistake;

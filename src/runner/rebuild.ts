@@ -41,7 +41,7 @@ export async function rebuildRun(directory: string, tools: EvidenceTools, print:
     // A run of another machine is taken as ended: its files would not be here otherwise.
     if (start?.host === hostname() && ownerIsAlive(start.owner))
       throw usage(
-        `${directory}: the run has not ended: its program has the process id ${start.pid}`,
+        `${directory}: the run has not ended: it is running as process ${start.pid}`,
         'Wait until it ends, or stop it.',
       );
     await recordMissing(directory, namesIn([plan]), {
@@ -103,7 +103,7 @@ const namesIn = (plans: readonly PlanRecord[]): string[] =>
 export async function requireUnsealed(directory: string): Promise<void> {
   if (![BUNDLE_FILE, STATEMENT_FILE].some((file) => existsSync(join(directory, file)))) return;
   throw usage(
-    `${directory}: the run is sealed: its statement has the hash of every file, so its files must not change`,
+    `${directory}: the run is sealed: its signed statement has the hash of every file, so no file may change`,
     `Build its reports in a new run with \`swarm-drill report --merge ${directory}\`.`,
   );
 }

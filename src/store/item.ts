@@ -112,7 +112,7 @@ export async function itemOf(
       ? undefined
       : async () => {
           const top = await (inside ??= matchInside(match, '/', { now }));
-          if (!top) throw missing(`${pathOf(match)}: has no file in it`);
+          if (!top) throw missing(`${pathOf(match)}: contains no files`);
           return itemOf(top, own, `${pattern}/`, now);
         },
     async backupTimes() {

@@ -46,7 +46,7 @@ export const COMMON_FIELDS = {
   env: sourceText
     .optional()
     .describe('file with what the tool needs, as NAME=value: RESTIC_PASSWORD, AWS_ACCESS_KEY_ID …'),
-  host: sourceText.optional().describe('the machine whose backups to use, if the store has several'),
+  host: sourceText.optional().describe('the host whose backups to use, if the repository has several'),
   fetch: sourceText.optional().describe('command that runs first, on this machine, and fills the directory'),
   key: sourceText.optional().describe('file with a private key of GPG or age, for files that are encrypted'),
   'passphrase-file': sourceText.optional(),

@@ -2,9 +2,9 @@
 import { partsOf, pathOf, startOf } from './find.ts';
 import type { RecoveryPoint } from './store.ts';
 
-export const ONLY_A_LINK = 'is a symbolic link, and the backup has only the link, not what it leads to';
+export const ONLY_A_LINK = 'is a symlink, and the backup has only the symlink, not its target';
 export const BACK_UP_TARGET =
-  'Let the job back up the path that `realpath` prints for it in production, and name that path in the drill.';
+  'Make the job back up the path that `realpath` prints for it in production, and name that path in the drill.';
 export const NAME_LOCAL_TARGET = `${BACK_UP_TARGET} If the symlink points to another backup directory, name that directory in \`from\`.`;
 
 export const remedyForLink = (point: RecoveryPoint): string =>

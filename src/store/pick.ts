@@ -78,7 +78,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (young.length === 0 && ofEarlierNight) throw missing(`${ofEarlierNight.missing} (${name})`);
   const [first, ...others] = young.length > 0 ? young : found;
   if (!first && at !== undefined)
-    throw new DrillError(`${pattern}: ${name} has none of ${at}`, {
+    throw new DrillError(`${pattern}: ${name} has no matching backup for ${at}`, {
       code: 'no-backup-then',
       blame: 'usage',
       hint: 'Name another day, or the name of a snapshot.',
@@ -94,7 +94,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const { match, own } = first;
   if (others.length > 0)
     throw usage(
-      `${pattern}: ${name} has it from several hosts: ${describeHosts([first, ...others].map((one) => [one.match.point]))}`,
+      `${pattern}: ${name} has backups of this path from several hosts: ${describeHosts([first, ...others].map((one) => [one.match.point]))}`,
       `Name one of them in \`from\`: \`host: ${match.point.host}\`.`,
     );
   if (at === undefined && own[0] && isYoung(own[0]) && !isYoung(match.point))
@@ -104,7 +104,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const written = options.isWrittenEachTime && at === undefined ? (match.tar ?? match) : undefined;
   const unchanged = written && (await findUnchanged(written, own, { ...wanted, pattern: outer }));
   if (unchanged?.isCertain)
-    throw missing(`${unchanged.reason} (${name})`, 'Look at the log of the job that writes this file.');
+    throw missing(`${unchanged.reason} (${name})`, 'Check the log of the job that writes this file.');
   const dated = match.isCopy && !live?.isInVolume ? await dateByStagingJob(match, own) : match;
   const item = await itemOf(dated, own, pattern, now, live);
   const { type, bytes } = match.file;
@@ -119,7 +119,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (isEmpty && !(type === 'directory' && (await options.mayBeEmpty?.(item))))
     throw missing(
       `${path}: empty in ${place}`,
-      'Look at the log of the backup job, or correct the path. If production has nothing there, write { empty: <why> } in the drill.',
+      'Check the log of the backup job, or correct the path. If production has nothing there, write { empty: <why> } in the drill.',
     );
   return { ...item, doubts: [...ignored, ...item.doubts, ...(unchanged ? [unchanged.reason] : [])] };
 }

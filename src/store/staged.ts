@@ -14,7 +14,7 @@ import { requireInside } from './escaping-link.ts';
 import type { StoredFile, StoredItem } from './store.ts';
 
 export const STAGED_LACKS =
-  'ACLs, extended attributes and hard links are not restored: the files went through a folder of this machine';
+  'ACLs, extended attributes and hard links are not restored: the files were staged in a local directory';
 
 interface Staged {
   readonly directory: StoredFile;
@@ -75,7 +75,7 @@ export async function readStoredLink(directory: StoredItem, path: string): Promi
   if (target) return target;
   throw finding(`${posix.join(directory.path, path)} in ${directory.pointName}: cannot read this symlink`, {
     code: 'not-in-store',
-    hint: 'Let the backup job name only paths that pass through no symlink.',
+    hint: 'Make the backup job use real paths, without symlinks in them.',
   });
 }
 

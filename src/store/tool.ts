@@ -123,13 +123,13 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (!(error instanceof DrillError)) return error;
   const { program, store, install, reason: where, seen, check } = tool;
   if (error.code === 'command-missing')
-    return usage(`${store}: ${program} is needed to read it, and this machine has none`, install);
+    return usage(`${store}: ${program} is needed to read it, but is not installed`, install);
   if (error.code !== 'command-failed') return error;
   const { command, output = '' } = error;
   if (NO_PASSWORD.test(output))
     return usage(
       `${store}: ${program} got no password`,
-      'Write it into the file that `env` names, as RESTIC_PASSWORD=… or BORG_PASSPHRASE=…. In CI, the secret with that file may be empty.',
+      'Write it into the file that `env` names, as RESTIC_PASSWORD=… or BORG_PASSPHRASE=…. In CI, check that the secret with that file is set.',
     );
   const line = (where?.exec(output)?.[0] ?? output).replace(GOES_ON, '');
   const reason = reasonIn(program, line) ?? error.message;
@@ -143,9 +143,9 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (OF_THIS_MACHINE.test(reason) && doing === 'reading') return new DrillError(text, detail);
   const isGone = GONE.test(output) || (tool.landmark !== undefined && !existsSync(tool.landmark));
   if (isGone && doing === 'reading')
-    return new DrillError(`the store has gone away: ${text}`, {
+    return new DrillError(`the backup repository became unreachable: ${text}`, {
       ...detail,
-      hint: 'Look at its disk, mount or network. This says nothing about the backup.',
+      hint: 'Check its disk, mount or network. This says nothing about the backup.',
     });
   if (LOCKED.test(reason))
     return finding(text, {
@@ -160,7 +160,8 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   const damaged = {
     ...detail,
     hint:
-      check && `The store is damaged. \`${check}\` finds all that is; keep the other copies until it passes.`,
+      check &&
+      `The backup repository is damaged. \`${check}\` lists all damage. Keep your other copies until it passes.`,
   };
   if (DAMAGED.test(reason)) return finding(text, damaged);
   if (doing === 'reading') {
@@ -169,12 +170,12 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
     if (damage !== undefined) return finding(`${reasonIn(program, damage) ?? reason} (${store})`, damaged);
     return new DrillError(text, {
       ...detail,
-      hint: `The backup may be damaged or not: ${program} doesn’t say. Run its command by hand.`,
+      hint: `The output of ${program} does not show whether the backup is damaged. Run the command by hand.`,
     });
   }
   const hint = OTHER_KEY.test(output)
     ? 'rclone before 1.63 needs all keys of the server in known_hosts: add those that `ssh-keyscan` prints, once you have compared them. If ssh refuses the server, too, its key has changed.'
-    : 'Correct the address or the `env` file of this store, and try again.';
+    : 'Correct the address or the `env` file of this backup source, and try again.';
   return new DrillError(text, { ...detail, blame: 'usage', hint });
 }
 

@@ -47,13 +47,13 @@ export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>
     dumps > 0
       ? [
           `${count(dumps, 'dump')} and no archive`,
-          'Let a `fetch` command copy them into a folder, and name it as `directory`.',
+          'Copy them into a directory with a `fetch` command, and set `directory` to it.',
         ]
       : unreadable === undefined
-        ? ['no backup', 'Correct the address of the store, or make a backup first.']
+        ? ['no backup', 'Correct the address of the backup repository, or make a backup first.']
         : [
             unreadable,
-            'Let a `fetch` command restore the files into a folder, and name that folder in `from`.',
+            'Restore the files into a directory with a `fetch` command, and name that directory in `from`.',
           ];
   return finding(`${name}: has ${has}`, { code: 'not-in-store', hint });
 }

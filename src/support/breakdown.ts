@@ -33,6 +33,6 @@ export function explainBreakdown(error: unknown): unknown {
   if (!/^(?:EPIPE|ECONNRESET)$/.test(first?.code ?? '')) return error;
   return labFailure(`a connection broke: ${reasonOf(error)}`, {
     code: 'connection-broke',
-    hint: 'Look at the log of the Docker engine, and at the network if it is on another machine. Then try again. This says nothing about the backup.',
+    hint: 'Check the log of the Docker engine, and the network if the engine is remote. Then try again. This says nothing about the backup.',
   });
 }

@@ -32,9 +32,9 @@ export async function createPrivateFolder({ at }: { readonly at?: string } = {})
   ended.catch(() => undefined); // awaited when the folder is removed
   const complaint = await text(keeper.stdout);
   if (!existsSync(path))
-    throw labFailure(`${place}: no folder can be made there: ${complaint.trim() || 'its shell ended'}`, {
+    throw labFailure(`${place}: cannot create a directory there: ${complaint.trim() || 'its shell ended'}`, {
       code: 'no-private-folder',
-      hint: 'Make room there, and see that this account may write to it.',
+      hint: 'Free disk space there, and check that this user may write to it.',
     });
   // A folder that nobody disposes must not keep this process alive.
   keeper.unref();

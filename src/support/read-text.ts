@@ -57,7 +57,7 @@ export function requireSize(bytes: number, name: string, limit: SizeLimit): void
 }
 
 const unreadable = (file: string, error: unknown): DrillError =>
-  usage(`${file}: ${systemReason(error)}`, 'Correct the path, or the rights of the file.');
+  usage(`${file}: ${systemReason(error)}`, 'Correct the path, or the file permissions.');
 
 /**
  * Returns the text without its byte order mark, with line ends as on Linux.
@@ -76,8 +76,8 @@ export function decodeText(bytes: Uint8Array, name: string): string {
   const [before = ''] = new TextDecoder(encoding).decode(bytes).split(/[\0\ufffd]/, 1);
   const lines = before.split(/\r\n?|\n/);
   throw usage(
-    `${name}, line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}: not a text in UTF-8`,
-    'Save the file as UTF-8. One from an old Windows program: `iconv -f WINDOWS-1252 -t UTF-8`.',
+    `${name}, line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}: not valid UTF-8`,
+    'Save the file as UTF-8. To convert one from an old Windows program, use `iconv -f WINDOWS-1252 -t UTF-8`.',
   );
 }
 

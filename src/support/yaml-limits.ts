@@ -51,7 +51,7 @@ export function requireFewAliases(top: unknown, name: string): void {
   };
   if (count(top) > LIMITS.values)
     throw usage(
-      `${name}: its aliases stand for more than ${LIMITS.values / 1e6} million values, the limit for a YAML file`,
+      `${name}: its aliases expand to more than ${LIMITS.values / 1e6} million values, the limit for a YAML file`,
       'Use fewer aliases inside of anchors.',
     );
 }

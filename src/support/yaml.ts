@@ -104,7 +104,7 @@ export function requirePlainYaml(text: string, { name, hint }: YamlSource): void
   let odd = /[\u0085\u2028\u2029]|^%/m.test(text) ? 'a directive, or an unusual line end' : undefined;
   visit(parseDocument(text, { merge: true, uniqueKeys: false }), {
     Pair(_, { key }) {
-      if (!isScalar(key) || key.tag !== undefined) odd ??= 'a key that is no plain text';
+      if (!isScalar(key) || key.tag !== undefined) odd ??= 'a key that is not a plain string';
     },
     Node(_, { tag }) {
       if (tag !== undefined && !/^(?:!reset|!override|tag:yaml\.org,2002:str)$/.test(tag)) odd ??= 'a tag';
@@ -132,7 +132,10 @@ export function replaceTexts(text: string, replacements: ReadonlyMap<string, str
 /** What comes along when a text is copied from a page. The library names other causes for it. */
 const PASTED = [
   [/^```/m, 'the fence of a Markdown block: remove this line'],
-  [/(?<=^ *(?:-|[\w.-]+:)?)\u00a0/m, 'a no-break space, as web pages have them: type a space in its place'],
+  [
+    /(?<=^ *(?:-|[\w.-]+:)?)\u00a0/m,
+    'a no-break space, probably pasted from a web page: replace it with a normal space',
+  ],
 ] as const;
 
 /** An entry of a list has no key: its value stands for both. */

@@ -175,7 +175,7 @@ async function compareServices(
     throw new DrillError(`${done} its services were not compared: ${reasonOf(cause)}`, {
       code: cause instanceof DrillError ? cause.code : 'not-compared',
       cause,
-      hint: 'Look at them with docker service ls.',
+      hint: 'Check them with docker service ls.',
     });
   }
 }
@@ -223,7 +223,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     return new DrillError(`the file was not restored: ${reason}`, {
       ...detail,
       hint: [
-        `The old state is back in its place${locked ? ', and locked: run docker swarm unlock' : ''}.`,
+        `The previous swarm state was put back${locked ? ', and locked: run docker swarm unlock' : ''}.`,
         ...notes.map((note) => `Also, ${note}.`),
         ...(known?.hint === undefined ? [] : [known.hint]),
       ].join(' '),

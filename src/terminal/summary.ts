@@ -85,7 +85,7 @@ function formatResult(report: Report, colours: Palette): string[] {
       .map((check) => formatCheck(check, colours)),
     ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [
       `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: colours.yellow('warning') }[is]}: ${check}: ${text}`,
-      ...(accept === undefined ? [] : [`      if that is no fault of the backup: ${accept}`]),
+      ...(accept === undefined ? [] : [`      if this is expected: ${accept}`]),
     ]),
     ...(changes
       ? [

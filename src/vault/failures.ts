@@ -40,12 +40,12 @@ export const FAILURES = {
   incomplete: {
     code: 'incomplete',
     reason: 'the program left something out',
-    hint: 'Fix what its output names and repeat: the result is neither a recovery point nor a restored volume.',
+    hint: 'Fix the error in the output, and try again. Do not use the incomplete result.',
   },
   interrupted: {
     code: 'interrupted',
     reason: 'the program was interrupted',
-    hint: 'Repeat: what it left is neither a recovery point nor a restored volume.',
+    hint: 'Try again. Do not use the incomplete result.',
   },
   damaged: {
     code: 'artifact-damaged',
@@ -60,7 +60,7 @@ export const FAILURES = {
   unavailable: {
     code: 'vault-unavailable',
     reason: 'the vault cannot serve the request now',
-    hint: 'Check the vault: an object store answers so when it is overloaded, and also when its disk is full. Earlier recovery points are unchanged.',
+    hint: 'Check the vault: an object store returns this error when it is overloaded, and also when its disk is full. Earlier recovery points are unchanged.',
   },
   refused: {
     code: 'vault-refused',

@@ -47,5 +47,5 @@ export async function makeKeys() {
 const keyLost = (what: string) =>
   finding(`${what} is lost, and the backup can't be decrypted without it`, {
     code: 'key-lost',
-    hint: 'Keep the keys of a vault where you still have them if the swarm or the vault is lost.',
+    hint: 'Keep the vault keys somewhere that survives the loss of the swarm and of the vault.',
   });

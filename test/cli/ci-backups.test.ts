@@ -134,7 +134,7 @@ test.each(['systemd', 'cron'])(
     const { stdout } = await execa(process.execPath, [MAIN, 'ci', 'init', kind], { cwd: project });
     expect(stdout).toContain('Install the programs that read the backups: apt-get install restic');
     expect(stdout).toContain(
-      'Let the account swarm-drill read what the drills need: ops/backup.env, ops/the token',
+      'Give the user swarm-drill read access to these files: ops/backup.env, ops/the token',
     );
   },
 );

@@ -68,7 +68,7 @@ describe('swarm-drill ci init', () => {
     await write('Jenkinsfile.swarm-drill', '// mine\n');
     const refused = await init('jenkins');
     expect(refused.exitCode).toBe(64);
-    expect(refused.stderr).toContain('Jenkinsfile.swarm-drill: exists with other contents');
+    expect(refused.stderr).toContain('Jenkinsfile.swarm-drill: already exists with different contents');
     expect(await read('Jenkinsfile.swarm-drill')).toBe('// mine\n');
     expect((await init('jenkins', '--force')).exitCode).toBe(0);
     expect(await read('Jenkinsfile.swarm-drill')).toContain('pipeline {');

@@ -1,9 +1,9 @@
 // A usage error exits with 64 and states what was expected and what was given; help and version exit with 0.
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { readVersion } from '../../src/support/version.ts';
 import { MAIN, swarmDrill, swarmDrillAlone, swarmDrillWith } from '../support/program.ts';
 
@@ -75,9 +75,9 @@ test.each([
   [
     'the empty value of a variable that is not set',
     ['run', 'single-manager', '--reports', ''],
-    ['swarm-drill: run: expected a value for --reports <directory>, got an empty text'],
+    ['swarm-drill: run: expected a value for --reports <directory>, got an empty string'],
   ],
-  ['an empty argument', ['report', ''], ['expected a value for <directory>, got an empty text']],
+  ['an empty argument', ['report', ''], ['expected a value for <directory>, got an empty string']],
   ['a subcommand, with its whole name', ['ci', 'init', 'foo'], ['usage: swarm-drill ci init [options]']],
   ['a page without runs', ['history', '--page', '--reports', 'nowhere'], ['no run is in nowhere']],
   ['an extra argument', ['doctor', 'please'], ['too many arguments']],
@@ -180,6 +180,16 @@ test('doctor shows nothing of this machine when the engine runs on another', asy
   const { stdout } = await swarmDrill('doctor', '--engine', 'tcp://127.0.0.1:9');
   expect(stdout).toContain('the engine runs on another kernel');
   expect(stdout).not.toMatch(/embedded lab|ip_vs/);
+});
+
+test('doctor names a tar that is not GNU tar, with the remedy', async () => {
+  const bin = mkdtempSync(join(tmpdir(), 'swarm-drill-bsd-tar-'));
+  onTestFinished(() => rmSync(bin, { recursive: true }));
+  for (const name of ['tar', 'gtar'])
+    writeFileSync(join(bin, name), '#!/bin/sh\necho bsdtar 3.5.3\n', { mode: 0o755 });
+  const env = { PATH: `${bin}:${process.env['PATH']}` };
+  const { stdout } = await swarmDrillWith(env, 'doctor', '--engine', 'tcp://127.0.0.1:9');
+  expect(stdout).toMatch(/unproven +tar: .*got bsdtar 3\.5\.3\s+what to do: Install GNU tar/);
 });
 
 test('doctor says that the named engine is missing, not the embedded lab', async () => {

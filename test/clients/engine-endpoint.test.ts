@@ -217,7 +217,9 @@ test.for([
     const reason = (engine?: string): Promise<string> =>
       openLab({ images: [], engine }).then(() => 'opened', String);
     expect(await reason()).toMatch(
-      isRefused ? /the engine that was found, production, is in a swarm, which may be in production/ : /used/,
+      isRefused
+        ? /the engine that was found, production, is part of a swarm, and may be a production engine/
+        : /used/,
     );
     expect(await reason('production')).toMatch(/used/);
     server.closeAllConnections();

@@ -153,7 +153,7 @@ describe('a first night', () => {
 
   test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {
     expect(outcome(reports[name])).toMatch(
-      /^not-recovered: .*3 of 3 pictures of media have zeros in place of their contents/,
+      /^not-recovered: .*3 of 3 pictures of media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
       'doubt: it answers on empty volumes, and not with the restored data: app:3000 answers / with status 500 (Error: the plugin is not compatible)',

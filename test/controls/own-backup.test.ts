@@ -327,7 +327,7 @@ const CONTROLS: readonly Control[] = [
     'damaged',
     'only the database is asked for its data',
     'unproven',
-    /no expectation asks .*web/,
+    /no expectation queries .*web/,
   ],
   [
     'replicas-have-data',
@@ -379,8 +379,20 @@ const CONTROLS: readonly Control[] = [
     'unproven',
     /symlinks that point outside/,
   ],
-  ['tar-in-place', 'lacking', 'the tar has the files one folder too deep', 'unproven', /a folder themes/],
-  ['backup-all-used', 'lacking', 'no entry restores the dump of a second database', 'unproven', /wiki/],
+  [
+    'tar-in-place',
+    'lacking',
+    'the tar has the files one folder too deep',
+    'unproven',
+    /the directory themes/,
+  ],
+  [
+    'backup-all-used',
+    'lacking',
+    'no restore target covers the dump of a second database',
+    'unproven',
+    /wiki/,
+  ],
   ['store-has-data', 'tool', 'the command restores nothing, and ends without an error', 'fail', /no rows/],
   ['something-expected', 'tool', 'the drill expects nothing', 'unproven', /expects nothing/],
   [

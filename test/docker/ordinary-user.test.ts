@@ -90,7 +90,7 @@ describe.for(['docker', 'containerd'] as const)(
       const asked = host.registry.served.length;
       const { exitCode, stdout, stderr } = await host.swarmDrill([...RUN, '--offline']);
       expect(exitCode).toBe(2);
-      expect(`${stdout}${stderr}`).toContain('with --offline, no registry is asked');
+      expect(`${stdout}${stderr}`).toContain('--offline disables registry access');
       expect(host.registry.served).toHaveLength(asked);
     });
 

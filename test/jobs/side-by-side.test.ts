@@ -67,7 +67,9 @@ test(
     await using run = await DrillRun.start({}, ONE, '--drill-limit', '0.2');
     const { exitCode, stdout } = await run.program;
     expect(exitCode, stdout).toBe(2);
-    expect(stdout, stdout).toContain('what to do: See what its last step waited for, or allow more minutes');
+    expect(stdout, stdout).toContain(
+      'what to do: Check what the last step was waiting for, or raise the timeout',
+    );
     expect(await run.report(ONE)).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringContaining('it took longer than 12.0 s, the limit of a drill') as string,

@@ -164,7 +164,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       'compose.yml': { services: { web: { ...web, ...fields } }, ...top },
     });
     const lacks = /the project needs/;
-    const noPath = /names a file by an address, a nested variable, or a path above/;
+    const noPath = /refers to a file by a URL, a nested variable, or a path above/;
     const WAYS: Record<string, () => readonly [Record<string, string | object>, RegExp]> = {
       env_file: () => [withWeb({ env_file: `${home}/private.env` }), lacks],
       'env_file with ../': () => [withWeb({ env_file: up('private.env') }), noPath],
@@ -206,7 +206,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       ],
       'a key in base64': () => [
         { 'compose.yml': `!!binary aW5jbHVkZQ==: [${home}/private.yml]\nservices: { web: { image: a } }` },
-        /no plain text/,
+        /not a plain string/,
       ],
       COMPOSE_FILE: () => [{ ...withWeb({}), '.env': `COMPOSE_FILE=compose.yml:${home}/private.yml` }, lacks],
       COMPOSE_ENV_FILES: () => [

@@ -62,7 +62,9 @@ test('a file with secrets and no copy leaves the drill unproven, and the printed
   expect(await (await planOf()).check?.()).toContainEqual(
     expect.objectContaining({ subject: 'copies', state: 'unproven', fix: expect.stringContaining(line) }),
   );
-  await expect(check({ copies: { '../.env': '<where a copy is>' } })).rejects.toThrow(/the place of a copy/);
+  await expect(check({ copies: { '../.env': '<where a copy is>' } })).rejects.toThrow(
+    /the location of a copy/,
+  );
   expect(await check({ copies: { '../.env': 'in the safe' } })).toMatch(
     /^not checked: .*\.env is where `copies` says \(not compared\)/,
   );

@@ -92,7 +92,7 @@ describe('a server with several databases', () => {
   test('is not proven by the dump of one, until the printed line is in the drill', async () => {
     await dump('wiki');
     const said = await validate({ db: { postgres: patterns.shop } });
-    expect(said).toMatch(/^unproven: no entry restores the dump of the database wiki/);
+    expect(said).toMatch(/^unproven: no restore target covers the dump of the database wiki/);
     expect(await validate({ db: parse(/`(postgres: .*?)`/.exec(said)?.[1] ?? '') as object })).toBe('');
   });
 
@@ -110,9 +110,9 @@ describe('a server with several databases', () => {
       link(at(`bk/shop-${day()}.sql`), at('bk/shop-latest.sql')),
     ]);
     const { restore, said } = await init();
-    expect(said).toMatch(/^the backup also has \/crm-\*\.sql, and no entry restores it[^\n]*$/);
+    expect(said).toMatch(/^the backup also has \/crm-\*\.sql, and no restore target covers it[^\n]*$/);
     const validated = await validate(restore);
-    expect(validated).toMatch(/^ok: no entry restores another dump \(\/crm-\*\.sql\)[^\n]*$/);
+    expect(validated).toMatch(/^ok: no restore target covers another dump \(\/crm-\*\.sql\)[^\n]*$/);
     expect(await validate(restore, parse(/`(unused: .*?)`/.exec(validated)?.[1] ?? '') as object)).toBe('');
   });
 

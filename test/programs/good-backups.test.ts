@@ -105,7 +105,7 @@ describe('an SQLite file to which nobody has written for days', needs('restic'),
     const stored = { kind: 'file', path: '/notes.db', stream: Readable.from([]), beside } as const;
     await expect(SQLITE.dumps.inVolume.put({} as never, stored)).rejects.toMatchObject({
       blame: 'finding',
-      message: expect.stringContaining('lacks its -wal') as string,
+      message: expect.stringContaining('but not the -wal file') as string,
     });
   });
 });
@@ -139,7 +139,7 @@ test('a dump that is a message of Docker is shown as that', async () => {
     { restore: { db: { mariadb: '/db.sql.gz' } } },
     { db: { image: 'mariadb:11' } },
   );
-  expect(said).toContain(`has the message of a program that failed (${message})`);
+  expect(said).toContain(`contains an error message instead of a dump (${message})`);
 });
 
 test('an image without its variable is named with file, line and variable', async () => {

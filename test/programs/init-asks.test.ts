@@ -100,7 +100,7 @@ describe('a folder in a folder of the same name', () => {
     await write(gitea('store/gitea'));
     await init({}, ['/gitea/gitea']);
     expect(await validate()).toContain(
-      'unproven restore: no entry restores a folder beside gitea (/gitea/git)',
+      'unproven restore: no restore target covers a directory next to gitea (/gitea/git)',
     );
   });
 
@@ -135,7 +135,7 @@ describe('a folder in a folder of the same name', () => {
     });
 
     test('is a TODO in CI', async () => {
-      expect((await typed('\r', 'true')).stdout).toContain('Only you know these');
+      expect((await typed('\r', 'true')).stdout).toContain('You need to fill these in');
     });
   });
 });
@@ -394,7 +394,7 @@ describe('counts', () => {
       await write({ 'store/gitea.sql.counts': `20 public.issue\n1 ${name}/2026\n4 other/a\n` });
       await init();
       expect(await validate()).toContain(
-        '1 table and 1 folder will be compared; no entry restores the folder of line 3',
+        '1 table and 1 folder will be compared; no restore target covers the directory in line 3',
       );
     },
   );
@@ -402,6 +402,8 @@ describe('counts', () => {
   test('without a table are not ok', async () => {
     await write({ 'store/gitea.sql.counts': '1 ./gitea/2026\n' });
     await init();
-    expect(await validate()).toMatch(/^unproven counts of db: .* the backup job could not count/m);
+    expect(await validate()).toMatch(
+      /^unproven counts of db: .* the counting commands of the backup job failed/m,
+    );
   });
 });

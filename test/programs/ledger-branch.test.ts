@@ -184,7 +184,7 @@ test('refuses a branch that was cut behind its signed head, also where this mach
   git(night.repository, 'push', '--quiet', 'origin', 'HEAD:swarm-drill-ledger');
   await expect(fetchLedger(other)).rejects.toMatchObject({
     code: 'ledger-fork',
-    message: expect.stringContaining('cut or changed') as string,
+    message: expect.stringContaining('truncated or modified') as string,
   });
   expect(await other.ledger()).toEqual(['start 2']);
 });
@@ -198,7 +198,7 @@ test('says what to do when the branch can’t be fetched or pushed', async () =>
   await expect(pushLedger(night, 'Start a run')).rejects.toMatchObject({
     code: 'ledger-branch',
     message: expect.stringContaining("the ledger's branch swarm-drill-ledger can't be pushed to") as string,
-    hint: expect.stringContaining('rights of the job’s token') as string,
+    hint: expect.stringContaining('the token of the CI job') as string,
   });
   await rm(origin, { recursive: true });
   await expect(fetchLedger(night)).rejects.toMatchObject({ code: 'ledger-branch', blame: 'lab' });

@@ -85,7 +85,7 @@ test('scales a service up that had its data in a volume without a name', async (
   });
   expect(failedChecks(report)).toEqual(expect.arrayContaining([...LOST, 'data in named volumes']));
   expect(differencesOf(report, 'data in named volumes')).toEqual([
-    expect.stringContaining(`notes_pad.1: ${NOTES_DIRECTORY} is a volume without a name, with 1 file`),
+    expect.stringContaining(`notes_pad.1: ${NOTES_DIRECTORY} is an anonymous volume, with 1 file`),
   ]);
 });
 

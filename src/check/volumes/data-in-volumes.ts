@@ -64,7 +64,7 @@ async function findAnonymousData(container: ServiceContainer): Promise<string[]>
     const { entries } = await readVolumeFacts(container, Name, ROOT);
     if (entries > 0)
       found.push(
-        `${Destination} is a volume without a name, with ${count(entries, 'file or directory', 'files and directories')}: it is removed with the task`,
+        `${Destination} is an anonymous volume, with ${count(entries, 'file or directory', 'files and directories')}: it is removed with the task`,
       );
   }
   return found;

@@ -34,7 +34,7 @@ export const acceptSubcommand = new Command('accept')
     'accept what a drill has found: production has deleted it, has the same flaw, or only the lab is the cause',
   )
   .argument('<drill>', 'name of the drill that found it')
-  .argument('<thing...>', 'as the drill named it: a table, a folder, a definition, a column, a service')
+  .argument('<thing...>', 'as the report names it: a table, directory, definition, column or service')
   .requiredOption('--because <reason>', 'the reason; it is recorded in the signed plans of later runs')
   .option('--by <name>', 'who accepts it (default: your name in git)')
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
@@ -58,7 +58,7 @@ export const acceptSubcommand = new Command('accept')
         `${name}: no loss is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
           ? 'If only an expectation failed, change it in the drill.'
-          : `Run the drill, or name the branch with the ledger of CI${failure === undefined ? '' : ` (${failure})`}.`,
+          : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());
     const accepted = things.flatMap((thing) => {

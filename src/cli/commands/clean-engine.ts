@@ -31,7 +31,7 @@ export async function cleanEngine({ engine, all = false, lab }: CleanEngineOptio
   const removed = {
     ...inEngine?.removed,
     'embedded labs': labs.removed.length,
-    ...(lab === undefined && { 'caches of stores': await sweepStoreCaches() }),
+    ...(lab === undefined && { 'caches of backup repositories': await sweepStoreCaches() }),
     ...(secrets !== undefined && { 'folders with secrets': secrets }),
   };
   console.log(`engine: ${address ?? 'none, only embedded labs'}`);
@@ -54,7 +54,7 @@ async function cleanAt(address: string, all: boolean, lab: string | undefined) {
 function requireAsked(tried: readonly string[]): void {
   const reasons = tried.join('; ');
   if (!isForbidden(reasons)) return;
-  throw new DrillError(`could not ask an engine what is left there: ${reasons}`, {
+  throw new DrillError(`could not list the leftovers on an engine: ${reasons}`, {
     code: 'no-engine',
     hint: howToReach(reasons),
   });

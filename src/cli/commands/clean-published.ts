@@ -15,13 +15,13 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: Change each password that these places showed, and remove the copies that CI and mail have. ' +
+  'what to do: Change each password that was exposed there, and delete the copies in CI and in mail. ' +
   'docs/updating.md has the steps, also for what stays.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
 export async function cleanPublished({ reports, evidence, dryRun = false }: CleanRunsOptions): Promise<void> {
   if (!existsSync(reports))
-    throw usage(`${reports}: no such directory`, 'Name that of the runs with --reports.');
+    throw usage(`${reports}: no such directory`, 'Pass the reports directory with --reports.');
   const runs = dryRun ? await findPublished(await readHistory(reports)) : await removePublished(reports);
   if (!dryRun && runs.length > 0) await updateHistory({ reports, evidence });
   const showing = runs.filter((run) => placesIn(run).length > 0);

@@ -33,7 +33,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   const keep = options.keep ?? promised;
   if (keep === undefined)
     throw usage(
-      'nothing says how long to keep runs',
+      'no retention period is set for runs',
       'Pass e.g. --keep 400d, or set `retention: { keep: 400d }` in evidence.yml.',
     );
   const seconds = parseKeep(keep);
@@ -66,7 +66,7 @@ function requirePromise(seconds: number, promised: string | undefined, by: strin
   if (promised === undefined || seconds >= parseDuration(promised)) return;
   throw usage(
     `runs can't be removed after ${formatAge(seconds)}: ${by} promises to keep them for ${promised}`,
-    'Keep them for longer, or change `retention` in evidence.yml and run a drill: its plan records the new promise.',
+    'Keep the runs for longer, or change `retention` in evidence.yml and run a drill, which records the new retention period.',
   );
 }
 
@@ -80,5 +80,5 @@ async function findLastPlan(history: History): Promise<Plan | undefined> {
 
 function parseKeep(text: string): number {
   if (DURATION.test(text)) return parseDuration(text);
-  throw usage(`expected a time to keep runs, like 400d or 52w, got "${text}"`, 'Pass e.g. --keep 400d.');
+  throw usage(`expected a retention period, like 400d or 52w, got "${text}"`, 'Pass e.g. --keep 400d.');
 }

@@ -50,8 +50,8 @@ export const historySubcommand = new Command('history')
   .action(async (drill: string | undefined, given: Options) => {
     if (given.ledgerBranch !== undefined && (given.page || given.saveBaseline))
       throw usage(
-        'the branch has only the ledger: --page and --save-baseline also read the runs',
-        'Put both into one folder with `swarm-drill export --format reports`, and name that folder with --reports.',
+        'the branch has only the ledger, but --page and --save-baseline also need the reports',
+        'Collect the ledger and the reports with `swarm-drill export --format reports`, and pass that directory with --reports.',
       );
     await using place = await findLedger(given);
     const options = { ...given, reports: place.reports };

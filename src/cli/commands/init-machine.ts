@@ -28,7 +28,7 @@ const HEADINGS: Readonly<Record<Checked['state'], string>> = {
   ready: 'Ready',
   'proves nothing':
     'Ready, and inconclusive until the backup has a manifest or you fill in these expectations',
-  'needs an answer': 'Only you know these',
+  'needs an answer': 'You need to fill these in',
   'not in order': 'Written, but the check has found something',
   'no data': 'The backup has none of their data',
   'keeps no data': 'No drill, as drills/without-drill.yml says',
@@ -41,7 +41,7 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
   if (options.name !== undefined || options.counts)
     throw usage(
       `${options.counts ? '--counts' : '--name'} is for one project`,
-      'Name its compose file, too.',
+      'Pass the compose file of that project, too.',
     );
   const base = join(options.project, 'drills');
   using _shared = shareStores(base);

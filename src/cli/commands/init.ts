@@ -46,10 +46,7 @@ export const initSubcommand = new Command('init')
     '--counts',
     'write nothing: print shell lines that count the data of production, for a job without a manifest',
   )
-  .option(
-    '--from <store>',
-    'look into the store of the backups: a restic or borg repository, archives, a directory',
-  )
+  .option('--from <store>', 'the backup to inspect: a restic or borg repository, archives, or a directory')
   .option('--env <file>', 'env file with the credentials of the backup, such as RESTIC_PASSWORD')
   .addOption(
     new Option('--example', 'write an example: a stack, fixtures, a backup script and its drills').conflicts([
@@ -98,7 +95,7 @@ export const initSubcommand = new Command('init')
         console.error(
           'note: no service keeps data here. If this stack makes backups, name the stack that it backs up.',
         );
-      if (todos.length > 0) console.log('\nOnly you know these:');
+      if (todos.length > 0) console.log('\nYou need to fill these in:');
       for (const { line, where, what } of todos)
         console.log(audienceOf(process.stdout).show(`  ${path}:${line}  ${where}: ${what}`));
       const manifests = await printCheck(file);

@@ -125,10 +125,7 @@ export const ledgerBranchOption = (): Option =>
   new Option('--ledger-branch <branch>', 'branch of origin that has the ledger, e.g. swarm-drill-ledger');
 
 export const notifyOption = (): Option =>
-  new Option(
-    '--notify <file>',
-    'file that says whom to inform, and when (default: `notify` in evidence.yml)',
-  );
+  new Option('--notify <file>', 'file with the notification targets (default: `notify` in evidence.yml)');
 
 /** An option that sets a variable: the processes of drills inherit it. */
 const switchFor = (variable: string, flag: string, description: string): Option =>
@@ -137,7 +134,8 @@ const switchFor = (variable: string, flag: string, description: string): Option 
     return true;
   });
 
-export const offlineOption = (): Option => switchFor(OFFLINE, '--offline', 'ask no registry for images');
+export const offlineOption = (): Option =>
+  switchFor(OFFLINE, '--offline', 'do not contact a registry for images');
 
 export const redactOption = (): Option =>
   switchFor(REDACT, '--redact', 'redact the output of other programs on a terminal too, as in reports');

@@ -24,7 +24,7 @@ export const watchSubcommand = new Command('watch')
   .option('--at <backup>', 'restore an earlier stored backup: a day, a moment, or the name of a snapshot')
   .option(
     '--reports <directory>',
-    'where the reports are; the page is in the folder watch there (default: reports)',
+    'reports directory; the page is written to its subdirectory watch (default: reports)',
   )
   .addHelpText('after', more)
   .action(async (name: string, { reports = DEFAULT_REPORTS, ...request }: Options) => {

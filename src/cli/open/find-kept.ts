@@ -46,7 +46,7 @@ export async function findKept(request: KeptRequest): Promise<KeptDrill> {
     own.filter(({ Labels }) => Labels[ROLE_LABEL] === role),
   );
   const helper = own.find(({ Labels }) => Labels[PART_LABEL] === 'volume-helper');
-  if (!helper) throw usage(`a part of what was kept of ${drill} has stopped`, AGAIN);
+  if (!helper) throw usage(`a container of the kept drill ${drill} has stopped`, AGAIN);
   const held = opened.move();
   return {
     name: drill,
@@ -63,7 +63,7 @@ export async function findKept(request: KeptRequest): Promise<KeptDrill> {
   };
 }
 
-const AGAIN = 'Run the drill with --keep, and type the command that it prints. A lab is kept for a day.';
+const AGAIN = 'Run the drill with --keep, and use the command that it prints. A lab is kept for a day.';
 
 /** Asks an engine that nobody has named only if no embedded lab has the drill. */
 async function listEverywhere(request: KeptRequest, opened: AsyncDisposableStack): Promise<Kept[]> {

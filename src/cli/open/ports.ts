@@ -48,7 +48,7 @@ export async function findPorts(nodes: readonly Engine[], asked: readonly string
     names.length === 0 ? 'no service runs in the lab' : 'no service publishes a port',
     names.length === 0
       ? 'See the report of the drill.'
-      : `Add one as service:port. These run: ${names.join(', ')}.`,
+      : `Pass a port as service:port. Running services: ${names.join(', ')}.`,
   );
 }
 
@@ -97,7 +97,7 @@ const isPort = (number: number): boolean => Number.isInteger(number) && number >
 function findAsked(asked: string, names: readonly string[]): LabPort {
   const [, name = '', port = ''] = /^([^:]+):(\d+)$/.exec(asked) ?? [];
   if (!isPort(Number(port)))
-    throw usage(`expected service:port, got "${asked}"`, 'Write the port of the container: web:8080.');
+    throw usage(`expected service:port, got "${asked}"`, 'Use the container port, e.g. web:8080.');
   const meant = names.includes(name) ? [name] : names.filter((one) => one.endsWith(`_${name}`));
   const [service, ...others] = meant;
   if (service !== undefined && others.length === 0) return { service, target: Number(port) };

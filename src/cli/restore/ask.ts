@@ -8,7 +8,7 @@ import { currentSignal } from '../../support/trace.ts';
 export async function requireYes(plans: readonly Plan[]): Promise<void> {
   if (!process.stdin.isTTY)
     throw usage(
-      'there is no terminal to ask at',
+      'cannot ask for confirmation without a terminal',
       'Read the plan, and add --yes to carry it out. Nothing was changed.',
     );
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
@@ -22,5 +22,5 @@ export async function requireYes(plans: readonly Plan[]): Promise<void> {
   ]);
   terminal.close();
   if (!/^y(?:es)?$/i.test(answer.trim()))
-    throw usage('the answer was not yes', 'Nothing of this plan was carried out.');
+    throw usage('the plan was not confirmed', 'Nothing of this plan was carried out.');
 }

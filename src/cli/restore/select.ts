@@ -40,7 +40,10 @@ export async function selectToRestore(
 
   const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
   if (restorable.length === 0)
-    throw usage('no drill restores a stored backup by itself', '`swarm-drill init` writes such a drill.');
+    throw usage(
+      'no drill restores an existing backup without a runbook or custom code',
+      '`swarm-drill init` writes such a drill.',
+    );
   for (const drill of drills.filter((one) => !restorable.includes(one)))
     console.log(`skipped ${drill.name}: it ${whySkipped(drill)}`);
   return restorable;

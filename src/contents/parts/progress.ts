@@ -66,7 +66,7 @@ export function estimateWhole(
     return {
       seconds: nights.at(-1)?.seconds ?? 0,
       isLowerBound: true,
-      method: 'the tar was read whole, and only the part was written',
+      method: 'the whole tar archive was read, but only this part was restored',
     };
   const sum = (value: (night: Night) => number): number =>
     nights.reduce((total, night) => total + value(night), 0);

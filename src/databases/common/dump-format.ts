@@ -45,7 +45,7 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
   [
     /^(?:PK\x03\x04|7z\xbc\xaf|Rar!)/,
     'is a zip, 7z or rar archive',
-    'Unpack it first, or store the dump itself.',
+    'Unpack it first, or back up the dump itself.',
   ],
   [/^[^]*\0/, 'has none of the known formats', 'Store what the dump program of the database writes.'],
 ];
@@ -86,7 +86,7 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
   if (start === '')
     throw finding(`${name}: is empty`, {
       code: 'empty-dump',
-      hint: 'Look at the log of the backup: the dump program wrote nothing.',
+      hint: 'Check the log of the backup job: the dump program wrote nothing.',
     });
   const decompress = decompressorFor(start);
   if (decompress) return recognise(decompress(from(0)), name, isFromTerminal(start));
@@ -105,9 +105,9 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
 }
 
 export const isMessage = (name: string, message: string): DrillError =>
-  finding(`${name}: has the message of a program that failed (${harmless(message) || '…'})`, {
+  finding(`${name}: contains an error message instead of a dump (${harmless(message) || '…'})`, {
     code: 'dump-is-message',
-    hint: 'Let the backup fail when its dump program does, and keep messages out of the dump.',
+    hint: 'Make the backup job fail when its dump program fails, and keep standard error out of the dump.',
   });
 
 /** Leaves out a byte order mark. Text with one, or with the line ends of Windows, fails at its end if PowerShell has garbled it. */
@@ -116,7 +116,7 @@ function openText(from: (skipped: number) => Readable, start: string, name: stri
   const text = from(hasMark ? BYTE_ORDER_MARK.length : 0);
   if (!hasMark && !start.includes('\r\n')) return text;
   const garbled = (): DrillError =>
-    finding(`${name}: went through PowerShell, which has garbled all characters but ASCII`, {
+    finding(`${name}: was piped through PowerShell, which corrupted all non-ASCII characters`, {
       code: 'damaged-dump',
       hint: `${WITHOUT_POWERSHELL} Then make a new backup: the earlier ones are damaged, too.`,
     });
@@ -138,14 +138,14 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
 const isFromTerminal = (bytes: string): boolean => bytes.includes('\r\n') && !/(?<!\r)\n/.test(bytes);
 
 const throughTerminal = (name: string): DrillError =>
-  finding(`${name}: went through a terminal, which has made two bytes of each line end in it`, {
+  finding(`${name}: was piped through a terminal, which turned every LF into CRLF`, {
     code: 'damaged-dump',
-    hint: 'Leave out -t in `docker exec` and `ssh` of the backup job, or add -T to `docker compose exec`, and make a new backup: the earlier ones are damaged, too.',
+    hint: 'Remove -t from `docker exec` and `ssh` of the backup job, or add -T to `docker compose exec`, and make a new backup: the earlier ones are damaged, too.',
   });
 
 export const damagedDump = (name: string, cause: unknown): DrillError =>
-  finding(`${name}: is damaged or ends too early (${reasonOf(cause)})`, {
+  finding(`${name}: is damaged or truncated (${reasonOf(cause)})`, {
     code: 'damaged-dump',
-    hint: 'Restore another dump. Let the backup fail when the disk is full, and rename the file only when it is complete.',
+    hint: 'Restore another dump. Make the backup job fail when the disk is full, and rename the file only when it is complete.',
     cause,
   });

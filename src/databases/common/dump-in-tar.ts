@@ -62,8 +62,8 @@ async function* onlyFile(tar: Readable, name: string): AsyncGenerator<Buffer> {
       if (type === 'file') {
         if (first !== undefined)
           throw usage(
-            `${name}: has several files in it: ${first}, ${file}`,
-            'Write `from: { archives: <its folder> }`, and name one of them. Only myloader can join what mydumper writes.',
+            `${name}: contains several files: ${first}, ${file}`,
+            'Use `from: { archives: <its directory> }`, and name one of the files. Dumps from mydumper need myloader.',
           );
         first = file;
         yield* entry as AsyncIterable<Buffer>;

@@ -27,7 +27,7 @@ export async function findServerFolder(
   );
   if (isKept) return { path, owner };
   throw usage(
-    `${service.name} keeps its files in ${path}, and mounts no volume with a name there`,
-    'Mount a volume or a folder there in the compose file: a restore of files needs one, in production, too.',
+    `${service.name} keeps its files in ${path}, and mounts no named volume there`,
+    'Mount a volume or a host directory at that path in the compose file. Files cannot be restored without one, in production either.',
   );
 }

@@ -90,7 +90,7 @@ async function findAccount({ name, ...service }: NamedService): Promise<SqlAccou
   if (database !== undefined) return { ...service, user, database };
   throw usage(
     `${name}: its image creates no database`,
-    'Name the one that the application uses as MARIADB_DATABASE or MYSQL_DATABASE.',
+    'Set MARIADB_DATABASE or MYSQL_DATABASE to the database that the application uses.',
   );
 }
 

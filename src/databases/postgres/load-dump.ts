@@ -69,7 +69,7 @@ export async function loadPostgresDump(
     throw finding(`service ${service.service}: the dump has no table`, {
       code: 'empty-dump',
       node: server.task.node.name,
-      hint: 'Look at the command of the backup: it may name another database than the application uses.',
+      hint: 'Check the dump command of the backup job: it may dump a different database than the application uses.',
     });
   return {
     tables: rows.length,

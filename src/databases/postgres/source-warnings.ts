@@ -16,5 +16,5 @@ export async function readStandbyWarnings(server: PostgresServer): Promise<strin
       ? 'without a connection to its primary'
       : `that has not replayed the last ${behind} bytes of WAL`;
   const { service } = server.service;
-  return [`${service}: is a standby ${state}: its last transaction is of ${last || 'an unknown time'}`];
+  return [`${service}: is a standby ${state}: its last transaction is from ${last || 'an unknown time'}`];
 }

@@ -16,7 +16,8 @@ const readProgram = (): string => readFileSync(join(import.meta.dirname, 'load-s
 const REFUSED = 3;
 /** An application may bring these along, and the SQLite of the drill lacks them. */
 const OF_OTHER_BUILD = /no such (?:module|collation sequence|tokenizer)|unknown function|no such function/;
-const AS_FILES = 'Restore its folder with `files`, and ask the application for its data.';
+const AS_FILES =
+  'Restore its directory with `files`, and check the data through the application with `expect`.';
 
 /**
  * Writes the file, and checks it with `PRAGMA integrity_check`. If that fails, a file that was there stays as it is.
@@ -34,7 +35,7 @@ export async function loadSqlite(
     stream.destroy();
     throw finding(`${target.path}: expected an SQLite database or its dump, got ${kind}`, {
       code: 'unknown-dump',
-      hint: 'Store what `sqlite3 <file> .backup` or `.dump` writes.',
+      hint: 'Back up the output of `sqlite3 <file> .backup` or `.dump`.',
     });
   }
   await prepareVolume(target);
@@ -54,7 +55,7 @@ export async function loadSqlite(
       code: 'dump-failed',
       node: target.node.name,
       output: stderr,
-      hint: 'Restore another dump. A copy of the file of a running application may be torn: store what `.backup` writes.',
+      hint: 'Restore another dump. A file copy of a database in use can be inconsistent: back up the output of `sqlite3 <file> .backup` instead.',
     });
     const isOfData = stderr
       .trim()

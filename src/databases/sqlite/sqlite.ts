@@ -33,10 +33,13 @@ async function put(file: ServiceVolume & { readonly path: string }, stored: Dump
   const index = log ? undefined : await stored.beside('-shm');
   if (index) {
     for (const stream of [index, stored.stream]) stream.on('error', () => undefined).destroy();
-    throw finding(`${stored.path}: the backup has its -shm and lacks its -wal, which has the last changes`, {
-      code: 'damaged-dump',
-      hint: 'Let the job back up the -wal, too, or what `sqlite3 <file> .backup` writes.',
-    });
+    throw finding(
+      `${stored.path}: the backup has the -shm file but not the -wal file, which holds the latest changes`,
+      {
+        code: 'damaged-dump',
+        hint: 'Back up the -wal file, too, or the output of `sqlite3 <file> .backup`.',
+      },
+    );
   }
   return loadSqlite(file, stored.stream, log);
 }

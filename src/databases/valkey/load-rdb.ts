@@ -45,7 +45,7 @@ export async function loadRdb(
     stream.destroy();
     throw finding(`volume ${volume.name}: expected a snapshot of Valkey or Redis (RDB), got ${kind}`, {
       code: 'unknown-dump',
-      hint: 'Store the file dump.rdb that the server writes, or what `--rdb` of its client writes.',
+      hint: 'Back up the dump.rdb file of the server, or the output of its client with `--rdb`.',
     });
   }
   const { dbfilename, appendfilename } = { ...NAMES, ...settings };
@@ -114,7 +114,7 @@ async function loadFiles(
   if (keys > 0) return { keys, counted: { amounts: { objects }, flaws: {} } };
   throw finding(`volume ${volume.name}: the snapshot has no keys`, {
     code: 'empty-dump',
-    hint: 'Check that the backup is of the server that the application writes to.',
+    hint: 'Check that the backup is from the server that the application writes to.',
   });
 }
 

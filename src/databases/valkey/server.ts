@@ -75,7 +75,7 @@ export async function requireSupported(client: ServiceClient): Promise<string[]>
     throw finding(`${service}: the server is a member of a cluster, and holds only some of its keys`, {
       code: 'cluster-mode',
       node: node.name,
-      hint: 'Back up the volume of each member while it is stopped: it has the configuration of the cluster, too.',
+      hint: 'Back up the volume of each member while it is stopped: the volume also holds the cluster configuration.',
     });
   const { contents } = await countContents(client);
   if (holdsNothing(contents))

@@ -29,7 +29,7 @@ export async function cutNetwork(
   if (those.length === 0 || these.some((node) => those.includes(node)))
     throw usage(
       `cutNetwork: expected two different sides, got ${namesOf(these)} and ${namesOf(those) || 'none'}`,
-      'Name other nodes in `from` than the ones that are cut off.',
+      'The nodes in `from` must differ from the nodes that are cut off.',
     );
   const chain = newChain();
   const rules = those.flatMap(({ address }) => [

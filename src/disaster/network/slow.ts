@@ -105,12 +105,15 @@ async function addQueue(node: Node, queue: string): Promise<void> {
   } catch (cause) {
     if (!(cause instanceof DrillError && /qdisc kind is unknown/.test(cause.output ?? ''))) throw cause;
     const kind = queue.split(' ')[0] ?? '';
-    throw labFailure(`the kernel under ${node.name} has no ${kind}, which late or throttled packets need`, {
-      code: `no-${kind}`,
-      node: node.name,
-      cause,
-      hint: `On the machine with the Docker engine, install the kernel module sch_${kind} (on Ubuntu: linux-modules-extra-$(uname -r)) and run modprobe sch_${kind}. Loss needs neither.`,
-    });
+    throw labFailure(
+      `the kernel under ${node.name} has no ${kind}, which is needed to delay or throttle packets`,
+      {
+        code: `no-${kind}`,
+        node: node.name,
+        cause,
+        hint: `On the machine with the Docker engine, install the kernel module sch_${kind} (on Ubuntu: linux-modules-extra-$(uname -r)) and run modprobe sch_${kind}. Packet loss needs no module.`,
+      },
+    );
   }
 }
 

@@ -35,7 +35,10 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
     .filter(([field]) => !request[field as keyof AttestRequest])
     .map(([, option]) => option);
   if (missing.length > 0)
-    throw usage(`attest --as ${role}: missing ${missing.join(', ')}`, 'Pass them; nothing was signed.');
+    throw usage(
+      `attest --as ${role}: missing ${missing.join(', ')}`,
+      'Pass the missing options. Nothing was signed.',
+    );
   if (role === 'reviewer') requireIndependence(request, sealed);
   if (allowed && !allowed.includes(key.id))
     throw usage(
@@ -63,7 +66,7 @@ function requireIndependence({ key, name }: AttestRequest, { statement }: Sealed
   if (!isOperator && name !== operator?.name) return;
   throw usage(
     `attest --as reviewer: ${isOperator ? `the owner of the key ${key.id}` : name} ran these drills`,
-    'Let another person review them, with a key that runs no drills: `swarm-drill keys init`.',
+    'Another person must review the run, with a key that is not used to run drills. `swarm-drill keys init` creates one.',
   );
 }
 

@@ -27,7 +27,7 @@ export function buildTrust({ runs, damaged, to }: PeriodEvidence) {
         ? 'Each line of the ledger follows from the one before it.'
         : `The ledger was changed or damaged in ${pluralize(damaged, 'line')}.`,
       stamped.length === 0
-        ? 'No outside clock confirms when the runs took place.'
+        ? 'No time-stamp authority confirms when the runs took place.'
         : `An outside clock has seen the plans of ${pluralize(stamped.length, 'run')}.`,
     ],
     command: `swarm-drill verify reports ${signing.map(({ id }) => `--key <file of ${id?.slice(0, 12)}> `).join('')}--people evidence.yml --at ${after}T00:00:00Z`,

@@ -21,15 +21,14 @@ export type PeriodRun = PeriodEvidence['runs'][number];
 
 /** @param at until when drills are due, UTC @throws DrillError `usage` if there is no ledger, or a date is none */
 export async function readPeriod(reports: string, from: string, to: string, at = utcNow()) {
-  if (from > to)
-    throw usage(`the period ends before it begins: ${from} to ${to}`, 'Exchange --from and --to.');
+  if (from > to) throw usage(`the period ends before it begins: ${from} to ${to}`, 'Swap --from and --to.');
   const history = await readHistory(reports);
   const { entries: written, head, lines } = history.ledger();
   const entries = withUnpushedEnds(written, findIn(reports));
   if (lines === 0)
     throw usage(
       `${reports}: no ledger.jsonl`,
-      'Pass the directory of reports in which the runs and their ledger are.',
+      'Pass the reports directory that contains the runs and ledger.jsonl.',
     );
   const ends = entries.filter(isEnd);
   const starts = new Map(entries.flatMap((entry) => (entry.event === 'start' ? [[entry.run, entry]] : [])));

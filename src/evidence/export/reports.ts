@@ -66,7 +66,8 @@ export async function gatherReports(
 
 /** Returns the directories of the runs in `directory`, which may be one itself. Links such as `latest` are left out. */
 function findRuns(directory: string): string[] {
-  if (!existsSync(directory)) throw usage(`${directory}: no such directory`, 'Name where the artifacts are.');
+  if (!existsSync(directory))
+    throw usage(`${directory}: no such directory`, 'Pass the directory with the downloaded CI artifacts.');
   if ([BUNDLE_FILE, STATEMENT_FILE, PLAN_FILE].some((name) => existsSync(join(directory, name))))
     return [directory];
   return readdirSync(directory, { withFileTypes: true })

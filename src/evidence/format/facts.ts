@@ -150,8 +150,8 @@ export function resolveKeys(people: People, directory: string) {
     const path = resolve(directory, key);
     if (!existsSync(path))
       throw usage(
-        `evidence.yml: expected the id of a key or the file of its public part, got "${key}"`,
-        'Put the file there, seen from evidence.yml, or write the id, which `swarm-drill keys show <file>` prints.',
+        `evidence.yml: expected a key id or a public key file, got "${key}"`,
+        'Give the path relative to evidence.yml, or the key id that `swarm-drill keys show <file>` prints.',
       );
     const found = parsePublicKey(readTextSync(path), key);
     keys.push(found);

@@ -42,7 +42,7 @@ export function parsePublicKey(pem: string, from: string) {
   if (pem.includes('PRIVATE KEY'))
     throw usage(
       `${from}: expected ${expected}, got a private key`,
-      'Name the file with the public part; `swarm-drill keys show` prints it.',
+      'Pass the public key file. `swarm-drill keys show` prints the public key.',
     );
   const key = readKey(() => createPublicKey(pem), from, expected);
   return { id: keyIdOf(key), key };

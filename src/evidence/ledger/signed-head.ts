@@ -41,10 +41,10 @@ export async function requireSignedEntries(directory: string, known?: string): P
 }
 
 const changed = (directory: string, what: string): DrillError =>
-  new DrillError(`${join(directory, LEDGER_FILE)}: cut or changed: ${what}`, {
+  new DrillError(`${join(directory, LEDGER_FILE)}: truncated or modified: ${what}`, {
     code: 'ledger-changed',
     blame: 'finding',
     hint:
-      'Keep both files as evidence. Then put a copy back that has all entries. Without one, rename the directory of reports: the next ' +
+      'Keep both files as evidence, then restore a complete copy of the ledger. If you have none, rename the reports directory: the next ' +
       'run begins a new ledger.',
   });

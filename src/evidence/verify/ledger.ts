@@ -20,7 +20,7 @@ export function parseLedger(bytes: Uint8Array) {
   const problems: Problem[] = text.ok ? [] : [text.problem];
   const lines = text.ok ? text.value.split('\n') : [''];
   if (lines.pop() !== '')
-    problems.push({ where: LEDGER_FILE, what: 'the last line is cut: it has no line break' });
+    problems.push({ where: LEDGER_FILE, what: 'the last line is truncated: it has no line break' });
   const hashes = [NO_PREVIOUS];
   const entries: LedgerEntry[] = [];
   let previous = NO_PREVIOUS;

@@ -36,7 +36,7 @@ export async function checkEngine(
   const info = await engine.info();
   const { ServerVersion } = info;
   if (named === undefined && (await isInSwarm(engine))) {
-    const detail = `${ServerVersion} at ${host} is in a swarm, which may be in production`;
+    const detail = `${ServerVersion} at ${host} is part of a swarm, and may be a production engine`;
     return [impossible(subject, detail, `Name it if drills may use it: --engine ${host}`)];
   }
   const obstacle = obstacleIn(info);

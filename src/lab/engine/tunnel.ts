@@ -63,7 +63,7 @@ export async function openTunnel(address: string): Promise<Endpoint> {
     await folder[Symbol.asyncDispose]();
     throw new DrillError(`the engine at ${url.href} does not answer: ${reasonOf(cause)}`, {
       code: 'no-engine',
-      hint: `Check that \`ssh ${target.filter((word) => word !== '--').join(' ')} docker version\` works without a question.`,
+      hint: `Check that \`ssh ${target.filter((word) => word !== '--').join(' ')} docker version\` works without a prompt.`,
       cause,
     });
   }

@@ -90,7 +90,7 @@ export function howToGet(
 ): string {
   switch (failure) {
     case 'limited':
-      return `Log in with \`${loginTo(references)}\`: the registry lets users that it knows pull more. swarm-drill uses the same login.`;
+      return `Log in with \`${loginTo(references)}\`: the registry has a higher pull limit for signed-in users. swarm-drill uses the same login.`;
     case 'refused':
       return `Log in with \`${loginTo(references)}\`, or correct the name. swarm-drill uses the same login.`;
     case 'other-processor':

@@ -62,7 +62,7 @@ export function imagesIn(archive: ArchiveTexts): readonly ArchivedImage[] {
       digests: [...new Set([...(same?.digests ?? []), ...image.digests])],
     });
   }
-  if (found.size === 0) throw new Error(`it is cut off: ${[...lacking][0] ?? 'every image'} is missing`);
+  if (found.size === 0) throw new Error(`it is truncated: ${[...lacking][0] ?? 'every image'} is missing`);
   return [...found.values()];
 }
 

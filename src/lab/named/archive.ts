@@ -43,8 +43,8 @@ function whatIsWrong(error: unknown): string {
   if (code === 'ENOENT') return 'there is no such file';
   if (code === 'EISDIR') return 'expected a tar, got a directory';
   const reason = reasonOf(error);
-  if (/unexpected end/i.test(reason)) return `it is cut off (${reason})`;
-  return /invalid tar header/i.test(reason) ? 'it is no tar' : reason;
+  if (/unexpected end/i.test(reason)) return `it is truncated (${reason})`;
+  return /invalid tar header/i.test(reason) ? 'it is not a tar archive' : reason;
 }
 
 /** Reads the names of all files, and the JSON files. */

@@ -82,5 +82,7 @@ async function askRegistry(name: ImageName): Promise<Reply> {
 
 function replacedAfter(...failed: Parameters<typeof standInAfter>): Reply | undefined {
   const standIn = standInAfter(...failed);
-  return standIn && { isThere: true, detail: `no registry answers: ${standIn.software} takes its place` };
+  return (
+    standIn && { isThere: true, detail: `no registry answers: ${standIn.software} is used as a substitute` }
+  );
 }

@@ -213,12 +213,14 @@ async function pullOrReplace(name: ImageName, source: ImageSource): Promise<Imag
     const standIn = standInAfter(name, pullFailure(error));
     if (standIn === undefined) throw error;
     const { recipe, software, declares } = standIn;
-    progress(`no registry answers for ${name.local}: ${software} from Debian packages takes its place`);
+    progress(
+      `no registry answers for ${name.local}: ${software} from Debian packages is used as a substitute`,
+    );
     const fact = {
       ...(await builtFact(recipe)),
       role: name.local,
       reference: name.local,
-      source: `not your image, because no registry answers: ${software} in place of ${name.tag}, ${builtOf(recipe)}`,
+      source: `substitute image, because no registry answers: ${software} instead of ${name.tag}, ${builtOf(recipe)}`,
     };
     return importOf(fact, recipe, declares);
   }

@@ -24,7 +24,7 @@ export function requireImages(
     blame: decides,
     hint:
       decides === 'usage'
-        ? 'Correct the name, or run the drills apart. A variable without a value leaves a name without its end.'
+        ? 'Correct the image name, or run the drills separately. An unset variable can leave the name incomplete.'
         : (missing.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET),
   });
 }

@@ -28,7 +28,7 @@ export function parseImageName(name: string, platform?: string): ImageName {
   if (path === undefined)
     throw usage(
       `expected the name of an image like postgres:15-alpine, got "${name}"`,
-      'Names are lower-case. A variable without a value leaves a name without its end.',
+      'Image names are lower-case. An unset variable can leave the name incomplete.',
     );
   const [first = '', ...rest] = path.split('/');
   const hasRegistry = rest.length > 0 && (/[.:A-Z]/.test(first) || first === 'localhost');

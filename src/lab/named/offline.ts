@@ -8,5 +8,5 @@ export const isOffline = (): boolean => isSwitchedOn(OFFLINE);
 
 /** @throws DrillError `offline`, which counts as a registry that does not answer */
 export function requireOnline(): void {
-  if (isOffline()) throw labFailure('with --offline, no registry is asked', { code: 'offline' });
+  if (isOffline()) throw labFailure('--offline disables registry access', { code: 'offline' });
 }

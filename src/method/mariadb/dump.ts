@@ -31,13 +31,13 @@ export const mariadbDump = (): Method<MariadbService, MariadbService, void> =>
       { sentence: 'anything written after the dump began' },
       {
         sentence:
-          'a single point in time for tables without transactions (MyISAM, Aria, MEMORY): their rows are read one table after the other',
+          'a consistent state of tables without transactions (MyISAM, Aria, MEMORY): their rows are read one table after the other',
       },
       { sentence: 'other databases of the same server: back each one up with a dump' },
       { sentence: 'views whose tables or functions no longer exist: the backup names them' },
       {
         sentence:
-          "passwords of root and of the image's own accounts: the new server keeps those of its set-up",
+          "passwords of root and of the image's own accounts: the new server keeps the passwords that it was initialised with",
       },
       { sentence: 'server settings, plugins, time zones, replication and statistics' },
     ],

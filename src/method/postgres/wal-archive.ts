@@ -58,7 +58,7 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
   defineMethod({
     name: 'postgres wal archive',
     limits: [
-      { sentence: 'anything by itself: it continues a base backup' },
+      { sentence: 'a database without a base backup: archived WAL only continues one' },
       { sentence: 'anything written after it was backed up' },
     ],
 

@@ -37,7 +37,10 @@ const NOT_IN_RAFT: readonly Limit[] = [
     sentence:
       'the data of volumes, images, plugins, daemon configuration and registry logins: they are not in raft',
   },
-  { sentence: 'the other members: managers and workers have to join again, under new node ids' },
+  {
+    sentence:
+      'the membership of the other nodes: managers and workers have to join again, under new node ids',
+  },
   { sentence: 'the unlock key of an autolocked swarm of several managers: the restored swarm has a new one' },
 ];
 const KEYLESS: Limit = {
@@ -129,7 +132,7 @@ async function restoreManager(artifact: ArtifactReader<Metadata>, site: Site): P
   const manager = { name, role: 'manager' } as const;
   if (site.addressOf(manager) !== address)
     throw finding(
-      `the backup is of ${name} at ${address}, and here it would be at ${site.addressOf(manager)}: a forced initialisation keeps the old address`,
+      `the backup is from ${name} at ${address}, but this node has ${site.addressOf(manager)}: --force-new-cluster keeps the old address`,
       { code: 'moved-address' },
     );
   const [empty, bytes, { identity, unlockKey }] = await Promise.all([

@@ -23,7 +23,7 @@ export const valkeyRdb = (): Method<KeyValueService, Volume, LoadedKeys> =>
     limits: [
       { sentence: 'anything written after the snapshot began' },
       DATA_ONLY,
-      { sentence: 'a server older than the one that wrote it' },
+      { sentence: 'data on a server version older than the one that wrote the snapshot' },
     ],
     stores: 'no',
 

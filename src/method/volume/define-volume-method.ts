@@ -85,7 +85,7 @@ export function defineVolumeMethod<Own extends ArtifactMetadata>({
 }
 
 export const CONCURRENT_WRITES: Limit = {
-  sentence: 'a single point in time: files that change during the backup come from different moments',
+  sentence: 'a consistent state: files that change during the backup come from different moments',
 };
 
 /** What a copy loses that has names, contents, owners, modes and times. */
@@ -106,7 +106,7 @@ export const NO_SOCKETS: Limit = { sentence: 'sockets', loses: ['sockets'] };
 
 /** Loses no aspect: the bytes are the same. */
 export const ZEROS_AS_HOLES: Limit = {
-  sentence: 'the difference between zeros and holes: long runs of zeros are restored as holes',
+  sentence: 'the allocation of zero-filled blocks: long runs of zeros are restored as sparse holes',
 };
 
 /** Of restic and borg. */

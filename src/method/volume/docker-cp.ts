@@ -29,7 +29,7 @@ export const dockerCp = ({ whileStopped = false }: DockerCpOptions = {}): Volume
         loses: ['extended attributes', 'ACLs'],
       },
       { sentence: 'holes in sparse files: they are restored as zeros', loses: ['sparse files'] },
-      { sentence: 'times below a second', loses: ['mtime below a second'] },
+      { sentence: 'fractions of a second in file times', loses: ['mtime below a second'] },
       {
         sentence: 'times before 1970 and after 2262: they are restored as 1970',
         loses: ['mtime before 1970', 'mtime after 2262'],

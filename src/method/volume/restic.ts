@@ -17,7 +17,7 @@ const RESTIC: Program = {
     2: {
       code: 'restic-crashed',
       reason: 'it crashed',
-      hint: 'Use the version of restic that made the repository, and report what it printed to its authors.',
+      hint: 'Use the restic version that created the repository, and report its output to the restic project.',
     },
     3: FAILURES.incomplete,
     10: FAILURES.noRepository,

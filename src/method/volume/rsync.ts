@@ -35,7 +35,7 @@ const ENV = { RSYNC_RSH: SSH.join(' ') };
 
 const UNENCRYPTED: Limit = {
   sentence:
-    'confidentiality: the vault does not encrypt the files, so put it on an encrypted disk, e.g. LUKS',
+    'encryption at rest: the vault does not encrypt these files, so put the vault on an encrypted disk, e.g. LUKS',
   loses: ['encrypted in the vault'],
 };
 
@@ -44,11 +44,17 @@ const PRESERVE: Readonly<
 > = {
   basic: {
     flags: ['-a'],
-    limits: [...PLAIN_FILES, { sentence: 'a change that keeps size and time, to the second' }],
+    limits: [
+      ...PLAIN_FILES,
+      { sentence: 'a change to a file that keeps its size and its modification time, to the second' },
+    ],
   },
   all: {
     flags: ['-aHAXS', '--numeric-ids', '--modify-window=-1'],
-    limits: [{ sentence: 'a change that keeps size and time, to the nanosecond' }, ZEROS_AS_HOLES],
+    limits: [
+      { sentence: 'a change to a file that keeps its size and its modification time, to the nanosecond' },
+      ZEROS_AS_HOLES,
+    ],
   },
 };
 

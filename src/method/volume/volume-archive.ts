@@ -20,7 +20,7 @@ export const volumeArchive = (): VolumeMethod =>
       ...TAR_LIMITS,
       {
         sentence:
-          'a single point in time: files that change during the backup come from different moments, and one that shrinks while tar reads it fails the backup',
+          'a consistent state: files that change during the backup come from different moments, and one that shrinks while tar reads it fails the backup',
       },
     ],
     async backup(volume, artifact, { copying }) {

@@ -47,10 +47,10 @@ export const volumeCompanion = (): VolumeMethod =>
     name: 'volume companion',
     limits: [
       ...PLAIN_FILES,
-      { sentence: 'times below a second: they are rounded', loses: ['mtime below a second'] },
+      { sentence: 'fractions of a second in file times: they are rounded', loses: ['mtime below a second'] },
       NO_SOCKETS,
       NO_FLAGS,
-      { sentence: 'a single point in time, when a service that writes does not carry the label' },
+      { sentence: 'a consistent state, if a service that writes to the volume lacks the stop label' },
     ],
 
     async backup(volume, artifact, { copying }) {
@@ -92,7 +92,7 @@ async function findLabelledServices(volume: Volume): Promise<ServiceInspection[]
     .map(({ Spec }) => Spec.Name);
   if (unstoppable.length === 0) return [];
   throw finding(
-    `${node.name} is a worker: the companion can stop ${unstoppable.join(', ')} only from a manager`,
+    `${node.name} is a worker: the backup sidecar can stop ${unstoppable.join(', ')} only from a manager`,
     {
       code: 'companion-not-on-manager',
       node: node.name,
@@ -108,7 +108,7 @@ function refuseEnded(labelled: readonly ServiceInspection[], running: readonly R
   );
   if (ended)
     throw finding(
-      `service ${ended.Spec.Name}: has ended, and would run again after the companion stopped it`,
+      `service ${ended.Spec.Name}: has ended, and would run again after the backup sidecar stopped it`,
       {
         code: 'not-pausable',
         hint: `Remove the label ${STOP_LABEL} from it.`,
@@ -136,7 +136,7 @@ async function runCompanion(
   );
   const archive = async (): Promise<number> => {
     const began = monotonic();
-    const result = await step('stop, archive and start with the companion', async () => {
+    const result = await step('stop, archive and start with the backup sidecar', async () => {
       const running = await engine.containers.startAttached(id);
       stopOnAbort(engine, id, running, { grace: GRACE });
       return outputOf(running);
@@ -145,7 +145,7 @@ async function runCompanion(
     const stopped = await findChangedServices(swarm, services);
     if (result.exitCode !== 0 || stopped.length > 0)
       throw finding(
-        `the companion exited with code ${result.exitCode}${stopped.length > 0 ? ` and left ${stopped.join(', ')} stopped` : ''}`,
+        `the backup sidecar exited with code ${result.exitCode}${stopped.length > 0 ? ` and left ${stopped.join(', ')} stopped` : ''}`,
         { code: 'companion-failed', node: node.name, output: `${result.stdout}\n${result.stderr}` },
       );
     const downtime = monotonic() - began;
@@ -170,7 +170,8 @@ export async function readArchive(
   let found = false;
   await eachEntry(await containers.readArchive(id, `${ARCHIVE}/${TAR}`), (_, content) => {
     found = true;
-    return put(verifyWholeTar(Readable.from(content, { objectMode: false }), "the companion's archive"));
+    return put(verifyWholeTar(Readable.from(content, { objectMode: false }), "the backup sidecar's archive"));
   });
-  if (!found) throw finding("the companion's archive: the engine returned nothing", { code: 'torn-archive' });
+  if (!found)
+    throw finding("the backup sidecar's archive: the engine returned nothing", { code: 'torn-archive' });
 }

@@ -37,7 +37,7 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
         : [
             {
               sentence:
-                'a single point in time: files that change while the snapshot is copied come from different moments',
+                'a consistent state: files that change while the snapshot is copied come from different moments',
             },
           ]),
     ],
@@ -114,7 +114,7 @@ async function takeSnapshot({ node, name }: Volume, snapshot: string, driver: st
       throw finding(`volume ${name}: the plugin could not take a snapshot`, {
         code: 'snapshot-failed',
         node: node.name,
-        hint: 'Make room for a copy, and use a file system that shares blocks (btrfs, XFS) where a copy takes more than the two minutes that the engine waits.',
+        hint: 'Free enough disk space for a copy. If copying takes longer than the two-minute timeout of the engine, use a copy-on-write file system (btrfs, XFS).',
         cause,
       });
     });

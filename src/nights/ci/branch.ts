@@ -85,7 +85,7 @@ const git = ({ repository }: BranchOfOrigin, args: readonly string[]): Promise<s
 const unreachable = ({ branch }: BranchOfOrigin, what: string, cause: unknown): DrillError =>
   labFailure(`the ledger's branch ${branch} can't be ${what}: ${reasonOf(cause)}`, {
     code: 'ledger-branch',
-    hint: 'Check the remote `origin` and the rights of the job’s token: it has to read and push this branch.',
+    hint: 'Check the remote `origin`, and that the token of the CI job may fetch and push this branch.',
     cause,
   });
 
@@ -96,7 +96,7 @@ export async function readExisting(where: BranchOfOrigin) {
   if (stored.parent === undefined)
     throw usage(
       `origin has no branch ${where.branch}`,
-      'Name the one that the runs keep their ledger on, e.g. swarm-drill-ledger.',
+      'Pass the branch that holds the ledger, e.g. swarm-drill-ledger.',
     );
   held.move();
   return stored;

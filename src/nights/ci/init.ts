@@ -136,7 +136,10 @@ export async function writeTemplates(
   for (const [path, text] of files) {
     const present = await readFile(join(directory, path), 'utf8').catch(() => text);
     if (present !== text && !force)
-      throw usage(`${path}: exists with other contents`, 'Pass --force to replace it. Nothing was written.');
+      throw usage(
+        `${path}: already exists with different contents`,
+        'Pass --force to replace it. Nothing was written.',
+      );
   }
   for (const [path, text] of files) {
     await mkdir(dirname(join(directory, path)), { recursive: true });

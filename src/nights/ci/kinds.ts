@@ -43,7 +43,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     next: [
       'Include the file in .gitlab-ci.yml (`include: [{ local: .gitlab/swarm-drill.yml }]`), and commit both.',
       'Make two pipeline schedules with the variable SWARM_DRILL_TAG: nightly (17 1 * * *) and weekly (47 3 * * 0).',
-      `Store the private key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of the type File. ${SIGNING}`,
+      `Store the private key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
       'Store a project access token with write_repository as the protected, masked variable SWARM_DRILL_LEDGER_TOKEN.',
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists: it is the ledger.',
       NOTIFY,

@@ -110,11 +110,11 @@ const mergeEntries = ({ reports, branch, key }: LedgerBranch, directory: string)
   mergeLedger(reports, directory, key).catch((error: unknown) => {
     if (!(error instanceof DrillError)) throw error;
     throw labFailure(
-      `the ledger in ${reports} and the one on the branch ${branch} can't be brought together: ${reasonOf(error)}`,
+      `the ledger in ${reports} and the one on the branch ${branch} can't be merged: ${reasonOf(error)}`,
       {
         code: 'ledger-fork',
         cause: error,
-        hint: 'Someone changed one of them. Keep both as evidence, put the right one in both places, and start again.',
+        hint: 'One of the two ledgers was modified. Keep both as evidence, copy the correct one over the other, and try again.',
       },
     );
   });

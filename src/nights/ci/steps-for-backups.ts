@@ -17,7 +17,7 @@ function onThisMachine({ packages, secrets, outside, directories, variables, use
   return [
     ...(packages.length > 0 ? [`Install the programs that read the backups: ${install(packages)}`] : []),
     ...(files.length > 0
-      ? [`Let the account swarm-drill read what the drills need: ${files.join(', ')}`]
+      ? [`Give the user swarm-drill read access to these files: ${files.join(', ')}`]
       : []),
     ...(variables.length > 0
       ? [`Write the variables that the drills read to /etc/swarm-drill/notify.env: ${variables.join(', ')}`]
@@ -66,7 +66,7 @@ const STORE: Readonly<Record<WithCheckout, (secret: SecretFile) => string>> = {
   github: ({ name, file, path }) =>
     `Store ${file} as the secret ${name}. The night job writes it to ${path}.`,
   gitlab: ({ name, file, path }) =>
-    `Store ${file} as the protected variable ${name} of the type File. The night job copies it to ${path}.`,
+    `Store ${file} as the protected variable ${name} of the type File. The nightly job copies it to ${path}.`,
   jenkins: ({ name, file, path }) =>
     `Store ${file} as the secret file ${name}. The job copies it to ${path}.`,
 };

@@ -63,7 +63,7 @@ export async function updateHistory(options: UpdateOptions): Promise<void> {
     console.error(
       `warning: the page of all runs was not written: ${reasonOf(error)}\n` +
         asReachedHere(
-          `what to do: Make room or correct what it names, then write it with \`swarm-drill history --page --reports ${options.reports}\`.`,
+          `what to do: Free disk space or fix the error above, then write it with \`swarm-drill history --page --reports ${options.reports}\`.`,
         ),
     ),
   );

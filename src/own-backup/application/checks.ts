@@ -69,7 +69,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     kind: 'folders-in-use',
     name: 'the backup has the directories that are in use',
     required: true,
-    doesNotProve: 'that a folder is still in use which never got files every day',
+    doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
     covers: [],
     async observe() {
       const { surveyed, folders: observation } = await all();
@@ -149,7 +149,7 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
     kind: 'services-run',
     name: 'services run',
     required: true,
-    doesNotProve: 'that they do their work: `expect` asks them',
+    doesNotProve: 'that the services work correctly: use `expect` to test that',
     covers: ['services', 'tasks'],
     observe: async () => (await all()).services,
   };
@@ -157,7 +157,7 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
     kind: 'application-answers',
     name: 'the application answers',
     required: true,
-    doesNotProve: 'that the pages show the data, or anything behind a sign-in: `expect` asks that',
+    doesNotProve: 'that the pages show the data, or anything behind a sign-in: use `expect` to test that',
     covers: [],
     observe: async () => (await all()).answers,
   };

@@ -31,8 +31,8 @@ export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past
 function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest)) return 'no restored file has its original modification time';
   return compared === 0
-    ? 'no folder received files almost daily, so an abandoned one would not stand out'
-    : `the newest file is of ${formatDay(newest)}`;
+    ? 'no directory received files almost daily, so an abandoned one would not stand out'
+    : `the newest file is from ${formatDay(newest)}`;
 }
 
 export const thingOf = ({ name }: Pick<SurveyedFolder, 'name'>): string => `no new files in ${name}`;
@@ -70,7 +70,7 @@ function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Find
   for (const { name, last, active, of } of periods) {
     const quiet = Math.floor(Number(folder.copiedAt) / DAY) - last;
     if (quiet < QUIET_DAYS) continue;
-    const text = `${name} got files on ${active} of ${of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a folder that is no longer used`;
+    const text = `${name} got files on ${active} of ${of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a directory that is no longer used`;
     return { thing: thingOf(folder), text, is: 'doubt', number: 1 };
   }
   return undefined;

@@ -173,8 +173,8 @@ function describeBroken(
   const isOne = broken === 1;
   const wrong =
     zeros === broken
-      ? `${isOne ? 'has' : 'have'} zeros in place of ${isOne ? 'its' : 'their'} contents`
-      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} with zeros in place of contents` : ''}`;
+      ? `${isOne ? 'has' : 'have'} zeros instead of ${isOne ? 'its' : 'their'} contents`
+      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} with zeros instead of contents` : ''}`;
   return `${broken} of ${read} ${NOUNS[kind] ?? kind} of ${folder}${read < all ? ' that were read' : ''} ${wrong}${where}`;
 }
 
@@ -185,9 +185,9 @@ const NOUNS: Partial<Record<FileKind, string>> = {
   databases: 'SQLite databases',
 };
 const HOW: Readonly<Record<FileKind, string>> = {
-  pictures: 'cut or damaged',
-  documents: 'cut or damaged',
-  archives: 'cut or damaged',
+  pictures: 'truncated or damaged',
+  documents: 'truncated or damaged',
+  archives: 'truncated or damaged',
   'other files': 'damaged',
   repositories: 'refused by git fsck',
   databases: 'refused by SQLite’s own check',

@@ -57,7 +57,7 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
           ([, other]) => [...tables].filter((one) => other.has(one)).length * 2 > tables.size,
         ) ?? [];
       const created = `${name}: the application set up the database ${database} after the restore`;
-      const advice = `\`database: ${database}\` to its entry in \`restore\``;
+      const advice = `\`database: ${database}\` to its target in \`restore\``;
       const text =
         twin === undefined
           ? `${created}, so none of its data is from the backup. If a dump belongs there, add ${advice}`

@@ -61,6 +61,6 @@ export function requireAllowed(
   const lines = Object.fromEntries(open.map(({ name }) => [name, '<why>']));
   throw usage(
     `in the compose file of the backup, ${open.map(({ what }) => what).join('; ')}`,
-    `If production is meant to be so, add \`${yamlLine({ allow: lines })}\` to the drill. Or name the service in \`leave-out\`.`,
+    `If production needs this, add \`${yamlLine({ allow: lines })}\` to the drill. Or name the service in \`leave-out\`.`,
   );
 }

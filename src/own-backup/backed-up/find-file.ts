@@ -19,7 +19,7 @@ export const questionOf = ({ base, from, at }: Backup): unknown => [base, from, 
 /** Compose files stay the same for years, so no RPO applies. The item may be a symlink. */
 export async function findFile(pattern: string, { from, base, at, open }: Backup): Promise<StoredItem> {
   if (!from || 'swarm-state' in from)
-    throw usage(`${pattern} is in the backup, and the drill names no store`, 'Add `from`.');
+    throw usage(`${pattern} is in the backup, but the drill has no backup source`, 'Add `from`.');
   if (from.fetch !== undefined)
     throw usage(
       `${pattern} is needed before \`fetch\` runs`,
@@ -33,7 +33,7 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     withNear: 'folder',
     mayBeLink: true,
   });
-  if (item.kind !== 'file') throw usage(`${item.path} of the backup is a folder`, 'Name the file in it.');
+  if (item.kind !== 'file') throw usage(`${item.path} of the backup is a directory`, 'Name the file in it.');
   return item;
 }
 

@@ -31,7 +31,10 @@ export async function readBackedUp(
   backup: Backup,
 ): Promise<StackFacts> {
   if (![files].flat().every(isInBackup))
-    throw usage('some compose files are in the backup, and some are not', 'Take all from the same place.');
+    throw usage(
+      'some compose files are in the backup, and some are not',
+      'Take all compose files from the backup, or all from this machine.',
+    );
   const patterns = [files].flat().map((one) => posix.resolve('/', patternOf(one)));
   const [first = ''] = patterns;
   const pattern = posix.dirname(first);

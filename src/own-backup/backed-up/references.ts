@@ -54,7 +54,7 @@ export function referencesIn(
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
     if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)
       throw usage(
-        `${file} of the backup names a file by an address, a nested variable, or a path above /`,
+        `${file} of the backup refers to a file by a URL, a nested variable, or a path above /`,
         'Write plain paths in `include`, `extends`, `env_file`, `secrets` and `configs`, or keep the compose file in git.',
       );
     return { written, path: posix.resolve(base, text), kind };

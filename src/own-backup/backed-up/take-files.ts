@@ -50,7 +50,10 @@ export async function takeFiles(
       ({ path }) => !taken.has(path),
     );
     if (taken.size + fresh.length > LIMITS.files)
-      throw usage(`${item.path} names more than ${LIMITS.files} files`, 'Keep such a project in git.');
+      throw usage(
+        `${item.path} refers to more than ${LIMITS.files} files`,
+        'Keep the compose file of this project in git, and point `compose` to it.',
+      );
     const found = await item.lookNear(fresh.map(({ path }) => posix.relative(folder, path)));
     const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {
       const near = found[index];
@@ -59,7 +62,7 @@ export async function takeFiles(
       const { uid, gid, mode, bytes } = followed.file;
       if (bytes > LIMITS.bytes)
         throw usage(
-          `${path} of the backup has more than ${LIMITS.bytes / 2 ** 20} MiB`,
+          `${path} of the backup is larger than ${LIMITS.bytes / 2 ** 20} MiB`,
           'Mount it as a volume.',
         );
       const content = await buffer(await followed.open());

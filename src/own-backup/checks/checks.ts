@@ -229,7 +229,7 @@ const nothingExpected = (restored: RestoredStacks): Check => ({
   kind: 'something-expected',
   name: 'the stack can be used',
   required: true,
-  doesNotProve: 'that a service can use its data: only an expectation asks it',
+  doesNotProve: 'that a service can use its data: only an expectation tests that',
   covers: [],
   observe: async () =>
     (await provenByManifest(restored)) ?? {

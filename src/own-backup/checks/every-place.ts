@@ -12,12 +12,12 @@ export const everyPlaceHasEntry = ({
   kind: 'places-have-entries',
   name: 'every volume and bind mount has a restore target',
   required: true,
-  doesNotProve: 'that there is no other: an image may declare volumes that no compose file names',
+  doesNotProve: 'that there is no other volume: an image may declare volumes that no compose file names',
   covers: [],
   async observe() {
     if (runbook) return notChecked('the runbook decides what is restored');
     const { missingEntries, stacks, leftOut } = session;
-    if (!missingEntries) return { unproven: 'nobody has looked for places with data' };
+    if (!missingEntries) return { unproven: 'volumes and bind mounts were not inspected' };
     if (missingEntries.length === 0) {
       const { length } = stacks.flatMap((stack) =>
         findKept({ ...stack, services: stack.services.filter(({ fullName }) => !leftOut.has(fullName)) }),

@@ -130,7 +130,7 @@ async function judgePlace(
   if (writers.some((one) => one.facts?.unwritable !== one.facts?.entries))
     return [
       {
-        text: `${writer.service.name} can't write ${facts.unwritable} of ${facts.entries} files and folders of ${name}`,
+        text: `${writer.service.name} can't write ${facts.unwritable} of ${facts.entries} files and directories of ${name}`,
         is: 'remark',
       },
     ];
@@ -144,7 +144,7 @@ function summarise(objections: readonly Objection[], compared: number): Observat
   const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
   if (faults.length === 0 && doubts.length > 0)
     return {
-      unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If it only reads them, mount them with :ro, or add \`read-only: true\` to their entry`,
+      unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If it only reads them, mount them with :ro, or add \`read-only: true\` to their restore target`,
     };
   return {
     compared,

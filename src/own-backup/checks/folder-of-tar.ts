@@ -25,8 +25,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven:
-          `all files are in a folder ${folder} of the tar, and now in ${posix.join(name, folder)}: ` +
-          `write { files: ${path}/${folder} } to restore what is in that folder, or { files: ${path}/ } if this is right`,
+          `all files are in the directory ${folder} of the tar archive, so they were restored to ${posix.join(name, folder)}: ` +
+          `write { files: ${path}/${folder} } to restore the contents of that directory, or { files: ${path}/ } if this is right`,
       }),
     };
   });

@@ -73,7 +73,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
       subject: name,
       name: `${name}: its symlinks point to restored data`,
       required: true,
-      doesNotProve: 'that links below its top do',
+      doesNotProve: 'that symlinks below its top level resolve',
       covers: [],
       async observe() {
         const { session } = restored;
@@ -103,7 +103,7 @@ const OF_IMAGES = /^\/(?:usr|etc|dev|proc|app|lib)\//;
 function allIsUsed({ found: { unused = [] } }: RestoredStacks): Check[] {
   const [first] = unused;
   if (!first) return [];
-  const reason = `no entry restores ${unused.slice(0, SHOWN_UNUSED).map(describeUnused).join(', ')}`;
+  const reason = `no restore target covers ${unused.slice(0, SHOWN_UNUSED).map(describeUnused).join(', ')}`;
   const more = unused.length > SHOWN_UNUSED ? ` and ${unused.length - SHOWN_UNUSED} more` : '';
   return [
     unproven(

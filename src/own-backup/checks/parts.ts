@@ -78,10 +78,10 @@ export function judgeEstimate(
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
-  const text = `a whole recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, ${formatSeconds(rto)} allowed`;
+  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, ${formatSeconds(rto)} allowed`;
   if (whole > rto * (1 + TOLERANCE)) return { compared: 1, differences: [text], detail: text };
   if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
   return isLowerBound
-    ? { unproven: `${text}: only a whole restore of the tar shows how much longer` }
+    ? { unproven: `${text}: only a full restore of the tar archive shows how much longer` }
     : { compared: 1, differences: [], detail: text };
 }

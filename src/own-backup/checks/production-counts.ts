@@ -28,7 +28,10 @@ export async function readCountsOf(
     otherNames: new Map(folders.map((one) => [one.name, otherNamesOf(one, stacks)])),
   });
   if (!counts || !hasServer(target) || counts.counted[target.name]?.amounts.tables) return counts;
-  return { ...counts, problem: `${item.path}${COUNTS} has no table: the backup job could not count` };
+  return {
+    ...counts,
+    problem: `${item.path}${COUNTS} has no table: the counting commands of the backup job failed`,
+  };
 }
 
 const otherNamesOf = ({ name, source, path }: FilesTarget, stacks: readonly StackFacts[]): string[] => [
@@ -54,7 +57,7 @@ export async function checkCounts(stored: readonly StoredTarget[], drill: Drill)
               subject,
               state: 'unproven',
               detail: `${counts.problem}; ${describe(counts)}`,
-              fix: 'Run its lines by hand.',
+              fix: 'Run the counting commands of the backup job by hand to see the error.',
               isNotice: true,
             },
       );
@@ -81,5 +84,5 @@ function describe({ counted, dropped }: Counts): string {
   const compared = `${count(all('tables'), 'table')} and ${count(all('folders'), 'folder')} will be compared`;
   if (dropped.length === 0) return compared;
   const more = dropped.length > NAMED_LINES ? ` and ${dropped.length - NAMED_LINES} more` : '';
-  return `${compared}; no entry restores the folder of line ${dropped.slice(0, NAMED_LINES).join(', ')}${more}`;
+  return `${compared}; no restore target covers the directory in line ${dropped.slice(0, NAMED_LINES).join(', ')}${more}`;
 }

@@ -10,7 +10,7 @@ export const servicesAreUp = (restored: RestoredStacks): Check[] => [
     kind: 'services-run',
     name: 'services run',
     required: true,
-    doesNotProve: 'that they do their work: the expectations ask them',
+    doesNotProve: 'that the services work correctly: the expectations test that',
     covers: ['services', 'tasks'],
     async observe() {
       const { session, startedAt } = restored;

@@ -21,9 +21,9 @@ import { needsData } from './without-data.ts';
 import { swarmCameBack } from '../restore/swarm/swarm-contents.ts';
 import { runbookWorks } from '../runbook/check.ts';
 
-const HAS_VERIFY = 'it has `verify` instead of expectations';
-const HAS_BASELINE = 'it compares every row and file with its baseline';
-const IN_GAPS = '`all-data-restored` includes it';
+const HAS_VERIFY = 'the drill has `verify` instead of expectations';
+const HAS_BASELINE = 'the drill compares every row and file with its baseline';
+const IN_GAPS = '`all-data-restored` includes this check';
 const EMPTIES = 'the check restarts the services on empty volumes';
 
 export const CHECKS: readonly CheckRow[] = [
@@ -32,7 +32,9 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: ({ session, found }) => (found.swarm ? [swarmCameBack(session.swarm, found.swarm.manifest)] : []),
     rule: ['restore/swarm/swarm-contents.ts'],
-    except: { restore: 'it verifies the swarm state when it restores it, and may use an existing swarm' },
+    except: {
+      restore: 'the command verifies the swarm state while restoring it, and may use an existing swarm',
+    },
   },
   {
     kind: 'runbook-works',
@@ -133,7 +135,7 @@ export const CHECKS: readonly CheckRow[] = [
     except: {
       job: HAS_BASELINE,
       typescript: HAS_VERIFY,
-      restore: 'the check judges the drill file, not the data',
+      restore: 'the check is about the drill file, not about the data',
     },
   },
   {
@@ -215,9 +217,10 @@ export const CHECKS: readonly CheckRow[] = [
     make: ({ found }) => (found.findCopies ? [filesSurvive(found.findCopies)] : []),
     rule: ['checks/files-survive.ts', 'copies/'],
     except: {
-      job: 'it uses test secrets, which need no backup',
-      typescript: 'the check is about the files that `restore` needs, and `restore` takes no such drill',
-      restore: 'these files are present, or it would not have started',
+      job: 'the drill uses test secrets, which need no backup',
+      typescript:
+        'the check is about the files that `restore` needs, and `restore` does not accept TypeScript drills',
+      restore: 'the restore cannot start without these files',
     },
   },
   // Late, because it waits for the services. Before the test suite, which may create a database.
@@ -236,7 +239,7 @@ export const CHECKS: readonly CheckRow[] = [
     make: ownTests,
     rule: ['checks/own-tests.ts'],
     writes: 'a test suite may change or delete data',
-    except: { typescript: 'it has `verify` instead of `tests`' },
+    except: { typescript: 'the drill has `verify` instead of `tests`' },
   },
   {
     kind: 'services-run',
@@ -281,7 +284,7 @@ export const CHECKS: readonly CheckRow[] = [
     except: {
       job: HAS_BASELINE,
       typescript:
-        'it may restore only what its disaster has destroyed; `checks(baseline)` compares every mount',
+        'the drill may restore only the data that its disaster destroyed; `checks(baseline)` compares every mount',
       restore: IN_GAPS,
     },
   },
@@ -292,8 +295,8 @@ export const CHECKS: readonly CheckRow[] = [
     rule: ['checks/gaps.ts'],
     except: {
       job: HAS_BASELINE,
-      yaml: '`places-have-entries` and `backup-all-used` cover the services that it starts',
-      typescript: '`backup-all-used` and `checks(baseline)` cover it',
+      yaml: '`places-have-entries` and `backup-all-used` cover the services that the drill starts',
+      typescript: '`backup-all-used` and `checks(baseline)` make the same comparison',
     },
   },
   // Last: the dump of an earlier backup may replace the data.

@@ -43,7 +43,7 @@ export function needsData(
       name: 'the expectations fail without the data',
       required: true,
       doesNotProve:
-        'that they notice a part of the data that is missing, or that a command asks its service: it may only look at the files',
+        'that the expectations notice partly missing data, or that a command queries its service rather than only reading files',
       covers: [],
       async observe() {
         // Before the volumes are emptied.
@@ -83,7 +83,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     const whose = silent.length === 1 ? 'its' : 'their';
     // Where nothing was asked at all, the check before has the line for it.
     const advice = proofs().length === 0 ? '' : `. ${advise(silent)}`;
-    return { unproven: `no expectation asks ${names} for ${whose} data${advice}` };
+    return { unproven: `no expectation queries ${names} for ${whose} data${advice}` };
   },
 });
 
@@ -113,7 +113,7 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
       ? `${name} holds without any data`
       : `${name} finds the files that the restore has put there`,
   );
-  return `no service was asked for its data: ${reasons.join('; ')}. ${advice}`;
+  return `no service was queried for its data: ${reasons.join('; ')}. ${advice}`;
 }
 
 /** Returns the names of the expectations that are met tonight, and would be without any data. */

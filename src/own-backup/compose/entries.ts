@@ -45,7 +45,7 @@ const WINDOWS = /^(?:[a-z]:|\\\\)/i;
 /** Reads `source:target:options`. One letter in front of a colon is a Windows drive for Docker, not a volume. */
 function readShortMount(spec: string): MountFacts | string {
   const parts = spec.length <= 2 ? [spec] : spec.split(/(?<!(?:^|:)[a-z]):/i);
-  if (parts.length > 3 || parts.includes('')) return `${JSON.stringify(spec)} is no volume`;
+  if (parts.length > 3 || parts.includes('')) return `${JSON.stringify(spec)} is not a valid volume`;
   const [source = '', target, options = ''] = parts;
   if (target === undefined) return { kind: 'volume', source: '', target: source, readOnly: false };
   const isPath = /^[./~]/.test(source) || WINDOWS.test(source);
@@ -63,7 +63,7 @@ export function readPorts(entry: unknown): readonly PortFacts[] | string {
   const published = parts.length > 1 ? rangeOf(parts.at(-2) ?? '') : [];
   const isPort = targets.length > 0 && parts.length <= 2 && /^(?:tcp|udp|sctp)$/i.test(protocol);
   if (!isPort || (targets.length > 1 && published.length > 0 && published.length !== targets.length))
-    return `${JSON.stringify(spec)} is no port`;
+    return `${JSON.stringify(spec)} is not a valid port`;
   const create = (target: number, port: number | undefined): PortFacts => ({
     target,
     published: port,

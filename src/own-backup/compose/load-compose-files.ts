@@ -36,7 +36,7 @@ export async function loadFile(file: string, source: ComposeSource): Promise<Com
   });
   if (!isFields(tree.value))
     throw usage(
-      `${file}: ${tree.value === undefined ? 'empty' : 'no compose file'}`,
+      `${file}: ${tree.value === undefined ? 'empty' : 'not a compose file'}`,
       'Name a file with `services:`.',
     );
   const positionOf = (path: Path): Position => ({ file, line: tree.nearestTo(path, 'key').line });

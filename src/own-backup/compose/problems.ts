@@ -25,12 +25,12 @@ export function checkSyntax(file: ComposeFile): void {
     refuse(['version'], 'write it in quotes', false);
   if (/^[12](?:\.|$)/.test(textOf(file.raw.version)))
     refuse(['version'], 'Docker Swarm reads version 3 only');
-  for (const key of unknownKeys(file.raw, TOP)) refuse([key], 'only Docker Compose knows this field');
+  for (const key of unknownKeys(file.raw, TOP)) refuse([key], 'only Docker Compose supports this field');
   for (const [name, service] of Object.entries(fieldsOf(file.raw.services))) {
     const path: Path = ['services', name];
     if (!isFields(service)) refuse(path, 'expected a mapping', false);
     for (const key of unknownKeys(service, SERVICE))
-      refuse([...path, key], 'only Docker Compose knows this field');
+      refuse([...path, key], 'only Docker Compose supports this field');
     for (const [field, reason] of composeForms(fieldsOf(service))) refuse([...path, ...field], reason);
     const filled = fieldsOf(fieldsOf(file.content.services)[name]);
     for (const [field, reason] of wrongValues(filled)) refuse([...path, ...field], reason, false);
@@ -126,7 +126,7 @@ export function checkReferences(service: ServiceFacts, objects: Objects, notes: 
   );
   for (const [variable, value] of service.database ? literal : [])
     notes.surprise(
-      `service ${service.name}: ${variable} is the text ${value}, not what that file says: only ${variable}_FILE reads it`,
+      `service ${service.name}: ${variable} is the text ${value}, not the contents of that file: only ${variable}_FILE reads it`,
       service.position,
     );
   if (service.image === '' || service.image.endsWith(':'))

@@ -75,4 +75,4 @@ export function findBreaking(
 }
 
 export const USE_COMPOSE =
-  'If production starts the file with `docker compose`, write `compose:` in place of `stack:` in the drill.';
+  'If production starts the file with `docker compose`, write `compose:` instead of `stack:` in the drill.';

@@ -104,12 +104,12 @@ async function lookAtNamed(
   if (typeof named === 'string') return { is: 'stated', where };
   if (!('backup' in named)) return compare(file, await readValue('copies', named, base), where);
   const from = named.from ?? storesIn(drill, targets, true)[0];
-  if (!from) throw usage('the drill names no store', 'Add `from`.');
+  if (!from) throw usage('the drill has no backup source in `from`', 'Add `from`.');
   // A key stays the same for years.
   const item = await findItem(from, named.backup, { ...options, rpo: undefined });
   if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
     throw usage(
-      `${item.path} is a folder, or has more than ${LARGEST_COPY / 2 ** 20} MiB`,
+      `${item.path} is a directory, or is larger than ${LARGEST_COPY / 2 ** 20} MiB`,
       'Name the file itself.',
     );
   return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);

@@ -58,7 +58,7 @@ export async function readExternalValues(
       `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: external, and no backup has ${others.length === 0 ? 'its value' : 'their values'}: the only copy is in the swarm`,
       {
         code: 'no-value',
-        hint: `Keep the value outside of the swarm, and name the place in the drill: ${first.kind}s: { ${first.name}: { command: … } }, or { file: … }.`,
+        hint: `Keep the value outside the swarm, and tell the drill where to get it: ${first.kind}s: { ${first.name}: { command: … } }, or { file: … }.`,
       },
     );
   return Promise.all(
@@ -94,7 +94,7 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
     const { exitCode } = (error as { cause?: { exitCode?: number } }).cause ?? {};
     throw usage(
       `${where}: its command failed (exit code ${exitCode})`,
-      'Run the command by hand in the folder of the drill.',
+      'Run the command by hand in the directory of the drill file.',
     );
   });
   // As in a shell, without the last line break.

@@ -147,7 +147,7 @@ function requirePossible({ name }: ServiceFacts, all: readonly (Constraint & { t
     : others.filter((one) => others.some((other) => other !== one && contradict(one, other)));
   if (wrong.length === 0) return;
   throw usage(
-    `service ${name}: no node can ever meet ${wrong.map(({ text }) => text).join(' and ')}`,
+    `service ${name}: no node can satisfy ${wrong.map(({ text }) => text).join(' and ')}`,
     'Correct its constraints in the compose file, or name it in `leave-out`.',
   );
 }

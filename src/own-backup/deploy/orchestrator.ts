@@ -43,7 +43,7 @@ const SWARM: Orchestrator = {
   words: {
     deploy: 'deploy the stacks',
     machines: 'the new nodes',
-    unsetVariable: 'docker stack deploy would leave it empty and say nothing',
+    unsetVariable: 'docker stack deploy would silently leave it empty',
   },
 };
 

@@ -27,7 +27,10 @@ const Part = z
 
 const NamedCopy = z.union([
   text
-    .refine((said) => !/^<.*>$/.test(said), 'expected the place of a copy, such as "in the password manager"')
+    .refine(
+      (said) => !/^<.*>$/.test(said),
+      'expected the location of a copy, such as "in the password manager"',
+    )
     .describe('where people find it; nothing is compared'),
   z.strictObject({
     backup: text.describe('pattern of its path in the backup'),
@@ -76,9 +79,7 @@ export const RestoreEntry = z.union([
       .optional()
       .describe('its services only read it, though they mount it for writing'),
     part: Part.optional(),
-    always: texts
-      .optional()
-      .describe('with `part`: files and folders in the directory that are restored each time'),
+    always: texts.optional().describe('with `part`: files and directories that are restored on every run'),
     from,
   }),
   z.strictObject({
@@ -88,12 +89,12 @@ export const RestoreEntry = z.union([
     from,
   }),
   z.strictObject({
-    load: text.describe('pattern of the file or folder that a tool of the service restores'),
+    load: text.describe('pattern of the file or directory that a tool of the service restores'),
     into: text.optional().describe('the bucket or database, for a backup of only one'),
     with: command
       .optional()
       .describe(
-        'the command, as a line for a shell or a list of arguments; it reads the file from its input, or at the path $BACKUP. Default: the tool that swarm-drill knows for the image',
+        'the restore command, as a shell line or a list of arguments; it reads the file from standard input, or from the path $BACKUP. Default: the built-in command for the image',
       ),
     stopped: z.boolean().optional().describe('runs the command before the service starts'),
     from,
@@ -155,16 +156,16 @@ const RunbookEntry = z.strictObject({
     'the script, or a page in Markdown: the drill runs its blocks for `sh`, `bash` and `console`',
   ),
   place: Placed.describe(
-    'what the runbook needs on the manager, by path there: a file or folder of this machine, or where a value is',
+    'files that the runbook needs, by their path on the manager: a local file or directory, or the source of a value',
   ),
   pulls: texts.default([]).describe('images that the runbook starts itself, and that belong to no service'),
-  answers: z.array(typed).default([]).describe('what to type when the runbook asks, in this order'),
+  answers: z.array(typed).default([]).describe('answers to the prompts of the runbook, in order'),
   arguments: z
     .array(typed)
     .optional()
-    .describe('what people type behind the name of the script; a pattern stands for the files that match it'),
+    .describe('arguments of the script; a pattern expands to the matching files'),
   section: texts.optional().describe('of a page: the heading of the part that restores. Default: all of it'),
-  values: z.record(text, typed).optional().describe('what people type in place of each placeholder'),
+  values: z.record(text, typed).optional().describe('the value of each placeholder'),
   'starts-empty': z
     .union([z.boolean(), text])
     .optional()
@@ -214,13 +215,13 @@ const Fields = z.strictObject({
     ])
     .optional()
     .describe(
-      'a project of `docker compose`, in place of `stack`: its compose file, with all that Compose reads beside it; a list of exactly the files; or several projects by their names',
+      'a Compose project, instead of `stack`: its compose file (with the files that Compose reads next to it), an exact list of files, or several projects by name',
     ),
   folder: text
     .regex(/^\/./, 'expected an absolute path')
     .optional()
     .describe(
-      'with compose files in the backup (`backup:/…`): the folder of the project on its machine. Default: as in the backup',
+      'with compose files in the backup (`backup:/…`): the project directory on the production machine. Default: as in the backup',
     ),
   allow: z
     .record(text, text)
@@ -265,7 +266,7 @@ const Fields = z.strictObject({
   unused: z
     .record(text, text)
     .optional()
-    .describe('patterns of what the backup has and no entry has to restore, each with the reason'),
+    .describe('patterns of files in the backup that need no restore target, each with a reason'),
   manifest: ManifestSetting,
   runbook: RunbookEntry.optional().describe(
     'your own restore procedure: the drill follows it on the first manager of an empty swarm, and restores nothing itself',

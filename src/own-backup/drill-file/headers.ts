@@ -6,7 +6,7 @@ const text = z.string().trim().min(1);
 const prefix = text.optional().describe('what comes before the value: `Bearer`, `token`, `session=`');
 
 const HeaderValue = z.union([
-  text.describe('a value that is no secret'),
+  text.describe('a value that is not a secret'),
   z.strictObject({ command: text.describe('prints the value; runs on this machine, as typed'), prefix }),
   z.strictObject({ file: text, prefix }),
   z.strictObject({ env: text.describe('name of a variable'), prefix }),

@@ -62,15 +62,15 @@ type Fields = Pick<LoadTarget, 'path' | 'by' | 'into'>;
 function readLoad(name: string, entry: Of<'load'>, service: ServiceFacts): Fields {
   const { load: path, with: command, stopped, into } = entry;
   if (command !== undefined && into !== undefined)
-    throw usage(`restore.${name}: \`into\` does not reach the command in \`with\``, 'Remove one of them.');
+    throw usage(`restore.${name}: \`into\` has no effect on the command in \`with\``, 'Remove one of them.');
   if (command !== undefined) return { path, into, by: { with: command, ...(stopped && { stopped }) } };
   const store = dataStoreOf(service);
   const tool = store?.tool?.(service);
   if (tool) return { path, into, by: tool };
   const manual = store?.manual?.(service, path);
   throw usage(
-    `restore.${name}: swarm-drill knows no tool that restores ${service.image}`,
-    `Write the command in \`with\`.${manual ? ` Its manual says this, which nobody has tried here: ${yamlLine({ [name]: { load: path, ...manual } })}` : ''}`,
+    `restore.${name}: swarm-drill has no built-in restore command for ${service.image}`,
+    `Write the command in \`with\`.${manual ? ` Its documentation suggests this untested command: ${yamlLine({ [name]: { load: path, ...manual } })}` : ''}`,
   );
 }
 

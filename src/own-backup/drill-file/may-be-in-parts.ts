@@ -7,7 +7,7 @@ import { isAbout } from './is-about.ts';
 import type { Target } from './targets.ts';
 
 export const WHOLE_DATABASE =
-  'Remove `part`: a database needs all of its files. Give other folders entries of their own.';
+  'Remove `part`: a database needs all of its files. Add separate restore targets for the other directories.';
 
 /** Returns the database that keeps its files in this place. */
 export const databaseIn = (target: Target, stacks: readonly StackFacts[]): string | undefined =>
@@ -25,17 +25,17 @@ export function requirePartsFit(
     if (!('files' in entry) || (entry.part === undefined && entry.always === undefined)) continue;
     if (entry.part === undefined)
       throw usage(
-        `restore.${name}: without \`part\`, all files are restored always`,
+        `restore.${name}: \`always\` has no effect without \`part\``,
         'Add `part`, or remove `always`.',
       );
     if (runbook)
       throw usage(
-        `restore.${name}: a runbook restores all that it finds`,
+        `restore.${name}: \`part\` cannot be used with a runbook`,
         'Remove `part`, or use it in a drill without a runbook.',
       );
     const target = targets.find((one) => one.name === name);
     const database = target && databaseIn(target, stacks);
     if (database !== undefined)
-      throw usage(`restore.${name}: has the files of the database ${database}`, WHOLE_DATABASE);
+      throw usage(`restore.${name}: contains the data files of the database ${database}`, WHOLE_DATABASE);
   }
 }

@@ -41,7 +41,7 @@ export function listDumps(
   );
   if (unclear)
     throw usage(
-      `restore.${entry}: the name of ${unclear[1]} does not say which database it is of`,
+      `restore.${entry}: the name of ${unclear[1]} does not identify its database`,
       'Name the database of each dump: { shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }.',
     );
   const own = ownDatabaseOf(service);

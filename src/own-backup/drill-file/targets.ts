@@ -149,17 +149,17 @@ function findTarget(
   const from = entry.from ?? common;
   if (from && 'swarm-state' in from)
     throw usage(
-      `restore.${name}: a swarm file has no data of services`,
-      'Add a `from:` to this entry, or to the drill, and name the swarm file in `swarm:`.',
+      `restore.${name}: a swarm state backup contains no volumes or databases`,
+      'Add a `from:` to this restore target, or to the drill, and name the swarm file in `swarm:`.',
     );
   if (!from)
     throw usage(
-      `restore.${name}: nothing says where its backup is`,
-      `Add \`from:\` to the drill, or to this entry: ${OR.format(STORE_KINDS.map(({ field }) => `{ ${field}: … }`))}.`,
+      `restore.${name}: no backup source is set`,
+      `Add \`from:\` to the drill, or to this restore target: ${OR.format(STORE_KINDS.map(({ field }) => `{ ${field}: … }`))}.`,
     );
   if ('repository' in entry)
     throw usage(
-      `restore.${name}: only a runbook needs a repository`,
+      `restore.${name}: \`repository\` can be used only with a runbook`,
       `Write { files: ${entry.repository} }, or add the \`runbook\`.`,
     );
   if ('files' in entry) {
@@ -181,7 +181,10 @@ function findTarget(
   const service = findService(name, stacks, `restore.${name}`);
   const found = service.database;
   if (found !== undefined && !isWithoutServer(database) && DUMPS[database].family !== familyOf(found))
-    throw usage(`restore.${name}: the entry says ${database}, but ${name} is ${found}`, `Write ${found}: …`);
+    throw usage(
+      `restore.${name}: the restore target says ${database}, but ${name} is ${found}`,
+      `Write ${found}: …`,
+    );
   const patterns = (entry as Readonly<Record<DumpField, DumpPatterns>>)[database];
   const dumps = listDumps(name, patterns, {
     service,

@@ -17,7 +17,7 @@ export async function checkNumbers(file: string, { expect }: BackupDrill): Promi
       subject: `line ${index + 1}`,
       state: 'unproven',
       detail: `equals: ${written} is a number, so ${number} passes, too`,
-      fix: `Write '${written}' for a text, or ${number} for the number.`,
+      fix: `Write '${written}' for a string, or ${number} for the number.`,
       isNotice: true,
     };
   });

@@ -21,7 +21,10 @@ export async function readWithoutDrill(base: string): Promise<Record<string, str
   if (!existsSync(name)) return {};
   const text = await readText(name);
   if (!/^[^#\s]/m.test(text)) return {};
-  return parseYaml(z.record(z.string(), z.string()), text, { name, hint: 'Write `<path>: <why>` for each.' });
+  return parseYaml(z.record(z.string(), z.string()), text, {
+    name,
+    hint: 'Write one line for each excluded path: `<path>: <reason>`.',
+  });
 }
 
 /** Adds the lines that the file does not have yet. */

@@ -49,7 +49,10 @@ async function readHeader(where: string, written: HeaderValue, base: string): Pr
   if (typeof written === 'string') return requireOneLine(where, written);
   const value = decodeText(await readValue(where, written, base), where).trim();
   if (value === '')
-    throw usage(`${where}: its value is empty`, 'Put the value where the drill looks for it.');
+    throw usage(
+      `${where}: its value is empty`,
+      'Set the variable, or fill the file, that the header refers to.',
+    );
   knowSecrets([value]);
   const { prefix = '' } = written;
   // `Bearer <token>`, but `session=<id>`.
@@ -61,6 +64,6 @@ function requireOneLine(where: string, value: string): string {
   if (wrong === undefined) return value;
   throw usage(
     `${where}: its value has ${'\r\n'.includes(wrong) ? 'a line break' : 'a control character'} inside`,
-    'A header is one line: keep only the value there.',
+    'A header value must be a single line. Remove everything but the value.',
   );
 }

@@ -68,8 +68,8 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
     name === undefined ? onlyDatabase(session, asked) : findService(name, session.stacks, `expect: ${asked}`);
   if (service.database !== undefined && !runsSql(service))
     throw usage(
-      `expect: ${asked}: ${service.name} is ${service.database}, which answers no SQL`,
-      'Name its database in `in`.',
+      `expect: ${asked}: ${service.name} is ${service.database}, which does not support SQL`,
+      'Set `in` to an SQL database service.',
     );
   const target = {
     // A custom image may not show which database it is.
@@ -109,7 +109,7 @@ function onlyDatabase(session: Session, asked: string): ServiceFacts {
   if (found[0] && found.length === 1) return found[0];
   throw usage(
     `expect: ${asked}: ${found.length === 0 ? 'no service is a database' : 'there are several databases'}`,
-    `Name the service: \`in: ${found[0]?.name ?? '<service>'}\`. SQLite has no server: ask it with \`command\`.`,
+    `Name the service: \`in: ${found[0]?.name ?? '<service>'}\`. SQLite has no server: query it with \`command\`.`,
   );
 }
 
@@ -308,8 +308,8 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
   const service = findService(name, session.stacks, `expect: count ${pattern}`);
   if (!isCountable(service))
     throw usage(
-      `expect: count ${pattern}: swarm-drill knows no client that counts the data of ${service.image}`,
-      'Ask it with `command`.',
+      `expect: count ${pattern}: swarm-drill has no built-in way to count the data of ${service.image}`,
+      'Query the service with `command` instead.',
     );
   const { unit = 'rows', kind = 'tables' } = databaseOf(service)?.count ?? {};
   const expected = Object.keys(bounds).length === 0 ? { 'at-least': 1 } : bounds;

@@ -39,7 +39,7 @@ function choose({ name, what }: Reach, choices: Choices): Choice {
   const topic = name.startsWith('/') ? TOPICS.paths : /socket/.test(what) ? TOPICS.socket : TOPICS.privileges;
   return choices.choose({
     about: `allow.${name}`,
-    what: `${what}: say why it may, or write the service into leave-out`,
+    what: `${what}: give the reason why it needs this, or add the service to leave-out`,
     placeholder: 'TODO-why',
     otherwise: topic.answers,
     topic,

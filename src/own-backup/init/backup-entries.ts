@@ -49,7 +49,7 @@ export function proposeBackupEntries(
   if (entries.length > 0) return entries;
   const folder = choices.choose({
     about: 'restore',
-    what: 'the folder on the manager in which the runbook finds the backup',
+    what: 'the directory on the manager in which the runbook finds the backup',
     placeholder: 'TODO-folder',
   });
   return proposeEntry(folder.value, [], sources, choices).map((entry) => ({

@@ -112,7 +112,7 @@ function askForAge(loaded: Loaded): Entry[] {
   const days = lastDay === undefined ? 2 * QUIET_DAYS : Math.max(QUIET_DAYS, 2 * pause);
   const age = Math.floor(Date.now() / DAY_MS) - (lastDay ?? Infinity);
   const value = { sql, ...whereToAsk(loaded, database), 'not-older-than': `${days}d` };
-  const todo = `its newest row is ${age} days old: is the dump of a replica that has stopped? If nobody has written since, remove this line`;
+  const todo = `its newest row is ${age} days old: is this a dump from a stopped replica? If nobody has written since, remove this line`;
   return [{ value, ...(age > days && { todo }) }];
 }
 

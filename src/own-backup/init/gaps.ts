@@ -26,7 +26,7 @@ export function noteGaps(stack: StackFacts, restored: readonly Entry[], sources:
   return [
     ...unused.map(
       (path) =>
-        `the backup also has ${path}, and no entry restores it. Add it to \`restore\`, or with the reason to \`unused\``,
+        `the backup also has ${path}, and no restore target covers it. Add it to \`restore\`, or with the reason to \`unused\``,
     ),
     ...(ofDumps.length > 0 ? ofDumps : ofJobs),
   ];

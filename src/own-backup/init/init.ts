@@ -56,11 +56,11 @@ export async function initDrill(
   if (paths.length === 0 && !runbook)
     throw usage(
       'init: no compose file',
-      'Name those of the stack, a backup that has them with --from, or the runbook with --runbook.',
+      'Pass the compose files of the stack, a backup that contains them (--from), or a runbook (--runbook).',
     );
   const guessed = name ?? runbook?.stack ?? guessStackName(first);
   if (!isStackName(guessed))
-    throw usage(`--name ${guessed}: no name of a stack`, 'Use letters, digits, - and _.');
+    throw usage(`--name ${guessed}: not a valid stack name`, 'Use letters, digits, - and _.');
   const isProject =
     options.compose === true || (runbook?.script.composes === true && runbook.stack === undefined);
   const isStack = options.stack === true || runbook?.stack !== undefined || paths.length === 0;
@@ -74,7 +74,7 @@ export async function initDrill(
   if (existsSync(file) && !force && !countsOnly)
     throw usage(
       `${relative(process.cwd(), file)}: exists`,
-      'Pass --force to replace it, or --name for another one.',
+      'Pass --force to replace it, or --name to write another drill.',
     );
 
   const fromDrill = (path: string): string => relative(dirname(file), path);

@@ -25,8 +25,8 @@ export function chooseCommands(name: string, text: string, choices: Choices): Ch
     ({ text: placeholder, line, instead }) => {
       const what =
         instead === undefined
-          ? `what people type for ${placeholder} (line ${line})`
-          : `what runs in place of ${placeholder}, which waits for a person (line ${line})`;
+          ? `the value of ${placeholder} (line ${line})`
+          : `the command to run instead of ${placeholder}, which waits for a person (line ${line})`;
       const choice = choices.choose(
         { about: `runbook.values.${placeholder}`, what, placeholder: 'TODO-value' },
         { fitting: [], others: instead === undefined ? [] : [{ value: instead }] },

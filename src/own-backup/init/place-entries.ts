@@ -37,7 +37,7 @@ export function proposePlace(one: PlaceWithoutEntry, sources: Sources, choices: 
   return snapshot ?? { name, value: { files: path } };
 }
 
-export const STAYS_EMPTY = 'nothing has to come back';
+export const STAYS_EMPTY = 'nothing has to be restored';
 
 /** Answers that are no path, with the reason that the entry gets. */
 const WITHOUT_BACKUP: Readonly<Record<string, string>> = {
@@ -58,7 +58,7 @@ function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, ch
   const { value, todo } = choices.choose(
     {
       about: `restore.${name}`,
-      what: fitting.length > 0 ? 'the folder of the backup that has all of its files' : unknown,
+      what: fitting.length > 0 ? 'the directory in the backup that contains all of its files' : unknown,
       placeholder: isSettings ? 'TODO-why' : 'TODO-path',
       otherwise,
       topic: fitting.length === 0 ? topicOfAbsent(one, sources) : undefined,
@@ -121,9 +121,10 @@ function whyUnknown(
   const link = sources.linkTo?.(place ?? { kind: 'bind', name });
   if (link !== undefined) return `${where}: ${link} ${ONLY_A_LINK}. ${BACK_UP_TARGET.slice(0, -1)}`;
   if (name.includes('TODO-'))
-    return `the folder that this variable names, and ${where}: ${place?.service.name ?? user} keeps data there`;
+    return `the directory that this variable names, and ${where}: ${place?.service.name ?? user} keeps data there`;
   if (missing !== undefined) return `${where}: ${missing}`;
-  if (place?.kind === 'anonymous') return `${where}: a volume without a name has a new one after each deploy`;
+  if (place?.kind === 'anonymous')
+    return `${where}: an anonymous volume gets a new name with each deployment`;
   const volume = volumes.find((one) => one.name === name);
   const { driver = 'local', driverOptions: { type } = {}, fullName = '' } = volume ?? {};
   if (isPerTask(fullName)) return `${where}: each task has a volume of its own, and a drill restores one`;

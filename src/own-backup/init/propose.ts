@@ -160,7 +160,7 @@ function addSubject(
     );
   text.add({ name, value: name === 'compose' ? asProject : named });
   if (mayBeProject && name === 'stack')
-    text.addAlternative({ name: 'compose', value: asProject }, 'in place of stack, for `docker compose`');
+    text.addAlternative({ name: 'compose', value: asProject }, 'instead of stack, for `docker compose`');
 }
 
 function addVariables(

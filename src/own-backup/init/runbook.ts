@@ -87,7 +87,7 @@ function proposeBrought(
           {
             name: 'answers',
             value: typed,
-            todo: typed.includes('TODO-answer') ? 'what people type when the runbook asks' : undefined,
+            todo: typed.includes('TODO-answer') ? 'answers to the prompts of the runbook' : undefined,
           },
         ]),
   ];

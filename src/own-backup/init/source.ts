@@ -20,8 +20,8 @@ export function findSource(text: string, env: string | undefined, directory: str
   const isLocal = existsSync(path);
   if (!isLocal && !rest.includes(':'))
     throw usage(
-      `--from ${text}: no such folder`,
-      'Correct the path, or write the address as restic or borg do.',
+      `--from ${text}: no such directory`,
+      'Correct the path, or give the repository address in the form that restic or borg uses.',
     );
   if (isLocal && statSync(path).isFile())
     return {

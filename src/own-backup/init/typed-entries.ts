@@ -32,7 +32,7 @@ export function proposeArguments(
       choices.choose(
         {
           about: `runbook.arguments.${text}`,
-          what: `what people type for ${text} (line ${line})`,
+          what: `the value of ${text} (line ${line})`,
           placeholder: 'TODO-argument',
         },
         {
@@ -49,7 +49,7 @@ export function proposeArguments(
       ? choices.choose(
           {
             about: 'runbook.arguments',
-            what: 'the options and words that people type behind the script',
+            what: 'the arguments of the script',
             placeholder: 'TODO-argument',
             otherwise: [{ value: NONE }],
           },

@@ -44,7 +44,7 @@ export async function requireFinished(file: string): Promise<void> {
     code: 'unfinished',
     blame: 'usage',
     ...(others.length > 0 && { output: list, isOwnOutput: true }),
-    hint: 'Fill them in. The comments of these lines say with what.',
+    hint: 'Fill in these fields. The comment on each line says what it needs.',
   });
 }
 

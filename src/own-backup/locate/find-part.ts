@@ -68,7 +68,7 @@ export async function findPart(
   const chosen = [...choice.chosen];
   if (chosen.length === 0)
     throw usage(
-      `restore.${name}: each file is larger than the part`,
+      `restore.${name}: every file is larger than the size in \`part\``,
       `Raise \`part\` to ${formatSize(largestOf(choice))}.`,
     );
   const smallest = chosen.reduce((least, one) => (one.bytes < least.bytes ? one : least));
@@ -110,11 +110,11 @@ function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNul
   if (kind === 'file')
     throw usage(
       `restore.${name}: ${path} is one file`,
-      'If it is a tar, name the folder in it, or end its path with a slash. Else remove `part`.',
+      'If it is a tar archive, name a directory inside it, or end the path with a slash. Otherwise remove `part`.',
     );
   throw usage(
     `restore.${name}: the backup has files below a symbolic link`,
-    'Remove `part`, or name the folder that the link leads to.',
+    'Remove `part`, or name the directory that the symlink points to.',
   );
 }
 
@@ -124,7 +124,7 @@ function checkListing(name: string, files: Iterable<StoredFile>, always: readonl
   const absent = new Map(always.map((pattern) => [pattern, partsOf(pattern)]));
   for (const { path, type } of files) {
     if (OF_SERVERS.test(path) && !always.some((pattern) => isBelow(partsOf(pattern), path)))
-      throw usage(`restore.${name}: has the files of a database server`, WHOLE_DATABASE);
+      throw usage(`restore.${name}: contains the data files of a database server`, WHOLE_DATABASE);
     if (type === 'directory') folders.push(path);
     for (const [pattern, parts] of absent) if (isBelow(parts, path)) absent.delete(pattern);
   }
@@ -132,7 +132,7 @@ function checkListing(name: string, files: Iterable<StoredFile>, always: readonl
   if (first !== undefined)
     throw missing(
       `the backup has no ${first}, which \`always\` names`,
-      'Correct the path, which starts in the restored folder, or the backup.',
+      'Correct the path (it is relative to the restored directory), or fix the backup.',
     );
   return folders;
 }

@@ -130,8 +130,8 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
   });
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
-      `${target.name}: ${item.path} is a directory, and no dump`,
-      'Name a file, as mariadb-dump, mysqldump, sqlite3 or valkey-cli write it. Only myloader can join what mydumper writes.',
+      `${target.name}: ${item.path} is a directory, not a dump`,
+      'Name a dump file from mariadb-dump, mysqldump, sqlite3 or valkey-cli. Dumps from mydumper need myloader.',
     );
   if (target.kind !== 'files') await requireWhole(target.name, item);
   const pattern = target.kind === 'dump' ? target.roles : undefined;

@@ -41,7 +41,7 @@ const SAME_NIGHT = 20 * HOUR;
 export const describeUnused = ({ pattern, what }: Unused): string => `${what} (${pattern})`;
 
 export const adviseOnUnused = ({ pattern, advice }: Unused): string =>
-  `${advice}, or say why no entry needs it: \`${yamlLine({ unused: { [pattern]: '<why>' } })}\``;
+  `${advice}, or give the reason why it is not needed: \`${yamlLine({ unused: { [pattern]: '<why>' } })}\``;
 
 /** Those that are needed first. What can't be listed is not named: the entries that use the store say what is wrong with it. */
 export async function findUnused(stored: readonly StoredTarget[], read: Drill): Promise<Unused[]> {
@@ -126,14 +126,14 @@ async function dumpsBeside(
     // A copy of one that is restored.
     if (names.includes(names[index] ?? '', paths.length)) return [];
     if (/roles|globals/i.test(posix.basename(path))) {
-      const advice = `add \`roles: ${pattern}\` to the entry ${entry} if they are of its server`;
+      const advice = `add \`roles: ${pattern}\` to the restore target ${entry} if they belong to its server`;
       const isOfUse = DUMPS[database].hasRolesApart && roles === undefined;
       return isOfUse ? [{ path, pattern, what: 'a file with roles', advice, isNeeded: false }] : [];
     }
     const named = databaseOfDump(path, needed);
     const isNeeded = named !== undefined && ofItem !== undefined && !entries.some(([one]) => one === named);
     const all = Object.fromEntries([...entries, [isNeeded ? named : '<its database>', pattern] as const]);
-    const advice = `name the dump of each database in the entry ${entry}: \`${yamlLine({ [database]: all })}\``;
+    const advice = `name the dump of each database in the restore target ${entry}: \`${yamlLine({ [database]: all })}\``;
     return [
       {
         path,
@@ -210,8 +210,8 @@ async function foldersBeside(
       return {
         path,
         pattern,
-        what: `a folder beside ${own}`,
-        advice: `restore the folder above both: \`${yamlLine({ files: posix.dirname(pattern) })}\``,
+        what: `a directory next to ${own}`,
+        advice: `restore their common parent directory: \`${yamlLine({ files: posix.dirname(pattern) })}\``,
         isNeeded: isInEngine || names.includes(own),
       };
     });

@@ -86,7 +86,7 @@ async function sortStack(
   const { withoutEntry, along, elsewhere } = await sortKept(context);
   const { ofProject, missing } = await bring(along, elsewhere, context);
   const isUnsure = project.doubt !== undefined && ofProject.length > 0;
-  const remark = `what comes with the project is as on this machine: git can’t say what a fresh clone has (${project.doubt})`;
+  const remark = `project files are taken from this machine, because git cannot list what a fresh clone contains (${project.doubt})`;
   return { withoutEntry: [...withoutEntry, ...missing], ofProject, remarks: isUnsure ? [remark] : [] };
 }
 

@@ -59,9 +59,9 @@ export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   const { kind, stream } = await openDump(await openDecrypted(item), item.path);
   if (kind === 'tar') return unpack(volume, stream);
   stream.destroy();
-  throw finding(`${item.path}: is neither a directory nor a tar`, {
+  throw finding(`${item.path}: is neither a directory nor a tar archive`, {
     code: 'not-files',
-    hint: 'Name the directory in the backup, or the tar with its files.',
+    hint: 'Name a directory in the backup, or a tar archive of its files.',
   });
 }
 

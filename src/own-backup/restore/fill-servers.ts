@@ -121,13 +121,13 @@ async function countLoaded(session: Session, { name, service }: LoadTarget) {
   const counted = { amounts: {}, flaws: {} };
   const store = dataStoreOf(service)?.name ?? service.image;
   if (!isCountable(service))
-    return { counted, uncounted: `swarm-drill knows no client of ${store} that can` };
+    return { counted, uncounted: `swarm-drill has no built-in client for ${store} that can` };
   return step(`count what ${name} has`, () => countWhenReady(session, service)).then(
     (found) => ({ counted: found }),
     // It may want an account that nobody here knows.
     (error: unknown) => ({
       counted,
-      uncounted: isUnasked(error) ? describeUnasked(error) : `${store} can’t be asked: ${reasonOf(error)}`,
+      uncounted: isUnasked(error) ? describeUnasked(error) : `${store} can’t be queried: ${reasonOf(error)}`,
     }),
   );
 }
@@ -155,10 +155,10 @@ export async function startServers(
     if (change) throw usage(`${change.reason}: ${reasonOf(error)}`, USE_COMPOSE);
     if (!isNotRunning(error) || servers.some((one) => filled.includes(one) || hasRestoredFiles(session, one)))
       throw error;
-    throw labFailure(`a database server does not start, before anything was loaded: ${reasonOf(error)}`, {
+    throw labFailure(`a database server failed to start before any data was loaded: ${reasonOf(error)}`, {
       code: error.code,
       output: error.output,
-      hint: 'This says nothing about the backup. Start the service on an empty machine: it may need a folder, an owner or a variable that only production has. `swarm-drill doctor` checks this machine.',
+      hint: 'This says nothing about the backup. Start the service on an empty machine: it may need a directory, an owner or a variable that only production has. `swarm-drill doctor` checks this machine.',
     });
   });
 }

@@ -16,7 +16,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
   const { software } = standInFor(name) ?? {};
   if (software === undefined || replacementOf(image, images) === undefined)
     return { replaced: undefined, unproven: undefined, explain: (error: DrillError) => error };
-  const replaced = `${software} in place of ${image}`;
+  const replaced = `${software} instead of ${image}`;
   const [written] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);
   const numbers = databaseOfKind(kindOfImage(image))?.dumps?.versionNumbers ?? 2;
   const isNewerThan = (other: string): boolean => isLater(written ?? '', other, numbers);
@@ -34,7 +34,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
             code: error.code,
             output: error.output ?? '',
             isOwnOutput: error.isOwnOutput,
-            hint: 'Give the drill the image of your version: `images:` takes what `docker save` writes.',
+            hint: 'Use the image of your production version: save it with `docker save`, and list the file under `images:`.',
           })
         : error,
   };

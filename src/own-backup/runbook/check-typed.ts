@@ -32,7 +32,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
         ...need(
           line,
           `reads the argument ${text}, and the drill has none for it`,
-          'Write what people type behind its name into `arguments` in `runbook`, or `[]` for nothing.',
+          'Set `arguments` in `runbook` to the arguments of the script, or to `[]` if it takes none.',
         ),
         state: mayDoWithout(runbook, { line, text }) ? 'unproven' : 'missing',
       })),
@@ -42,7 +42,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
         need(
           line,
           instead === undefined ? `has the placeholder ${text}` : 'waits for a person',
-          add({ values: { [text]: instead ?? '<what people type>' } }),
+          add({ values: { [text]: instead ?? '<the arguments>' } }),
         ),
       ),
     ...(section === undefined

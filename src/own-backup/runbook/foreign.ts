@@ -19,7 +19,7 @@ export interface Foreign {
   readonly fix: string;
 }
 
-const PLACE = 'If it is a file that people bring along, name it in `place`.';
+const PLACE = 'If the operator copies this file to the manager, list it in `place`.';
 const OTHER =
   'The lab has no way there. If the backup is there, name its address in `restore`: { user@host:/path: { files: … } }.';
 

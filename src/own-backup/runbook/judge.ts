@@ -66,8 +66,8 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
     };
   });
   if (stopped === 'asks') {
-    const note = 'it asks, and nobody answers';
-    const text = `${where(last)} asks, and nobody answers: add what people type to \`answers\` in \`runbook\``;
+    const note = 'it waits for input';
+    const text = `${where(last)} waits for input: add the answer to \`answers\` in \`runbook\``;
     found.push({ line: last, text, note, exitCode, isOfLab: false });
   }
   if (stopped === 'hangs') {
@@ -132,7 +132,7 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'If the rest works without a line that the lab can’t run, add a part of that line to `may-fail`.'
+    ? 'If the lab cannot run this line and the rest works without it, add part of the line to `may-fail`.'
     : 'The report shows the runbook line by line.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })

@@ -36,14 +36,14 @@ export function limitOfLab(exitCode: number, said = '', isInContainer = false): 
     const found = pattern.exec(said);
     const to = found?.groups?.['host'] ? ` to ${found.groups['host']}` : '';
     if (found)
-      return `there is no way out of the lab${to}: if the backup is there, name its address in \`restore\``;
+      return `the lab has no outside network access${to}: if the backup is there, name its address in \`restore\``;
   }
   const { program } = (exitCode === 127 && !isInContainer && PROGRAM.exec(said)?.groups) || {};
   if (program !== undefined)
     return `the lab does not have the program ${program}: add its Debian package to \`packages\` in \`runbook\``;
   if (ENGINE.test(said)) return 'no engine answers there in the lab';
   if (KERNEL.test(said) && !isInContainer)
-    return 'the lab lets nobody change the machine itself, such as its kernel or its systemd';
+    return 'the lab does not allow changes to the host, such as its kernel or systemd';
   if (isOfMachine(said)) return 'the machine of the lab is full';
   return KILLED.includes(exitCode) ? 'it was ended from outside' : undefined;
 }

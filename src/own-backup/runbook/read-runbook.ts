@@ -74,7 +74,10 @@ export function readRunbook(name: string, text: string, { section, values = {} }
   const runs = (block: Block): boolean => isChosen(block) && (isSure || !PLAIN.test(block.language));
   const blocks = all.filter(runs);
   if (blocks.length === 0)
-    throw usage(`${name}: has no block of commands`, 'Begin each with ```sh, ```bash or ```console.');
+    throw usage(
+      `${name}: has no shell code block`,
+      'Start each block of commands with ```sh, ```bash or ```console.',
+    );
   const runnable = new Set(all);
   const commands = lines.map(() => '');
   for (const block of blocks)
@@ -145,7 +148,7 @@ function requireSection(name: string, section: string, blocks: readonly Block[])
   const known = [...new Set(blocks.flatMap(({ headings }) => headings))];
   throw usage(
     `runbook.section: ${name} has no commands below a heading "${section}"`,
-    known.length > 0 ? `It has some below: ${known.join('; ')}.` : 'Remove `section`.',
+    known.length > 0 ? `These headings have commands: ${known.join('; ')}.` : 'Remove `section`.',
   );
 }
 
@@ -168,7 +171,7 @@ function fillIn(name: string, script: string, values: Readonly<Record<string, st
     if (!script.includes(one))
       throw usage(
         `runbook.values: no command of ${name} has ${one}`,
-        'Write it as the runbook does, or remove it.',
+        'Spell the placeholder exactly as in the runbook, or remove it.',
       );
     if (values[one]?.includes('\n'))
       throw usage(`runbook.values: the value of ${one} has several lines`, 'Write one line.');

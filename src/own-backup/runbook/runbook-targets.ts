@@ -21,7 +21,7 @@ export function findRunbookTargets(
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
         `restore.${name}: the runbook restores it`,
-        'Remove this entry. With a `runbook`, `restore` says where the backup lies on the manager: { /srv/backup: { files: … } }.',
+        'Remove this restore target. With a `runbook`, `restore` gives the path of the backup on the manager: { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);
     const source = entry.from ?? from;
@@ -29,8 +29,8 @@ export function findRunbookTargets(
     if (!source || 'swarm-state' in source) return findTargets({ restore: { [name]: entry }, from }, stacks);
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
-        `restore.${name}: \`from\` names no repository of restic or borg`,
-        'Name the repository there. If the backup has a copy of it as a folder, write `files` in place of `repository`.',
+        `restore.${name}: \`from\` is not a restic or borg repository`,
+        'Set `from` to the repository. If the backup contains a copy of the repository as a directory, use `files` instead of `repository`.',
       );
     const path = isRepository ? entry.repository : entry.files;
     const forRunbook = { address, isRepository };
@@ -42,7 +42,7 @@ function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
   throw usage(
-    `restore.${redactPasswords(name)}: the lab can put no server at this address`,
+    `restore.${redactPasswords(name)}: the lab cannot serve this address`,
     'Write a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password. If the runbook has another address, give it one of these through `values` or a file in `place`.',
   );
 }

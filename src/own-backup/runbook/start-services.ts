@@ -66,8 +66,8 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `runbook.${field}: no compose file is among what people bring to the manager`,
-    'Add its folder to `place`, or write the command that starts the services in place of `true`.',
+    `runbook.${field}: \`place\` copies no compose file to the manager`,
+    'Add the directory of the compose file to `place`, or replace `true` with the command that starts the services.',
   );
 }
 

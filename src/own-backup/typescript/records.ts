@@ -69,7 +69,7 @@ export function findRecordStorage(
     if (volume && mount.disposable === undefined) return { kind: 'files', volume, service, path };
   }
   throw usage(
-    `no service of ${session.stacks.map(({ name }) => name).join(', ')} has a place for the drill's own records: a Postgres, MariaDB or MySQL server, or a volume with a name`,
+    `no service of ${session.stacks.map(({ name }) => name).join(', ')} can store the drill's test records: a Postgres, MariaDB or MySQL server, or a volume with a name`,
     'Say how a record is written and read: `write: { in: "<service>", command: "… $ID …" }`, and `read:`, which prints the ids that are there.',
   );
 }

@@ -84,6 +84,6 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 
 const misplaced = (part: string, place: string): Error =>
   usage(
-    `${part}: expected a ${place} of a stack to restore it into`,
+    `${part}: expected a ${place} of a stack as its restore target`,
     'Write `shop.restoreInto(swarm, { volumes: { uploads: night.files(…) }, databases: { db: night.dump(…) } })`, with your own names.',
   );

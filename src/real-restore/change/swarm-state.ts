@@ -73,7 +73,7 @@ const withoutYes = (error: unknown): unknown =>
     ? new DrillError(error.message, {
         code: error.code,
         blame: 'usage',
-        hint: 'This command never replaces a swarm. Take a machine that is in none, or see docs/real-swarm.md to repair or replace it first.',
+        hint: 'This command never replaces a swarm. Use a machine that is not part of a swarm, or see docs/real-swarm.md to repair or replace it first.',
       })
     : error;
 

@@ -42,7 +42,10 @@ export interface Machine extends AsyncDisposable {
 export async function openMachine(named: string | undefined, subject: string): Promise<Machine> {
   const address = namedEngine(named) ?? currentContext() ?? DEFAULT_ENGINE;
   if (isEmbedded(address))
-    throw usage('the embedded lab is removed at the end, with all that is in it', 'Name a real engine.');
+    throw usage(
+      'the embedded lab is deleted with all its data when the command ends',
+      'Pass a real engine with --engine.',
+    );
   const endpoint = await openEndpoint(address);
   const engine = withLabel(connect(endpoint.host), subject);
   const info = await engine

@@ -55,8 +55,8 @@ export async function listLeftToDo(
 function adviseOnUse(job: Job, result: Outcome['result']): string {
   if (result === 'check-failed')
     return `Send no users here yet, and remove the cause of the failed check. ${adviseRetry(job)} For an older backup, add --at with an earlier day.`;
-  if (job.only) return 'Look at the application: its other data may be newer than what was restored.';
-  return `Look at the application. Then point its names in DNS to ${orchestratorOf(job).words.machines}.`;
+  if (job.only) return 'Check the application: its other data may be newer than what was restored.';
+  return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;
 }
 
 async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped[]): Promise<Task[]> {
@@ -66,7 +66,7 @@ async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped
       : survey.scope.stopped.has(fullName),
   );
   return withCommands(
-    'Start the services that wait, once you trust the data. A backup of a wrong restore can push good backups out of the store:',
+    'Start the services that wait, once you trust the data. Backups of a bad restore can push good backups out of the retention period:',
     await typeStarts(job, placement.machines[0], waiting),
   );
 }

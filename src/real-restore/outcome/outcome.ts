@@ -61,7 +61,7 @@ export function stoppedBy(plan: Plan, cause: unknown): Outcome {
   const reason = isFull && !said.includes('disk is full') ? `the disk is full: ${said}` : said;
   const hint =
     isFull && known[0]?.code !== 'cannot-set-aside'
-      ? 'Make room on the disk. `docker system df` and `df -h` there show what takes it.'
+      ? 'Free some disk space. `docker system df` and `df -h` on that machine show what uses it.'
       : hintOf(cause);
   const again = `${adviseRetry(plan.job)}${isOfBackup ? ' If the backup is damaged, add --at with an earlier day.' : ''}`;
   return {

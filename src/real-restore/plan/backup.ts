@@ -80,8 +80,8 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
     return [
       note(
         'last drill',
-        `the folder ${reports} has no run of this drill`,
-        'If the reports of your drills are elsewhere, name their folder with --reports.',
+        `the directory ${reports} has no run of this drill`,
+        'If the reports of your drills are elsewhere, pass their directory with --reports.',
       ),
       ...losses,
     ];

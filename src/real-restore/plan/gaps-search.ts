@@ -1,4 +1,4 @@
-// Looks in the backup for the data of a volume or bind mount that no entry restores.
+// Looks in the backup for the data of a volume or bind mount that no restore target covers.
 import { posix } from 'node:path';
 import type { StackFacts } from '../../own-backup/compose/facts.ts';
 import type { StoredTarget } from '../../own-backup/locate/find-stored.ts';

@@ -42,14 +42,14 @@ export const describeGaps = (gaps: readonly Gap[]): Row[] =>
 const gapOfMissing = (entry: MissingEntry, { stacks }: Job): Gap => ({
   name: nameInDrill(entry, stacks),
   isDeclared: false,
-  reason: `the drill has no entry for ${entry.text}`,
+  reason: `the drill has no restore target for ${entry.text}`,
   fix: describeEntry(entry),
 });
 
 const gapOfUnused = (unused: Unused): Gap => ({
   name: unused.pattern,
   isDeclared: false,
-  reason: `no entry restores ${unused.what}`,
+  reason: `no restore target covers ${unused.what}`,
   fix: `In the drill file, ${adviseOnUnused(unused)}.`,
 });
 
@@ -92,7 +92,7 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
       } catch (error) {
         return gap(
           `the backup could not be searched for its data: ${reasonOf(error)}`,
-          'Add an entry to `restore`.',
+          'Add a restore target to `restore`.',
         );
       }
     });

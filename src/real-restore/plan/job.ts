@@ -49,8 +49,8 @@ export interface JobOptions {
 export function requireRestorable(name: string, read: ReadDrill | undefined): ReadDrill {
   if (!read)
     throw usage(
-      `${name} restores with code of its own, which works only in a lab`,
-      'Name a drill in a *.drill.yml, or one of `backupDrill`.',
+      `${name} restores with custom code, which works only in a lab`,
+      'Name a drill that is defined in a *.drill.yml file or with `backupDrill`.',
     );
   if (read.runbook)
     throw usage(
@@ -77,7 +77,7 @@ export async function findJob(
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
-    const hint = `To take the last backup that has it, add --at ${new Date().toISOString().slice(0, 10)}, or an earlier day.`;
+    const hint = `To use the last backup that contains it, add --at ${new Date().toISOString().slice(0, 10)}, or an earlier day.`;
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });
   return { ...(await jobOf(name, read, found, reports)), setsAside, only };

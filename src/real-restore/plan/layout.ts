@@ -20,7 +20,7 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
       stop(
         source,
         'the restore reads it while it runs, so it can’t also replace it',
-        'Write { project: <why> } as its entry, or let the services mount another path.',
+        'Write { project: <why> } as its restore target, or let the services mount another path.',
       ),
     ];
   return job.targets.flatMap((target) => {
@@ -69,8 +69,8 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     return place
       ? stop(
           describePlace(place),
-          `also has data without an entry: ${text}`,
-          'Add an entry for it, and select both.',
+          `also has data without a restore target: ${text}`,
+          'Add a restore target for it, and select both.',
         )
       : [];
   });
@@ -79,7 +79,7 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     .map((one) =>
       stop(
         '--only',
-        `no entry restores ${describeUnused(one)}, which belongs to a selected target`,
+        `no restore target covers ${describeUnused(one)}, which belongs to a selected target`,
         `In the drill file, ${adviseOnUnused(one)}.`,
       ),
     );

@@ -30,9 +30,9 @@ function replace(lost: Member, members: readonly Member[], manager: Machine): Ta
     ...(labels.length > 0 ? [dockerOn(manager, 'node', 'update', ...labels, name)] : []),
   ];
   if (members.some((one) => isReady(one) && nameOf(one) === name))
-    return { text: `Let the new ${name} take the place of the lost one:`, commands: takeOver };
+    return { text: `Replace the lost node with the new ${name}:`, commands: takeOver };
   return {
-    text: `Replace the lost node ${name}. Give a new machine that host name, and type there what the first command prints. Then type the others here:`,
+    text: `Replace the lost node ${name}. Give a new machine that host name, and run the output of the first command there. Then run the other commands here:`,
     commands: [dockerOn(manager, 'swarm', 'join-token', lost.Spec.Role), ...takeOver],
   };
 }

@@ -61,7 +61,7 @@ function judgeOtherFiles({ only, targets }: Job, place: SeenPlace): Row[] {
     stop(
       describePlace(place),
       `also has other files than ${databases.join(', ')}`,
-      'Give them a `files` entry and select both, or restore without --only.',
+      'Give them a `files` restore target and select both, or restore without --only.',
     ),
   ];
 }
@@ -109,13 +109,13 @@ export function judgeImmovable(seen: SeenMachine, place: SeenPlace): Row | undef
     return stop(
       describePlace(place),
       `${describeData(place)} on a share or in a plugin, which is never set aside`,
-      `If that data is good, write { empty: <why> } as the entry of ${entries.join(', ')} in the drill: it then stays as it is. ${adviseRemoval(seen, [place])}`,
+      `If that data is good, write { empty: <why> } as the restore target of ${entries.join(', ')} in the drill: it then stays as it is. ${adviseRemoval(seen, [place])}`,
     );
   const [mount] = contents?.mounts ?? [];
   if (mount === undefined) return undefined;
   return stop(
     describePlace(place),
     `contains another file system at ${mount}, which can't be set aside`,
-    `Unmount it, or write { empty: <why> } as the entry of ${source}/${mount} in the drill: it then stays as it is.`,
+    `Unmount it, or write { empty: <why> } as the restore target of ${source}/${mount} in the drill: it then stays as it is.`,
   );
 }

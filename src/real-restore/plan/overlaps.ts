@@ -33,7 +33,7 @@ export function judgeOverlaps(plans: readonly Plan[]): Row[] {
         stop(
           describePlace(covers(place, one.place) ? one.place : place),
           `${one.drill} and ${drill} restore different data there`,
-          'Write { empty: <why> } as its entry in one of these drills.',
+          'Write { empty: <why> } as its restore target in one of these drills.',
         ),
       ),
   );

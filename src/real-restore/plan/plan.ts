@@ -116,7 +116,7 @@ export async function makePlan(
 const noManager = (machine: Machine): Row =>
   stop(
     machine.name,
-    'is no manager of a swarm, and the drill names no swarm file',
+    'is not a swarm manager, and the drill names no swarm file',
     `Restore on a manager. For a new swarm: ${dockerOn(machine, 'swarm', 'init')}`,
   );
 
@@ -134,7 +134,7 @@ function judgeNodes(named: readonly Machine[], places: readonly Place[], placeme
       ),
     ...named
       .filter(({ name }) => !placement.machines.some((one) => one.name === name))
-      .map(({ name }) => note(`node ${name}`, 'is no ready node of this swarm yet')),
+      .map(({ name }) => note(`node ${name}`, 'is not a ready node of this swarm yet')),
     ...placement.homeless.map(({ name }) =>
       note(name, 'may run on no node that the restore can reach: the data is left for a second run'),
     ),
@@ -221,7 +221,7 @@ async function describeOther(machine: Machine, place: Place): Promise<Row[]> {
     : [
         note(
           subject,
-          'will be created as an empty folder',
+          'will be created as an empty directory',
           'If a disk or a file belongs there, put it there first.',
         ),
       ];

@@ -88,7 +88,7 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
           return stop(
             `volume ${name}`,
             'exists only when its task starts, so it can’t be filled before',
-            'Make it a volume with a fixed name, or write { empty: <why> } as its entry and fill it yourself.',
+            'Make it a volume with a fixed name, or write { empty: <why> } as its restore target and fill it yourself.',
           );
         return isPerTask(textOf(fields.name))
           ? note(`volume ${name}`, 'only that of the first task gets the backup')

@@ -18,7 +18,7 @@ const ASK_RUNBOOK =
 
 const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
 const FIX_JOB =
-  'Make the backup job save this data, and give it an entry in `restore`. If it needs no backup, declare that there with `{ empty: <reason> }`.';
+  'Make the backup job save this data, and add a target for it to `restore`. If it needs no backup, declare that there with `{ empty: <reason> }`.';
 
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
@@ -26,7 +26,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['baseline-files', FIX_JOB],
   [
     'matches-production',
-    'Production had this data when the backup was made. Check that the backup job saves it, and that an entry in `restore` covers it. If it is excluded on purpose, run the `accept` command of the finding once.',
+    'Production had this data when the backup was made. Check that the backup job saves it, and that a target in `restore` covers it. If it is excluded on purpose, run the `accept` command of the finding once.',
   ],
   [
     'has-all',
@@ -41,11 +41,11 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],
   [
     'files-whole',
-    'Keep the older backups, and look at the same files in production: `--in-full <file>` lists them. If they are whole there, repair the backup job. If they are broken there, too, restore them from an older backup, or accept it.',
+    'Keep the older backups, and check the same files in production: `--in-full <file>` lists them. If they are intact there, repair the backup job. If they are broken there, too, restore them from an older backup, or accept it.',
   ],
   [
     'rows-find-files',
-    'Look for the same files in production: `--in-full <file>` lists some. If they are there, the job copies an old folder, or only a part: repair it. If production lacks them, too, accept it.',
+    'Look for the same files in production: `--in-full <file>` lists some. If they are there, the job copies an old directory, or only a part: repair it. If production lacks them, too, accept it.',
   ],
   [
     'application-answers',
@@ -56,12 +56,12 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
 ];
 
 const IN_THE_LAB =
-  'Read the error of the service: `--keep` lets you look at it with its data. If it refuses the data, repair the backup. If only the lab is the cause, which has no internet, say why with the `accept` command of this finding.';
+  'Read the error of the service: `--keep` lets you inspect it with its data. If it rejects the data, repair the backup. If it only fails because the lab has no internet access, record that with the `accept` command of this finding.';
 const OF_FOLDERS =
-  'Compare the folder that the job copies with the one that production writes to. If they are the same, and production has no other files, say why with the `accept` command of this finding.';
+  'Compare the directory that the job copies with the one that production writes to. If they are the same, and production has no other files, say why with the `accept` command of this finding.';
 
 const NEW_DATABASE =
-  'Check which database production uses. Name it with `database:` in the entry of its dump, or add it to the backup job. If it needs no backup, use the `accept` command of this finding.';
+  'Check which database production uses. Name it with `database:` in the restore target of its dump, or add it to the backup job. If it needs no backup, use the `accept` command of this finding.';
 
 const REPAIR =
   'This would happen in an emergency, too. Repair the backup or its restore, and run the drill again.';

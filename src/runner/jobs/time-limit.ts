@@ -40,7 +40,7 @@ export function limitTime({ drill, stopping }: TimeLimit, process: DrillProcess)
   };
   let timer = setTimeout(stop, drill * 1000, {
     reason: `it took longer than ${formatSeconds(drill)}, the limit of a drill`,
-    hint: 'See what its last step waited for, or allow more minutes with --drill-limit.',
+    hint: 'Check what the last step was waiting for, or raise the timeout with --drill-limit (minutes).',
   });
   const ended = process.ended.then((end): DrillEnd => {
     clearTimeout(timer);

@@ -41,7 +41,7 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
     if (place !== undefined)
       rejected.set(
         promise,
-        mistake(`${place}: nobody waited for this call, and it failed`, {
+        mistake(`${place}: this call was not awaited, and it failed`, {
           cause,
           hint: 'Write `await` in front of the call. If it may fail, add `.catch(() => undefined)`.',
         }),

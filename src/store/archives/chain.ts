@@ -24,14 +24,17 @@ export async function explainChain(error: DrillError, { earlier, list, local }: 
     );
     if (isIncremental(refusal)) continue;
     if (refusal !== undefined) return error;
-    return finding(`${error.message}; it is the last of ${index + 2}, which begin with ${name}`, {
-      code: error.code,
-      hint: local ? adviseFor(local) : UNPACK_CHAIN,
-    });
+    return finding(
+      `${error.message}; it is the last of ${index + 2} archives in a chain that begins with ${name}`,
+      {
+        code: error.code,
+        hint: local ? adviseFor(local) : UNPACK_CHAIN,
+      },
+    );
   }
   return finding(`${error.message}, and no full archive before it is left`, {
     code: error.code,
-    hint: 'Make a full backup now: what has not changed since the last one is in no archive. Let the job keep a full archive as long as any after it.',
+    hint: 'Take a full backup now: unchanged files are in no remaining archive. Make the job keep each full archive as long as its incremental archives.',
   });
 }
 
@@ -41,5 +44,5 @@ function adviseFor({ directory, pattern }: NonNullable<Chain['local']>): string 
     .map((part) => (part === '' ? '' : commandLine([part])))
     .join('*');
   const command = `(mkdir -p unpacked && for one in ${all}; do tar --incremental -xpf "$one" -C unpacked || exit; done)`;
-  return `Unpack all of them, the oldest first: \`${command}\`. In the drill, write that command as \`fetch\`, and \`directory: unpacked\` in place of \`archives\`.`;
+  return `Unpack all of them, the oldest first: \`${command}\`. In the drill, write that command as \`fetch\`, and \`directory: unpacked\` instead of \`archives\`.`;
 }

@@ -18,7 +18,7 @@ export function explainArchive(archive: string, place: string, error: unknown): 
     return labFailure(reason, {
       code: 'machine-full',
       cause: error,
-      hint: 'Make room on this machine, and run the drill again.',
+      hint: 'Free disk space on this machine, and run the drill again.',
     });
   return finding(reason, { code: 'archive-damaged', cause: error, hint });
 }

@@ -22,7 +22,7 @@ async function findProgram(): Promise<string> {
     if (help.includes('7-Zip') && !help.includes('p7zip')) return program;
   }
   throw usage(
-    '7-Zip is needed to read it, and this machine has none',
+    '7-Zip is needed to read it, but is not installed',
     'Install it, with `apt-get install 7zip` on Debian and Ubuntu.',
   );
 }
@@ -44,13 +44,13 @@ function explain(error: unknown, password: string | undefined): unknown {
   const hint = 'Name `passphrase-file` in `from`, or ZIP_PASSWORD in its `env` file.';
   if (/Wrong password/i.test(output))
     return password === undefined
-      ? usage('has a password', hint)
+      ? usage('is password-protected', hint)
       : finding('the password is wrong, or the file is damaged', { code: 'archive-damaged', hint });
   const [reason] = REASON.exec(output) ?? [];
   if (reason === undefined) return error;
   return /Unsupported|volume/i.test(reason)
     ? usage(`7-Zip can't read it: ${reason.toLowerCase()}`, 'Unpack it with a `fetch` command.')
-    : finding(`is damaged or ends too early (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {
+    : finding(`is damaged or truncated (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {
         code: 'archive-damaged',
       });
 }

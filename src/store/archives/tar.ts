@@ -19,7 +19,7 @@ const LINE = new RegExp(
 );
 
 export const UNPACK_CHAIN =
-  'Let a `fetch` command unpack the last full archive and each one after it, the oldest first, with `tar --incremental`, and name that folder as `directory`.';
+  'Use a `fetch` command that unpacks the last full archive and each later one, oldest first, with `tar --incremental`. Set `directory` to the result.';
 
 /** @throws a finding if there is no file in it, or only what changed since another archive */
 export async function listTar(tar: Readable): Promise<StoredFile[]> {
@@ -28,7 +28,7 @@ export async function listTar(tar: Readable): Promise<StoredFile[]> {
   const copies = new Map<string, number>();
   for await (const line of linesOf(run(tar, '--list', '--verbose', '--verbose', ...more))) {
     if (line.startsWith('N '))
-      throw finding(`has only what changed: ${line.slice(2)} is in an archive before it`, {
+      throw finding(`is incremental: ${line.slice(2)} is in an earlier archive`, {
         code: 'archive-incomplete',
         hint: UNPACK_CHAIN,
       });
@@ -53,7 +53,7 @@ export async function listTar(tar: Readable): Promise<StoredFile[]> {
     });
   }
   if (![...files.values()].some(({ type }) => type === 'file'))
-    throw finding('has no file in it', { code: 'archive-empty' });
+    throw finding('contains no files', { code: 'archive-empty' });
   return [...files.values()];
 }
 

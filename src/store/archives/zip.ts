@@ -81,16 +81,16 @@ function withSafePaths(listed: readonly ZipEntry[]): ZipEntry[] {
       ({ path, type, bytes }) => Math.max(path.length, type === 'symlink' ? bytes : 0) > LONGEST_PATH,
     )
   )
-    throw damaged(`has a name or link of more than ${LONGEST_PATH} characters`);
+    throw damaged(`has a name or symlink target of more than ${LONGEST_PATH} characters`);
   if (entries.some(leadsOut))
-    throw damaged('has a name that leads out of its folder, with .. or through a link');
+    throw damaged('has a path that escapes its directory, with .. or through a symlink');
   return entries;
 }
 
 const damaged = (reason: string): DrillError =>
   finding(reason, {
     code: 'archive-damaged',
-    hint: 'Find out what has written this file: no backup tool does that.',
+    hint: 'Find out what created this archive: backup tools do not write such names.',
   });
 
 async function addAll(tar: Pack, entries: readonly ZipEntry[], contents: Readable): Promise<void> {
@@ -99,7 +99,7 @@ async function addAll(tar: Pack, entries: readonly ZipEntry[], contents: Readabl
   async function* take(bytes: number): AsyncGenerator<Buffer> {
     for (let left = bytes; left > 0;) {
       const chunk = rest.length > 0 ? rest : (await chunks.next()).value;
-      if (!chunk) throw damaged('has less in it than its list says');
+      if (!chunk) throw damaged('has less data than its index lists');
       rest = chunk.subarray(left);
       yield chunk.subarray(0, left);
       left -= chunk.length;
@@ -112,5 +112,5 @@ async function addAll(tar: Pack, entries: readonly ZipEntry[], contents: Readabl
     else await pipeline(take(bytes), tar.entry({ ...header, size: bytes }));
   }
   // Only its end tells whether the checksums were right.
-  if (rest.length > 0 || !(await chunks.next()).done) throw damaged('has more in it than its list says');
+  if (rest.length > 0 || !(await chunks.next()).done) throw damaged('has more data than its index lists');
 }

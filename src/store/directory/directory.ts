@@ -129,7 +129,10 @@ export async function openDirectory(
     isEncrypted: false,
     async points() {
       await readdir(root).catch((error: unknown) => {
-        throw usage(`${systemReason(error)} (${name})`, 'Correct the path, or mount what belongs there.');
+        throw usage(
+          `${systemReason(error)} (${name})`,
+          'Correct the path, or mount the backup storage there.',
+        );
       });
       return [point];
     },

@@ -69,7 +69,7 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
     (!labels || labels.includes(snapshot.label ?? ''));
   if (labels && isRemote)
     throw usage(
-      `${tool.store}: labels can only be read in a folder of this machine`,
+      `${tool.store}: labels can be read only from a local repository`,
       'Mount the repository, or copy it with `fetch`.',
     );
   // Without a cache, a remote repository would send its index for each command.

@@ -35,7 +35,7 @@ const PORTABLE_LINE = /^(?:export\s+)?([A-Za-z_]\w*)=(?:'([^']*)'|"([^"$`\\]*)"|
 /** Only some tools drop or keep these, so a stack that a shell deployed would have other values. */
 const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/^\uFEFF/, 'begins with a byte-order mark, which a shell takes for a part of the name'],
-  [/\r$/, 'ends with a carriage return (CRLF), which a shell takes for a part of the value'],
+  [/\r$/, 'ends with a carriage return (CRLF), which a shell treats as part of the value'],
   [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'has a character that means something to a shell'],
 ];
 
@@ -50,7 +50,7 @@ export function parsePortable(text: string, file: string): Values {
     if (name === undefined || other !== undefined)
       throw finding(`${file}: line ${index + 1} ${other ?? 'is not a plain NAME=value'}`, {
         code: 'env-file',
-        hint: "Write NAME='a value', with single quotes, and save the file as UTF-8 without a byte-order mark and with the line ends of Unix.",
+        hint: "Write NAME='a value', with single quotes, and save the file as UTF-8 without a byte-order mark and with Unix line endings.",
       });
     values[name] = single ?? double ?? plain ?? '';
   }

@@ -20,7 +20,7 @@ export function parseForShell(text: string, name: string, outer: NodeJS.ProcessE
   for (let at = 0; at < lines.length; at++) {
     const place = `${name}, line ${at + 1}`;
     const read = readAsShell(lines, at) ?? readAsPlain(lines, at);
-    if (!read) throw usage(`${place}: expected NAME=value`, 'Write one variable a line.');
+    if (!read) throw usage(`${place}: expected NAME=value`, 'Write one variable per line.');
     for (const { name: variable, value, append } of read.assignments) {
       if (value.type !== 'Word')
         throw usage(`${place}: ${variable} is an array`, 'Write one value, in quotes.');
@@ -35,7 +35,7 @@ export function parseForShell(text: string, name: string, outer: NodeJS.ProcessE
 const keepOrRefuse =
   (subject: string, { text: whole }: { readonly text: string }) =>
   (part: Unexpanded): string => {
-    const hint = 'Write the value: this file is read, not run.';
+    const hint = 'Write the value itself: this file is parsed, not executed.';
     // A password may contain two backticks.
     const isInPassword = part.text.startsWith('`') && ![part.text, `"${part.text}"`].includes(whole);
     if (part.type === 'SimpleExpansion' || isInPassword) return part.text;

@@ -28,7 +28,7 @@ async function* passOn(tar: AsyncIterable<Buffer>, what: string, hint: string): 
   }).then(() => undefined, reasonOf);
   const refuse = (wrong: string | undefined): void => {
     if (wrong !== undefined)
-      throw finding(`${what}: not a whole tar: ${wrong}`, { code: 'torn-archive', hint });
+      throw finding(`${what}: incomplete tar archive: ${wrong}`, { code: 'torn-archive', hint });
   };
   let end = Buffer.alloc(0);
   try {
@@ -39,7 +39,7 @@ async function* passOn(tar: AsyncIterable<Buffer>, what: string, hint: string): 
     }
     copy.end();
     refuse(await read);
-    if (entries === 0) refuse('it has no entry (nothing was read)');
+    if (entries === 0) refuse('it is empty (nothing was read)');
     if (end.length < END_BYTES || end.some((byte) => byte !== 0))
       refuse('the blocks that end a tar are missing');
   } finally {

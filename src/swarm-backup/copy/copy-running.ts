@@ -44,7 +44,7 @@ export async function copyRunning(manager: RunningManager, isTrial = false): Pro
     return { files, raftIndex, cluster };
   };
   try {
-    return await retryWhile('a whole copy', attempt, endsByItself, { limit });
+    return await retryWhile('a consistent copy', attempt, endsByItself, { limit });
   } catch (cause) {
     if (!(cause instanceof DrillError) || cause.code !== 'wait-timeout') throw cause;
     throw new DrillError(`the swarm directory of ${name} could not be copied: ${reasonOf(cause)}`, {

@@ -20,7 +20,7 @@ export function requireStartable(files: readonly SwarmFile[], unlockKey: string)
   const [own, ...between] = readCertificates(NODE_CERTIFICATE, textOf(NODE_CERTIFICATE));
   const issuers = [...between.filter((one) => isIssued(one, roots)), ...roots];
   if (!own || !isIssued(own, issuers))
-    throw new NotWhole(`${ROOT_CERTIFICATE} is of another swarm than ${NODE_CERTIFICATE}`);
+    throw new NotWhole(`${ROOT_CERTIFICATE} belongs to a different swarm than ${NODE_CERTIFICATE}`);
   if (!own.checkPrivateKey(openPrivateKey(parseKeyFile(textOf(NODE_KEY)), unlockKey)))
     throw new NotWhole(`${NODE_KEY} does not belong to ${NODE_CERTIFICATE}`);
 }

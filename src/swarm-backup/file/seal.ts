@@ -86,7 +86,7 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
       hint: 'Give the file that `swarm-drill swarm backup` wrote, unchanged (not armoured, not decrypted).',
     });
   if (!reason.startsWith('no identity matched'))
-    return finding(`${name} is damaged, or cut off: ${reason}`, { code: 'file-damaged', hint: FETCH_AGAIN });
+    return finding(`${name} is damaged or truncated: ${reason}`, { code: 'file-damaged', hint: FETCH_AGAIN });
   const needsPassphrase = stanzaTypes.has('scrypt');
   return finding(
     needsPassphrase === byPassphrase

@@ -25,7 +25,7 @@ export async function requireAddress(
     : `No manager answers at ${address}. Make sure that ${name} is off for good, and not only out of reach.`;
   const then = (await manager.network?.adviseToTake(address)) ?? 'use a machine that has this address.';
   throw finding(
-    `the backup is of the manager at ${address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,
+    `the backup is from the manager at ${address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,
     { code: 'moved-address', hint: `${first} Then ${then}` },
   );
 }
@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (${twin.hardware}) has the address ${address}, as ${name} does: if ${backedUp} runs there, a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `Give the address up (\`${twin.release}\`), and run the restore again: it then asks who is there. If your network answers in the place of machines that are gone, pass --address-is-free.`,
+      hint: `Release the address (\`${twin.release}\`), and run the restore again: it then checks which machine has it. If your network answers on behalf of absent machines (proxy ARP), pass --address-is-free.`,
     },
   );
 }

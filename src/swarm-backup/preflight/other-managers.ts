@@ -8,7 +8,7 @@ import { readOwner } from './own-directory.ts';
 const OTHERS_RUN =
   'Do not restore: a manager that runs has the swarm as it is now. Run `docker node ls` there. If it lists the nodes, let this machine join, ' +
   'with the command that `docker swarm join-token manager` prints there. If it says that there is no leader, `swarm-drill swarm backup` there ' +
-  'says how to keep its state. Only to go back to the file, shut the other managers down first, for good.';
+  'says how to keep its state. To roll back to the backup anyway, first shut down the other managers permanently.';
 
 interface Looked {
   /** About what could not be proven. */
@@ -62,6 +62,6 @@ function warnOfSilent(silent: readonly string[], managers: number): string[] {
     ];
   if (managers === 1) return [];
   return [
-    `the backup is of a swarm with ${managers} managers and does not contain the addresses of the others: none was probed`,
+    `the backup is from a swarm with ${managers} managers and does not contain the addresses of the others: none was probed`,
   ];
 }

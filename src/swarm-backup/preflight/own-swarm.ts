@@ -30,7 +30,7 @@ export async function requireConsent(
     throw finding(`there is a swarm on ${manager.name} already, and it ${own.standing}`, {
       code: 'swarm-exists',
       hint: own.mayBeNewer
-        ? `${await adviseToKeep(manager, probe, manifest)} Only to go back to the file, and lose what has changed since, pass --yes (the old directory is preserved).`
+        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes (the old directory is preserved).`
         : 'Pass --yes to replace it (the old directory is preserved).',
     });
   const replaced = `the swarm on ${manager.name} ${own.standing}`;

@@ -136,15 +136,15 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
         `${name} belongs to a swarm whose other managers run (${names.join(', ')}): a restore would make two swarms with one identity`,
         {
           code: 'others-alive',
-          hint: 'Do not restore: this swarm works, and is newer than the file. Only to go back to the file, shut the other managers down first, for good.',
+          hint: 'Do not restore: this swarm works, and is newer than the backup. To roll back to the backup anyway, first shut down the other managers permanently.',
         },
       )
     : finding(
-        `${name} is a manager of another swarm than the one in the file, and the other managers of that swarm run (${names.join(', ')})`,
+        `${name} is a manager of a different swarm than the one in the backup, and the other managers of that swarm are running (${names.join(', ')})`,
         {
           code: 'others-alive',
           // A demoted manager is refused for a moment.
-          hint: `Restore on a machine that is in no swarm. To use this one, let it leave first: docker node demote ${self} && until docker swarm leave; do sleep 1; done`,
+          hint: `Restore on a machine that is not part of a swarm. To use this one, leave the swarm first: docker node demote ${self} && until docker swarm leave; do sleep 1; done`,
         },
       );
 }
@@ -153,7 +153,7 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
 async function requireSwarmMode({ engine, name }: Manager): Promise<void> {
   const { Driver = '' } = (await engine.info()).FirewallBackend ?? {};
   if (Driver.startsWith('nftables'))
-    throw finding(`the engine of ${name} uses nftables, with which Docker runs no swarm`, {
+    throw finding(`the engine of ${name} uses nftables, which Docker does not support in swarm mode`, {
       code: 'no-swarm-mode',
       hint: 'Start it without its option firewall-backend. If it has the feature swarm-nftables, run docker swarm init, then restore with --yes.',
     });

@@ -20,7 +20,7 @@ export function parseMessage(encoded: Uint8Array) {
       else reader.skip(wireType, field);
     }
   } catch (cause) {
-    throw new NotWhole("a part of raft's files is no whole message", { cause });
+    throw new NotWhole("a part of raft's files is an incomplete message", { cause });
   }
   return {
     /** 0 when the field is absent, as protobuf has it. */

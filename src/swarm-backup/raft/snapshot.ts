@@ -19,7 +19,7 @@ export function readSnapshot(name: string, file: Uint8Array): Snapshot {
   const outer = parseMessage(file);
   const content = outer.bytes(FILE.snapshot);
   if (content.length === 0 || checksum(content) !== outer.number(FILE.checksum))
-    throw new NotWhole(`the raft snapshot ${name} is not whole`);
+    throw new NotWhole(`the raft snapshot ${name} is incomplete`);
   const snapshot = parseMessage(content);
   const metadata = parseMessage(snapshot.bytes(SNAPSHOT.metadata));
   return {

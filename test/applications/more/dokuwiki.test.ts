@@ -18,7 +18,7 @@ test.each([
     staleFiles,
     /^inconclusive: .*storage got files on .* and none in the 2\d days since/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* of storage have zeros in place of their contents/],
+  ['files of zeros', zeros, /^not-recovered: .* of storage have zeros instead of their contents/],
   ['a plugin that its PHP refuses', oldPlugin, /^not-recovered: .*status 500 .*must be compatible with/],
 ])('is not green with %s, and says why', async (_, damage, reason) => {
   expect(await firstNight(DOKUWIKI, damage)).toMatch(reason);

@@ -18,7 +18,7 @@ test.each([
     staleFiles,
     /^not-recovered: the newest \d+ of \d+ files that image\.img_name names are missing/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* pictures of images have zeros in place of their contents/],
+  ['files of zeros', zeros, /^not-recovered: .* pictures of images have zeros instead of their contents/],
   ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures of images are cut/],
   [
     'the tables of another version',

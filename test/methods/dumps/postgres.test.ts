@@ -156,7 +156,7 @@ test.for(['plain SQL', 'custom format', 'tar format'] as const)(
     const error = await failureWith(dumps[format].subarray(0, dumps[format].length / 2));
     expect(error).toMatchObject({
       blame: 'finding',
-      message: expect.stringMatching(/ends too early|end of file|not a whole tar/),
+      message: expect.stringMatching(/ends too early|end of file|incomplete tar archive/),
     });
   },
 );

@@ -6,7 +6,7 @@ import { openArtifactStore } from '../../support/artifact-store.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';
 
 const START = 'chown postgres /archive';
-const WARNING = /^pg_db: is a standby without a connection to its primary: its last transaction is of /;
+const WARNING = /^pg_db: is a standby without a connection to its primary: its last transaction is from /;
 
 let server: PostgresServer;
 let isStandby = false;

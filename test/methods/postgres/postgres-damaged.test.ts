@@ -1,4 +1,4 @@
-// Databases that can't are restored as they are: with rows that break a rule, with a view of a server that is not there, and with more tables
+// Databases that can't be restored as they are: with rows that break a rule, with a view of a server that is not there, and with more tables
 // than a transaction can lock.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -26,7 +26,7 @@ const OTHERS_RUN = {
       code: 'others-alive',
       blame: 'finding',
       reason: expect.stringMatching(/run \((?=.*manager-1 at)(?=.*manager-3 at)/) as string,
-      hint: expect.stringContaining('shut the other managers down first') as string,
+      hint: expect.stringContaining('first shut down the other managers') as string,
     },
   },
 };

@@ -126,7 +126,7 @@ describe('what was stopped runs again', () => {
     await here().containers.kill(running?.Id ?? '');
     expect(await killed).toMatchObject({
       code: 'companion-failed',
-      message: 'the companion exited with code 137 and left web stopped',
+      message: 'the backup sidecar exited with code 137 and left web stopped',
     });
     expect(await web()).toEqual(service);
     expect(await companions(true)).toEqual([]);
@@ -182,7 +182,7 @@ describe('refuses', () => {
     const refused = await findingOf(companion.backup(volume, site.kept.writer));
     expect(refused).toMatchObject({
       code: 'companion-not-on-manager',
-      message: 'worker-1 is a worker: the companion can stop far only from a manager',
+      message: 'worker-1 is a worker: the backup sidecar can stop far only from a manager',
     });
   });
 });

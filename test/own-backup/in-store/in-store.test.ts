@@ -89,7 +89,7 @@ describe('the store shows that', needs('restic'), () => {
       restore: { db: { postgres: '/srv/dumps/shop-*.sql' } },
     });
     expect(await runWithoutNodes(drill)).toMatchObject(
-      red(/^shop-\S+\.tar\.gz: has no file in it \(archives in /),
+      red(/^shop-\S+\.tar\.gz: contains no files \(archives in /),
     );
   });
 

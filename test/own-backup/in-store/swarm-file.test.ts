@@ -84,5 +84,5 @@ test('a swarm file has no data of services', async () => {
   });
   const { exitCode, stderr } = await swarmDrill('validate', data);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('restore.web: a swarm file has no data of services');
+  expect(stderr).toContain('restore.web: a swarm state backup contains no volumes or databases');
 });

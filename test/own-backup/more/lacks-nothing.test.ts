@@ -74,9 +74,9 @@ describe('a database', () => {
   test.for<[string, string, RegExp]>([
     ['comes back beside another one of its server', 'whole', /^recovered/],
     [
-      'that no entry restores is named',
+      'that no restore target covers is named',
       'one',
-      /^inconclusive: .*no entry restores the dump of the database wiki/,
+      /^inconclusive: .*no restore target covers the dump of the database wiki/,
     ],
     ['of a replica that has stopped is too old', 'stale', /^not-recovered: .*got 21 d older than the backup/],
     [
@@ -148,7 +148,7 @@ describe('files', needs('root'), () => {
     ['of root are fine if the service only reads them', 'read', /^recovered/],
     ['of root with a database among them are of no use', 'sqlite', /^not-recovered: web runs as 1000:1000/],
     [
-      'with an empty folder are not proven',
+      'with an empty directory are not proven',
       'empty',
       /^inconclusive: .*uploads\/media is empty after the restore/,
     ],

@@ -131,5 +131,5 @@ test('the volume of a database is refused', async () => {
       volumes: { photos: {} },
     }),
   );
-  expect((await program('validate', file)).all).toContain('has the files of the database db');
+  expect((await program('validate', file)).all).toContain('contains the data files of the database db');
 });

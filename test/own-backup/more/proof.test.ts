@@ -103,7 +103,7 @@ test('a service that ignores its restored files is not green, and the reason has
   expect(reports.ignored).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /no service was asked for its data: keys\/\*\.rdb: at least 1 finds .* - \{ count: "\*", in: keys, /,
+      /no service was queried for its data: keys\/\*\.rdb: at least 1 finds .* - \{ count: "\*", in: keys, /,
     ) as string,
   });
 });
@@ -120,8 +120,8 @@ test('beside another proof, a service that nothing asked is named in the report 
   const named = reports.silent.checks
     .filter(({ result }) => result === 'unproven')
     .map(({ detail }) => detail);
-  expect(named).toContainEqual(expect.stringContaining('no expectation asks keys for its data'));
-  expect(page).toContain('no expectation asks keys for its data');
+  expect(named).toContainEqual(expect.stringContaining('no expectation queries keys for its data'));
+  expect(page).toContain('no expectation queries keys for its data');
 });
 
 test('answers that need no data prove nothing', () => {

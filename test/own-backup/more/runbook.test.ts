@@ -345,7 +345,7 @@ test('nothing that the drills wrote has a password or a row', () => {
 test('a question that nobody answers is the reason', () => {
   expect(reports.unanswered).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.unanswered.reason).toMatch(
-    /^line 3: `read .*` asks, and nobody answers: add what people type to `answers`/,
+    /^line 3: `read .*` waits for input: add the answer to `answers`/,
   );
 });
 

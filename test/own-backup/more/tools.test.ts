@@ -308,10 +308,10 @@ describe('a drill', needs('etcd'), () => {
   });
 
   test.for([
-    ['cut', /cut\.ldif\.gz: is damaged or ends too early/],
+    ['cut', /cut\.ldif\.gz: is damaged or truncated/],
     ['pipe', /^sh: duplicate entry … for password=… \(people\)$/],
     ['nothing', /equal to 50/],
-    ['hangs', /^sleep hangs: for 30\.0 s it has read nothing/],
+    ['hangs', /^sleep hangs: for 30\.0 s it has read no input/],
   ] as const)('is not recovered, with the reason: %s', ([name, reason]) => {
     expect(reports[name]).toMatchObject({ verdict: 'not-recovered' });
     expect(reports[name].reason).toMatch(reason);

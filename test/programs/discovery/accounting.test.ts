@@ -71,7 +71,7 @@ describe('a newer sibling', needs('root'), () => {
     async (newer) => {
       expect(await (await withDumps(newer)).validate('shop')).toEqual([
         expect.stringMatching(
-          /^unproven restore: no entry restores a newer backup than \/dumps\/shop-.*inconclusive/,
+          /^unproven restore: no restore target covers a newer backup than \/dumps\/shop-.*inconclusive/,
         ),
       ]);
     },

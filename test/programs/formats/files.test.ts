@@ -56,7 +56,7 @@ test('finds a tar that is cut between two entries', async (context) => {
   expect((await read()).examples).toEqual([{ kind: 'archives', path: 'a.tar', reason: 'is a cut tar' }]);
 });
 
-test('finds zeros in place of each format', async (context) => {
+test('finds zeros instead of each format', async (context) => {
   const { read, names, change } = await withSamples(context);
   for (const name of names) await change(name, asZeros);
   const found = await read();

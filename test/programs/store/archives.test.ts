@@ -105,7 +105,7 @@ test('does not take an archive of changes for a backup', async () => {
   await expect(pick('changes', '/backup')).rejects.toMatchObject({
     blame: 'finding',
     message: expect.stringMatching(
-      /^shop-2024-12-20\.tar\.gz: has only what changed: .* is in an archive before it/,
+      /^shop-2024-12-20\.tar\.gz: is incremental: .* is in an earlier archive/,
     ) as string,
   });
   expect(await pick('changes', '/backup', { at: '2024-12-19' })).toMatchObject({ kind: 'directory' });
@@ -143,7 +143,7 @@ test.for([
   [
     'a tar without files',
     (file: string) => stage.run({}, 'tar', '-czf', file, 'backup/empty'),
-    /^new-2024-12-20\.tar\.gz: has no file in it \(archives in /,
+    /^new-2024-12-20\.tar\.gz: contains no files \(archives in /,
   ],
   [
     'a web page',

@@ -151,7 +151,7 @@ describe('parts', needs('restic', 'borg', 'rclone', 'GNU tar'), () => {
 
   test('the files of a database server are refused, and so is a tar without its slash', async () => {
     await write('server/pg/PG_VERSION');
-    await expect(find('/server')).rejects.toThrow('has the files of a database server');
+    await expect(find('/server')).rejects.toThrow('contains the data files of a database server');
     await expect(find('/tars/a.tar.gz')).rejects.toThrow('is one file');
   });
 });

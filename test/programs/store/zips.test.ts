@@ -74,7 +74,7 @@ describe('zip and 7z', needs('7-Zip', 'zip', 'python3'), () => {
       await sh(`${pack} bk/a.${ending} uploads; echo ZIP_PASSWORD=rose >env`);
       await expect(pick('/uploads', { archives: 'bk' })).rejects.toMatchObject({
         blame: 'usage',
-        message: expect.stringContaining('has a password'),
+        message: expect.stringContaining('is password-protected'),
       });
       await expect(pick(`/a.${ending}/uploads`)).rejects.toMatchObject({
         blame: 'finding',
@@ -94,7 +94,7 @@ describe('zip and 7z', needs('7-Zip', 'zip', 'python3'), () => {
       await writeFile(join(home, `bk/a.${ending}`), damaged);
       await expect(pick(`/a.${ending}/dump.sql`)).rejects.toMatchObject({
         blame: 'finding',
-        message: expect.stringContaining('is damaged or ends too early'),
+        message: expect.stringContaining('is damaged or truncated'),
       });
     }
   });
@@ -129,7 +129,7 @@ describe('zip and 7z', needs('7-Zip', 'zip', 'python3'), () => {
     "i = ZipInfo('uploads/up'); i.external_attr = 0o120777 << 16; z.writestr(i, '../..'); z.writestr('uploads/up/dump.sql', 'x')",
   ])('a name that leads out is refused: %s', async (lines) => {
     await python(lines);
-    await expect(pick('/a.zip/uploads')).rejects.toThrow('has a name that leads out of its folder');
+    await expect(pick('/a.zip/uploads')).rejects.toThrow('has a path that escapes its directory');
     expect(await readFile(join(home, 'dump.sql'), 'utf8')).toBe(DUMP);
   });
 

@@ -43,7 +43,7 @@ describe('a machine that is not empty', needs('root', 'restic'), () => {
 
   test('takes no stand-in for an image that can’t be had', async () => {
     await machine.ann.ok('sed -i /^images:/d /srv/shop/drills/shop.drill.yml');
-    await expectRefusal('', /refused: image postgres:17: .*no registry is asked/);
+    await expectRefusal('', /refused: image postgres:17: .*--offline disables registry access/);
   });
 
   test('asks at a terminal, and takes only yes', async () => {

@@ -24,7 +24,7 @@ const CUT = {
     'mongo',
     { load: '/whole/mongo.archive.gz' },
     'whole/mongo.archive.gz',
-    /is damaged or ends too early/,
+    /is damaged or truncated/,
   ],
   plain: ['mongo', { load: '/forms/mongo-oplog.archive' }, 'forms/mongo-oplog.archive', /^mongorestore: /],
   folder: [
@@ -49,7 +49,7 @@ const CUT = {
     'postgres',
     { postgres: '/whole/postgres.sql' },
     'whole/postgres.sql',
-    /ends too early|cut off|incomplete/,
+    /ends too early|truncated|incomplete/,
   ],
 } as const;
 

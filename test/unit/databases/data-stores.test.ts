@@ -129,8 +129,8 @@ describe('an entry', () => {
   });
 
   test.for([
-    ['neo4j:5', { load: '/a.dump' }, 'knows no tool that restores neo4j:5'],
-    ['mongo:8', { load: '/a', into: 'shop', with: 'cat' }, '`into` does not reach'],
+    ['neo4j:5', { load: '/a.dump' }, 'has no built-in restore command for neo4j:5'],
+    ['mongo:8', { load: '/a', into: 'shop', with: 'cat' }, '`into` has no effect'],
     ['mariadb:11', { pgbackrest: '/repo' }, 'pgbackrest restores postgres, but store is mariadb'],
   ] as const)('is refused for %s: %j', async ([image, entry, reason]) => {
     await expect(targetOf(image, entry)).rejects.toThrow(reason);

@@ -63,7 +63,7 @@ describe('the backups of mariadb-backup', () => {
   });
 
   test('name the one that is missing', () => {
-    expect(() => chain(old, full, second)).toThrow(/^1 is missing: the increment 2 continues it/);
+    expect(() => chain(old, full, second)).toThrow(/^1 is missing: the incremental backup 2 depends on it/);
     expect(() => chain(old, first, second)).toThrow(/^full is missing/);
   });
 });

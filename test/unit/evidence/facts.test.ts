@@ -151,7 +151,7 @@ test('reads evidence.yml as people save it, and names the place of a letter in a
   }
   await writeFile(file, Buffer.from(text, 'latin1'));
   await expect(loadFacts(undefined, home)).rejects.toMatchObject({
-    message: 'evidence.yml, line 2, column 32: not a text in UTF-8',
+    message: 'evidence.yml, line 2, column 32: not valid UTF-8',
     hint: expect.stringContaining('iconv -f WINDOWS-1252') as string,
   });
 });

@@ -88,5 +88,7 @@ test('takes the file that the environment names, an option before that, and noth
   expect((await readSigningKey({}, environment))?.key.id).toBe(one.id);
   expect((await readSigningKey({ file: second }, environment))?.key.id).toBe(two.id);
   expect(await readSigningKey({}, { SWARM_DRILL_SIGNING_KEY: one.privatePem })).toBeUndefined();
-  await expect(readSigningKey({ file: first, descriptor: 5 })).rejects.toThrow('got a file and a descriptor');
+  await expect(readSigningKey({ file: first, descriptor: 5 })).rejects.toThrow(
+    'got both a file and a file descriptor',
+  );
 });

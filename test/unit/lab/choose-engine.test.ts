@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { chooseEngine } from '../../../src/lab/choose-engine.ts';
+import { checkProjects } from '../../../src/lab/doctor/project-rows.ts';
 import { RUN_LABEL } from '../../../src/lab/labels.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { HttpServer } from '../../support/http-server.ts';
@@ -47,12 +48,23 @@ test('another user is told what to do, and may name the engine', async () => {
   await machineWith(1000, RUNNING, RUNNING);
   await expect(chooseEngine(OF_PROJECT)).rejects.toMatchObject({
     message: expect.stringContaining(
-      "may be production's: it has the container immich_server and 1 more",
+      'may be a production engine: it has the container immich_server and 1 more',
     ) as string,
     hint: expect.stringContaining('--engine home') as string,
   });
   expect(await chooseEngine({ ...OF_PROJECT, engine: 'home' })).toEqual({ kind: 'named', address: 'home' });
   await expect(chooseEngine({ ...OF_PROJECT, engine: 'embedded' })).rejects.toThrow('it needs root');
+});
+
+test('doctor reports that refusal with the same remedy, and only if a run would refuse', async () => {
+  await machineWith(1000, RUNNING);
+  expect(await checkProjects(undefined)).toContainEqual({
+    subject: 'Compose projects',
+    state: 'unproven',
+    detail: expect.stringContaining('it has the container immich_server') as string,
+    fix: expect.stringContaining('--engine home') as string,
+  });
+  expect((await checkProjects('home')).map(({ subject }) => subject)).not.toContain('Compose projects');
 });
 
 test('containers of other drills, and ones that have ended, are no production', async () => {

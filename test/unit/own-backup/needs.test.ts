@@ -112,14 +112,14 @@ test('a backup that is older than the RPO is found before a drill fails because 
       subject: 'restore.db',
       state: 'missing',
       detail: '/shop.dump, 1 kB, is 31 d old by the time of its file, 26 h allowed',
-      fix: 'Look at the log of the backup.',
+      fix: 'Check the log of the backup job.',
     });
   });
 });
 
 test.for([
   ['12 orders\n', 'ok', '/shop.dump.counts: 1 table and 0 folders will be compared'],
-  ['', 'missing', '/shop.dump.counts is empty: the backup job could not count'],
+  ['', 'missing', '/shop.dump.counts is empty: the counting commands of the backup job failed'],
   ['orders: 12', 'missing', '/shop.dump.counts, line 1: expected a number and a name'],
 ] as const)('looks at the counts beside a dump: %j', async ([counts, state, detail]) => {
   const fields = {

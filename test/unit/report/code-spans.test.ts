@@ -4,8 +4,8 @@ import { renderPage } from '../../../src/report/html.ts';
 const markCode = (text: string): string => renderPage('{{#asSentence}}text{{/asSentence}}', { text });
 
 test('what is typed becomes code', () => {
-  expect(markCode('an entry in `restore`: add `a: { b }`.')).toBe(
-    'an entry in <code>restore</code>: add <code>a: { b }</code>.',
+  expect(markCode('a target in `restore`: add `a: { b }`.')).toBe(
+    'a target in <code>restore</code>: add <code>a: { b }</code>.',
   );
 });
 

@@ -145,7 +145,7 @@ test('says what came of the drills if there is no room for their report, and tha
   ]);
   expect(printed).toContain('recovered: total-loss: ');
   expect(warned).toMatch(
-    /warning: the report of this run is missing: .*\nwhat to do: Make room, then .* report /,
+    /warning: the report of this run is missing: .*\nwhat to do: Free disk space, then .* report /,
   );
   expect(printed).toContain('\nreport: missing');
 });

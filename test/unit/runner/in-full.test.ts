@@ -29,7 +29,7 @@ test('gets whole lines, and only its owner reads it', async () => {
 
 test('is refused among the reports, as a folder, and as something that is no file', () => {
   const reports = join(directory, 'reports');
-  expect(() => writeInFull(join(reports, 'said.log'), reports)).toThrow(/among the reports/);
+  expect(() => writeInFull(join(reports, 'said.log'), reports)).toThrow(/inside the reports directory/);
   expect(() => writeInFull(directory, reports)).toThrow(/--in-full .*directory/);
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { cutAtWord, wrapWords } from '../../../src/terminal/wrap-words.ts';
 
-const TEXT = '  what to do: Look at the log of the backup job, since it has made no backup in time.';
+const TEXT = '  what to do: Check the log of the backup job job, since it has made no backup in time.';
 
 test('on 40 columns each word stays whole, and none is lost', () => {
   const lines = wrapWords(TEXT, 40).split('\n');

@@ -71,7 +71,7 @@ export const attestSubcommand = new Command('attest')
     const loaded = await readSigningKey({ file: signingKey, descriptor: signingKeyFd });
     if (!loaded)
       throw usage(
-        'attest: expected the key of the person who signs',
+        'attest: a signing key is required',
         'Pass it with --signing-key; `swarm-drill keys init --output me.pem` makes one.',
       );
     for (const warning of loaded.warnings) console.error(`warning: ${warning}`);

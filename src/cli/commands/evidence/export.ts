@@ -73,7 +73,7 @@ export const exportSubcommand = new Command('export')
     if (others.length > 0)
       throw usage(
         `expected one directory, got ${directories.length}`,
-        'Only --format reports joins several.',
+        'Only --format reports accepts several directories.',
       );
     const text = await render(directory, options);
     if (options.output === undefined) process.stdout.write(text);
@@ -87,7 +87,7 @@ async function exportReports(
   if (output === undefined || branch === undefined)
     throw usage(
       `expected --format reports with --output and --ledger-branch`,
-      'Name a directory for the runs, and the branch with their ledger, e.g. swarm-drill-ledger.',
+      'Pass an output directory and the branch that holds the ledger, e.g. swarm-drill-ledger.',
     );
   const { here, absent, unsealed, unknown } = await gatherReports(directories, output, {
     branch,
@@ -110,7 +110,7 @@ async function exportReports(
 
 async function render(directory: string, { format, from, to, at }: Options): Promise<string> {
   if (from === undefined && to === undefined) {
-    if (at !== undefined) throw usage('expected --at with --from and --to', 'Omit it for a single run.');
+    if (at !== undefined) throw usage('--at needs --from and --to', 'Omit it for a single run.');
     if (existsSync(join(directory, LEDGER_FILE)))
       throw usage(
         `${directory}: expected one run, got a directory of runs`,

@@ -95,7 +95,10 @@ const restoreCommand = new Command('restore')
   .requiredOption('--input <file>', 'the file to restore')
   .option('--yes', 'replace an existing swarm (its directory is preserved)')
   .option('--force', 'restore a file that is already restored; changes since then are lost')
-  .option('--address-is-free', "no other machine has the manager's address, though the network says so")
+  .option(
+    '--address-is-free',
+    'assert that no other machine has the address of the manager, even if the network answers for it',
+  )
   .option('--identity-file <file>', 'decrypt it with an age identity in this file')
   .option('--passphrase-file <file>', 'decrypt it with the passphrase in this file')
   .addOption(passphraseFdOption())
@@ -135,7 +138,7 @@ const restoreCommand = new Command('restore')
 
 const toBackUp = managerOptions({
   why: ', only to undo an interrupted restore',
-  limit: 'how long to try for a whole copy (default: 2)',
+  limit: 'timeout for taking a consistent copy (default: 2)',
 });
 const toRestore = managerOptions({
   limit: 'how long the engine may take to stop, to start, and to restart what ran (default: 2)',

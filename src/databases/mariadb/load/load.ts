@@ -25,7 +25,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
     stream.destroy();
     throw usage(
       `expected a dump as SQL, got ${kind === 'tar' ? 'a directory' : kind} (service ${server.task.service})`,
-      'Name what mariadb-dump or mysqldump writes. mydumper writes several dumps, which only myloader joins.',
+      'Use a dump from mariadb-dump or mysqldump. Dumps from mydumper need myloader.',
     );
   }
   const notes = new DumpNotes(head);
@@ -54,18 +54,18 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
   const where = `(service ${task.service})`;
   if (notes.message !== undefined)
     return finding(
-      `the dump has a message of the program that wrote it: ${harmlessOfDatabase(notes.message)} ${where}`,
+      `the dump contains an error message from the dump program: ${harmlessOfDatabase(notes.message)} ${where}`,
       {
         node,
         code: 'dump-has-message',
-        hint: 'Write its standard error to another file: no client can load such a dump.',
+        hint: 'Redirect standard error of the dump program to another file. No client can load this dump.',
       },
     );
   if (!notes.isCutOff) return undefined;
-  return finding(`the dump is cut off: it has no "-- Dump completed" at its end ${where}`, {
+  return finding(`the dump is truncated: it does not end with "-- Dump completed" ${where}`, {
     node,
     code: 'dump-cut-off',
-    hint: 'Look at the exit code of the program that writes it, and at the room on its disk.',
+    hint: 'Check the exit code of the dump program, and the free disk space where it writes.',
   });
 }
 

@@ -49,8 +49,8 @@ export async function runToEnd(
     output: reasons.join('\n'),
     isOwnOutput: true,
     hint: LOST.test(reason)
-      ? 'Give the server room for the largest row, e.g. with --max-allowed-packet=1G, and load the dump again.'
-      : 'The output has everything that the server did not take.',
+      ? 'Raise the packet limit of the server to fit the largest row, e.g. with --max-allowed-packet=1G, and load the dump again.'
+      : 'The output lists every statement that the server rejected.',
   });
   return { problem, harmless };
 }

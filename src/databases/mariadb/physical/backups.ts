@@ -24,7 +24,9 @@ export const BY_MARIADB_BACKUP = {
   name: 'mariadb-backup',
   field: 'mariadb-backup',
   fields: {
-    'mariadb-backup': textField.describe('path of the folder with the full backup and its increments'),
+    'mariadb-backup': textField.describe(
+      'path of the directory with the full backup and its incremental backups',
+    ),
   },
   tool: MARIADB_BACKUP,
   findBackups: findIncrements,

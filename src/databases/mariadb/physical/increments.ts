@@ -38,18 +38,18 @@ export function chainOf(parts: readonly Part[]): Part[] {
     (a, b) => Number(b.last - a.last) || b.name.localeCompare(a.name),
   );
   if (!newest)
-    throw finding('the folder has no backup that mariadb-backup has completed', {
+    throw finding('the directory contains no completed mariadb-backup backup', {
       code: 'not-loaded',
-      hint: 'Name the folder that has the full backup and its increments. Look at the log of the backup job.',
+      hint: 'Name the directory with the full backup and its incremental backups, and check the log of the backup job.',
     });
   if (newest.isFull) return [newest];
   const before = older.findIndex(({ to }) => to === newest.from);
   if (before >= 0) return [...chainOf(older.slice(before)), newest];
   throw finding(
-    `${newest.base ?? 'a backup'} is missing: the increment ${newest.name} continues it, and no backup ends at its LSN ${newest.from}`,
+    `${newest.base ?? 'a backup'} is missing: the incremental backup ${newest.name} depends on it, and no backup ends at its LSN ${newest.from}`,
     {
       code: 'increment-missing',
-      hint: 'Take a new full backup now. Let the job remove a full backup only together with its increments.',
+      hint: 'Take a new full backup now. Make the job delete a full backup only together with its incremental backups.',
     },
   );
 }

@@ -26,10 +26,10 @@ export async function asSql(
   if (kind !== 'pg-custom' && kind !== 'pg-tar' && kind !== 'tar') {
     stream.destroy();
     throw finding(
-      `service ${server.service.service}: expected a dump of Postgres, got one of ${NAMES[kind]}`,
+      `service ${server.service.service}: expected a Postgres dump, got a dump of ${NAMES[kind]}`,
       {
         code: 'unknown-dump',
-        hint: 'Name the service of that database, or the dump of this one.',
+        hint: 'Check that the restore target pairs this service with the right dump.',
       },
     );
   }

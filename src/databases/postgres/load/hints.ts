@@ -26,7 +26,10 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
     /^(?:function|operator) .* does not exist/,
     'Rows, checks or indexes need it. A dump empties the search path: a function finds only what it names with its schema, unless it has a path of its own. Set one in the original (ALTER FUNCTION … SET search_path = public), and dump it again.',
   ],
-  [/No space left on device|disk full/i, 'Give the lab more room: the database needs more than its dump.'],
+  [
+    /No space left on device|disk full/i,
+    'Give the lab more disk space: the database is larger than its dump.',
+  ],
   [
     /encoding "/,
     'Create the database with the encoding of the dumped one, e.g. with POSTGRES_INITDB_ARGS: --encoding=UTF8.',
@@ -53,8 +56,8 @@ export function explainRefusal(
     return { hint, code: MISSING_EXTENSION.test(reason) ? 'missing-extension' : 'postgres-failed' };
   if (dumped !== undefined && Number.parseInt(dumped) > Number.parseInt(server))
     return {
-      hint: `The dump is of Postgres ${dumped}, and the server is ${server}: use the same version or a newer one.`,
+      hint: `The dump is from Postgres ${dumped}, and the server is ${server}: use the same version or a newer one.`,
       code: 'older-server',
     };
-  return { hint: 'The output has everything that the server did not take.', code: 'postgres-failed' };
+  return { hint: 'The output lists every statement that the server rejected.', code: 'postgres-failed' };
 }

@@ -20,7 +20,7 @@ export const POSTGRES_BACKUPS = [
   {
     name: 'Barman',
     field: 'barman',
-    fields: { barman: textField.describe('path of the folder that Barman has for this server') },
+    fields: { barman: textField.describe('path of the Barman directory for this server') },
     tool: BARMAN,
     findBackups: (files) => foldersWith(files, /\/wals\/[^/]*xlog\.db$|\/meta\/[^/]+-backup\.info$/, 2),
   },

@@ -38,8 +38,8 @@ export const PGBACKREST: Tool = {
     const stanza = into ?? (stanzas.length === 1 ? stanzas[0] : undefined);
     if (stanza === undefined || !stanzas.includes(stanza))
       throw usage(
-        `${path}: ${stanzas.length === 0 ? 'is no repository of pgBackRest' : `has the stanzas ${stanzas.join(', ')}`}`,
-        'Name the folder that has `archive` and `backup`, and one of its stanzas in `stanza`.',
+        `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}`}`,
+        'Name the directory that contains `archive` and `backup`, and set `stanza` to one of its stanzas.',
       );
     const env = { STANZA: stanza, DATA: folder.path, OWNER: folder.owner };
     await run({ command: RESTORE, env, image: IMAGE.role });

@@ -55,7 +55,7 @@ export function requireReplayed(printed: string): void {
   const [major = ''] = all('version')[0]?.split(' ') ?? [];
   if (Number(major) < 12)
     throw usage(
-      `the backup is of Postgres ${major}, and a drill replays the WAL since version 12`,
+      `the backup is from Postgres ${major}, but WAL replay needs version 12 or newer`,
       'Rehearse your own restore with a `runbook`.',
     );
   const size = BigInt(all('size')[0] ?? 2 ** 24);
@@ -92,7 +92,7 @@ export function requireReplayed(printed: string): void {
 }
 
 const incomplete = (reason: string, newest: string): Error =>
-  finding(`${reason}: the restore does not reach the newest one, ${newest}`, {
+  finding(`${reason}: the restore does not reach the newest WAL file, ${newest}`, {
     code: 'wal-incomplete',
-    hint: 'Take a new full backup now: nothing after this file can be restored. Then look at the log of `archive_command`.',
+    hint: 'Take a new full backup now: nothing after this file can be restored. Then check the log of `archive_command`.',
   });

@@ -93,7 +93,10 @@ function compareHead(where: string, { entries, head }: Head, { hashes }: Ledger,
   if (got !== head)
     findings.fail({
       where,
-      what: entries >= hashes.length ? 'the ledger was cut' : 'the ledger was changed, or is another branch',
+      what:
+        entries >= hashes.length
+          ? 'the ledger was truncated'
+          : 'the ledger was changed, or is another branch',
       expected: `entry ${entries} with the hash ${head}`,
       got: got ?? (entries >= hashes.length ? `${hashes.length - 1} entries` : 'no such entry'),
     });
@@ -146,7 +149,7 @@ function checkEntries(
     if (start && Date.parse(startedAt) < Date.parse(start.at) - CLOCK_TOLERANCE_MS)
       fail(
         end,
-        `the drills of ${directory} began before the run: their journals are of another one`,
+        `the drills of ${directory} began before the run: their journals belong to another run`,
         `after ${start.at}`,
         startedAt,
       );

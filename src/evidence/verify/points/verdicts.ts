@@ -57,7 +57,7 @@ export function checkVerdicts(
   if (testResult && !allowed.includes(testResult.predicate.result))
     findings.fail({
       where: TEST_RESULT_FILE,
-      what: 'says another result than the run',
+      what: 'has a different result than the run',
       expected: allowed.join(' or '),
       got: testResult.predicate.result,
     });
@@ -87,7 +87,7 @@ function deriveVerdict(report: Report): { verdict: Verdict; because: string } {
   if (missed.length > 0) return { verdict: 'not-recovered', because: missed.join(', ') };
   const open = [
     ...(failure ? [`the drill stopped in ${failure.phase}`] : []),
-    ...(report.complete ? [] : ['the journal is cut']),
+    ...(report.complete ? [] : ['the journal is truncated']),
     ...(report.damagedLines > 0 ? ['the journal is damaged'] : []),
     ...(report.marks.disaster === null ? ['no disaster'] : []),
     ...(disaster.length === 0 || disaster.some(({ before, after }) => before === after)

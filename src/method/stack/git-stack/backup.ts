@@ -93,7 +93,7 @@ export async function backUpStack(
     const shown = redactValues(files.values, changes.join('; ')).replaceAll(unpacked.tree, '.');
     throw finding(`stack ${stack} differs from commit ${commit.slice(0, 12)}: ${shown}`, {
       code: 'not-from-commit',
-      hint: 'Deploy the commit, or commit the manual changes; then back up again. Name a service in `scaled` if a scheduler sets its replicas.',
+      hint: 'Deploy the commit, or commit the manual changes; then back up again. If an autoscaler sets the replicas of a service, list it in `scaled`.',
     });
   }
   await put('stack.json', Readable.from([JSON.stringify(createStackRecord(desired, objects), null, 2)]));

@@ -24,16 +24,16 @@ const LIMITS: readonly Limit[] = [
   { sentence: 'values of external secrets: they come from a sealed file that is kept separately' },
   {
     sentence:
-      'what the engine assigns: published ports without a number, subnets and all ids; the cluster itself',
+      'values that Docker assigns (ids, subnets, and published ports without a fixed number), and the cluster itself',
     loses: ['cluster identity'],
   },
   {
     sentence: 'images without a digest: their tag may name another image tomorrow',
   },
   {
-    sentence: 'that a job has run: it runs again, on the restored data',
+    sentence: 'the completion state of a job: the job runs again, on the restored data',
   },
-  { sentence: 'submodules and files in LFS: a commit has only their names' },
+  { sentence: 'submodules and files in LFS: a commit contains only references to them' },
   {
     sentence:
       'files in bind-mounted directories that the commit does not have; a relative mount gets those of the commit',
@@ -41,7 +41,8 @@ const LIMITS: readonly Limit[] = [
 ];
 const LIMITS_AT_VAULT: readonly Limit[] = [
   {
-    sentence: "confidentiality: git does not encrypt, so the vault's disk holds the repository in plain text",
+    sentence:
+      "encryption at rest: git does not encrypt, so the vault's disk holds the repository in plain text",
     loses: ['encrypted in the vault'],
   },
 ];

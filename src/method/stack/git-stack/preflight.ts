@@ -47,7 +47,7 @@ export async function runPreflight(
   if (reasons.length > 0)
     throw finding(`cannot deploy the stack (nothing was created): ${reasons.join('; ')}`, {
       code: 'not-deployable',
-      hint: 'Create external objects, seal the values of secrets, and remove or rename what is in the way.',
+      hint: 'Create the external objects, seal the secret values, and remove or rename the conflicting objects.',
     });
   return missing.map((spec) => {
     const value = spec.Driver ? undefined : values.get(spec.Name);

@@ -136,7 +136,7 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   if (reasons.length > 0)
     throw finding(`cannot put the mounted files in place (nothing was created): ${reasons.join('; ')}`, {
       code: 'bind-sources',
-      hint: 'Move other files away, and restore what is mounted and in no commit.',
+      hint: 'Move the conflicting files away, and restore the mounted files that are not in git.',
     });
   await checkout.place();
 }

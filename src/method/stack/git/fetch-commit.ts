@@ -61,7 +61,7 @@ export async function fetchCommit(
       `commit ${commit.slice(0, 12)} is neither at the remote nor in the bundle: ${because}; bundle: ${reasonOf(cause)}`,
       {
         code: 'commit-gone',
-        hint: 'Look for another clone that has this commit; another commit is another stack.',
+        hint: 'Find another clone that has this commit. A different commit would deploy a different stack.',
         output: cause instanceof DrillError ? cause.output : undefined,
         cause,
       },

@@ -66,7 +66,7 @@ export async function pushToVault(
 const REWRITTEN: FailureKind = {
   code: 'history-rewritten',
   reason: 'its branch has commits that are not in this history',
-  hint: 'Find out who rewrote the history or pushed to the vault; a branch of another name keeps both histories.',
+  hint: 'Find out who rewrote the history or pushed to the vault; push to a new branch to keep both histories.',
 };
 
 /** What only git prints; the rest is common to all programs. */

@@ -54,7 +54,8 @@ const LIMITS: readonly Limit[] = [
     loses: ['cluster identity'],
   },
   {
-    sentence: 'that a job has run: it runs again, on the restored data, unless `leaveOut` names it',
+    sentence:
+      'the completion state of a job: the job runs again, on the restored data, unless `leaveOut` names it',
   },
   {
     sentence:

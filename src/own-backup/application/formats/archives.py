@@ -37,9 +37,9 @@ def check_zip(file: BinaryIO) -> Verdict:
                     with archive.open(entry) as content:
                         drain(content)
     except (EOFError, zlib.error):
-        return broken("is a cut or damaged zip")
+        return broken("is a truncated or damaged zip")
     except zipfile.BadZipFile as error:
-        return broken("is a cut or damaged zip") if ZIP_DAMAGE.search(str(error)) else UNKNOWN
+        return broken("is a truncated or damaged zip") if ZIP_DAMAGE.search(str(error)) else UNKNOWN
     return WHOLE
 
 
@@ -79,7 +79,7 @@ def check_zstd(file: BinaryIO) -> Verdict:
     result = subprocess.run(["zstd", "--test", "--quiet"], stdin=file, capture_output=True, check=False)
     if result.returncode == 0:
         return WHOLE
-    return broken("is a cut or damaged zstd file") if ZSTD_DAMAGE.search(result.stderr) else UNKNOWN
+    return broken("is a truncated or damaged zstd file") if ZSTD_DAMAGE.search(result.stderr) else UNKNOWN
 
 
 def check_tar(file: BinaryIO) -> Verdict:

@@ -25,7 +25,7 @@ def check_jpeg(file: BinaryIO) -> Verdict:
         return WHOLE
     if not end and not has_jpeg_end(file):
         # A decoder takes zeros for pixels.
-        return broken("ends with zeros in place of the picture")
+        return broken("ends with zeros instead of the picture")
     # Phones append a film or notes to a whole picture.
     return decode(file, "JPEG")
 
@@ -90,7 +90,7 @@ def decode(file: BinaryIO, name: str, damage: re.Pattern[str] = DAMAGE) -> Verdi
         for frame in [picture] if name == "JPEG" else ImageSequence.Iterator(picture):
             frame.load()
     except (SyntaxError, IndexError, struct.error):
-        return broken(f"is a cut or damaged {name}")
+        return broken(f"is a truncated or damaged {name}")
     except (OSError, ValueError) as error:
-        return broken(f"is a cut or damaged {name}") if damage.search(str(error)) else UNKNOWN
+        return broken(f"is a truncated or damaged {name}") if damage.search(str(error)) else UNKNOWN
     return WHOLE

@@ -106,5 +106,5 @@ const mostUsual = ({ missing, all }: Before, allNow: number): number =>
 function describeDates({ newestFile, missing, isDated }: Matched): string {
   if (newestFile === undefined) return '';
   const row = isDated ? `, the newest row of ${formatDay(missing.at(-1) ?? 0)}` : '';
-  return `: the newest file is of ${formatDay(newestFile)}${row}`;
+  return `: the newest file is from ${formatDay(newestFile)}${row}`;
 }

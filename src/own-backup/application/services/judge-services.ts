@@ -107,7 +107,7 @@ export async function judgeAnswers(
       fronts.length === 0
         ? 'no service has a port that speaks HTTP'
         : failing.join('; ') ||
-          `asked ${fronts.map(({ thing }) => thing).join(', ')} for /, and for ${count(pages, 'page or picture', 'pages and pictures')} behind it`,
+          `requested / from ${fronts.map(({ thing }) => thing).join(', ')}, and ${count(pages, 'page or picture', 'pages and pictures')} that it links to`,
   };
 }
 

@@ -102,7 +102,7 @@ function judgeOne(
     return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS };
   // Only the same failure for the same reason shows that the lab is the cause.
   if (trouble.usesDatabase === true)
-    return { finding: found('doubt', `${reason}, after it has asked its database`), usual: FAILS };
+    return { finding: found('doubt', `${reason}, after it queried its database`), usual: FAILS };
   if (onEmpty.trouble.mark !== trouble.mark)
     return { finding: found('doubt', `${reason}; on empty volumes it fails in another way`), usual: FAILS };
   return { finding: found('remark', `${reason}; the same on empty volumes`), usual: failsAnyway(service) };

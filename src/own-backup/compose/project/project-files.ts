@@ -62,8 +62,8 @@ export async function findProjectFiles(
   const found = names.map((name) => resolve(folder, name));
   if (isFolder && !COMPOSE_FILE && firstOf(USUAL).length === 0)
     throw usage(
-      `${folder}: no compose file is in this folder`,
-      `Name the file, or a folder with ${USUAL.join(', ')}.`,
+      `${folder}: this directory has no compose file`,
+      `Name the file, or a directory with ${USUAL.join(', ')}.`,
     );
   const isFound = COMPOSE_FILE ? found.includes(first) : firstOf(USUAL)[0] === basename(first);
   const areNamed = typeof named !== 'string' || !(isFolder || isFound);

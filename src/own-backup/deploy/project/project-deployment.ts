@@ -103,11 +103,11 @@ async function writeAccepted(session: Session, stack: StackFacts, config: Fields
   const path = `${parent}.${names.find(Boolean) ?? ''}`;
   const smaller = without(config, path) as Fields;
   if (JSON.stringify(smaller) === JSON.stringify(config))
-    throw labFailure(`the Compose of the lab refuses ${stack.name}: ${composeReason(output)}`, {
+    throw labFailure(`docker compose in the lab rejects ${stack.name}: ${composeReason(output)}`, {
       code: 'compose-failed',
       output,
     });
-  const difference = `${path.replace(/^services\./, '')}: left out, since the Compose of the lab does not know it`;
+  const difference = `${path.replace(/^services\./, '')}: ignored, because Compose in the lab does not support it`;
   return [difference, ...(await writeAccepted(session, stack, smaller))];
 }
 

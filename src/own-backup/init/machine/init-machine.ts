@@ -88,7 +88,7 @@ async function findAll(source: StoreSource, open: FindOptions['open']): Promise<
   if (found.length > 0) return found;
   throw usage(
     `the newest backup in ${(await open(source)).name} has no compose file`,
-    'Name the compose file of a project on this machine, or add the folders of the projects to the backup.',
+    'Pass a compose file from this machine, or add the project directories to the backup.',
   );
 }
 
@@ -107,7 +107,7 @@ async function planDrills(
       const notes = fits
         ? []
         : [
-            `${names.join(', ')} share a database server, but one drill can't give each its own variables and folder`,
+            `${names.join(', ')} share a database server, but one drill can't give each its own variables and directory`,
           ];
       for (const group of fits ? [whole] : whole.projects.map((one) => ({ ...whole, projects: [one] }))) {
         const [{ stack }] = group.projects as [ReadProject];

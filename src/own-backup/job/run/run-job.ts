@@ -60,7 +60,7 @@ export async function planJob(
       const command = fields.command === undefined ? undefined : typedCommand(fields.command);
       if (!command && !isOneShot(service))
         throw usage(
-          `backup.command: expected a command, because ${service.name} is no one-shot service`,
+          `backup.command: expected a command, because ${service.name} is not a one-shot service`,
           'Add the command that its scheduler runs.',
         );
       steps.push({

@@ -73,7 +73,7 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))
     throw usage(
       `${where}: ${service.name} is a service of the stack, and is destroyed with the nodes`,
-      'If it stands for external storage, add it to `leave-out`: the lab then serves its address.',
+      'If the service represents external storage, add it to `leave-out`: the lab then serves its address.',
     );
   return address;
 }
@@ -122,7 +122,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   if (inContainer && !hasScript)
     throw usage(
       `${where}: ${text} is a path inside the job's container`,
-      `Name what is mounted there: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
+      `Use the source of the mount instead: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
     );
   return { kind: 'path', path };
 }

@@ -42,7 +42,7 @@ export async function readClosest(candidates: readonly Candidate[], time: number
     return files.filter((one) => distance(one) < closest + SAME_RUN);
   });
   if (chosen.length > MAX_FILES)
-    throw finding(`${chosen.length} files are named like one, and the limit is ${MAX_FILES}`, {
+    throw finding(`${chosen.length} files are named like a manifest, and the limit is ${MAX_FILES}`, {
       code: 'manifest-refused',
       hint: 'Set `manifest` in the drill to its path, or to false.',
     });

@@ -154,7 +154,7 @@ export async function lookInto(
     },
     missing:
       instead === undefined && 'archives' in source && lists.length > 1
-        ? 'no archive is called like it, or has such a folder'
+        ? 'no archive has this name or contains such a directory'
         : `${last.name} has ${instead ?? 'no folder of that name'}`,
     instead: instead && `${last.name} has ${instead}`,
     dumps: dumps.filter(({ isRoles }) => !isRoles).map(({ pattern }) => pattern),

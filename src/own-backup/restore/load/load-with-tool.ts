@@ -63,8 +63,8 @@ export async function loadWithTool(
   const { target, item } = one;
   if (item.kind === 'directory' && !target.copy)
     throw usage(
-      `restore.${target.name}: ${item.path} is a folder, and a command can read only a file from its input`,
-      'Name its path in `with`: $BACKUP.',
+      `restore.${target.name}: ${item.path} is a directory, so it cannot be piped to the command`,
+      'Pass the directory to the command in `with` as $BACKUP.',
     );
   const tool = toolOf(target);
   try {

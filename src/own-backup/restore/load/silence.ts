@@ -41,10 +41,10 @@ export async function endWhenSilent(
     if (monotonic() - last < silence) return;
     stdout.destroy(
       finding(
-        `${program} hangs: for ${formatSeconds(silence)} it has read nothing, printed nothing and computed nothing`,
+        `${program} hangs: for ${formatSeconds(silence)} it has read no input, printed no output and used no CPU`,
         {
           code: 'tool-hangs',
-          hint: 'Run it by hand. A tool that asks something needs an option such as --force or --yes.',
+          hint: 'Run the command by hand. If it prompts for input, add an option such as --force or --yes.',
         },
       ),
     );

@@ -46,7 +46,10 @@ type Named = Omit<NonNullable<BackupDrill['swarm']>, 'from'> & {
 export function namedIn({ swarm, from }: Pick<BackupDrill, 'swarm' | 'from'>): Named | undefined {
   const short = from && 'swarm-state' in from ? from : undefined;
   if (swarm && short)
-    throw usage('swarm and from both name a swarm file', 'Remove `swarm-state` from `from:`, or `swarm:`.');
+    throw usage(
+      'both `swarm` and `from` name a swarm state backup',
+      'Remove `swarm-state` from `from:`, or `swarm:`.',
+    );
   const named = short ? { ...short, state: short['swarm-state'] } : swarm;
   if (!named) return undefined;
   const field = short ? 'from' : 'swarm';

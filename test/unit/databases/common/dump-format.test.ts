@@ -31,7 +31,7 @@ test.for(PROGRAMS)('opens what %s has compressed, also after gzip, and in two pa
 test.for(PROGRAMS)('says that a file of %s ends too early', async (program) => {
   const packed = pack(program, SQL);
   const reason =
-    /^shop\.dump: is damaged or ends too early \(.*(?:unexpected|premature|unfinished|incomplete).*\)$/i;
+    /^shop\.dump: is damaged or truncated \(.*(?:unexpected|premature|unfinished|incomplete).*\)$/i;
   for (const end of [packed.length - 40_000, 12]) {
     const read = open(packed.subarray(0, end)).then(({ stream }) => text(stream));
     expect(await failureOf(read)).toMatchObject({
@@ -93,7 +93,7 @@ test.for([
 ] as const)('refuses a dump that PowerShell has garbled, with code page %s', async ([, dump]) => {
   expect(await failureOf(open(dump).then(({ stream }) => text(stream)))).toMatchObject({
     ...finding('damaged-dump'),
-    message: 'shop.dump: went through PowerShell, which has garbled all characters but ASCII',
+    message: 'shop.dump: was piped through PowerShell, which corrupted all non-ASCII characters',
     hint: expect.stringMatching(/pg_dump --file or mysqldump --result-file/),
   });
 });
@@ -101,7 +101,7 @@ test.for([
 test('sees garbled characters wherever the chunks end', async () => {
   const dump = `${'--\r\n'.repeat(300)}${GARBLED[437]}\r\n`;
   for (const size of [1, 2, 3, 5])
-    await expect(text((await open(dump, size)).stream)).rejects.toThrow('went through PowerShell');
+    await expect(text((await open(dump, size)).stream)).rejects.toThrow('was piped through PowerShell');
 });
 
 test.for([

@@ -133,7 +133,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
   [
     'a ledger whose end was cut off',
     ({ ledger }) => editLines(ledger, (lines) => lines.slice(0, 2)),
-    '7: ledger.sigstore.json: the ledger was cut',
+    '7: ledger.sigstore.json: the ledger was truncated',
   ],
   [
     'a run whose lines were cut off the ledger',
@@ -219,7 +219,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
       const run = await writeRunReport(directory);
       await sealRun({ authority: undefined, directory, run, key: signingKey(reports.key) });
     },
-    '7: ledger.jsonl:6: the drills of 2026-11-24T08-00-00Z began before the run: their journals are of another one',
+    '7: ledger.jsonl:6: the drills of 2026-11-24T08-00-00Z began before the run: their journals belong to another run',
   ],
   [
     'an entry of the ledger with tags that its drill does not have',
@@ -272,7 +272,7 @@ test('finds an edited journal that was rendered, hashed and signed again, by the
 });
 
 test.each<[string, (reports: string) => Promise<unknown>, string]>([
-  ['', async () => undefined, 'ledger.sigstore.json: the ledger was cut'],
+  ['', async () => undefined, 'ledger.sigstore.json: the ledger was truncated'],
   [
     ' with its signed head',
     (reports) => rm(path.join(reports, 'ledger.sigstore.json')),

@@ -187,15 +187,19 @@ test('says of an archive without digests that the one of the compose file was no
 });
 
 test.for([
-  ['a text', async () => Buffer.from('FROM postgres:15\n'.repeat(100)), 'it is no tar'],
+  ['a text', async () => Buffer.from('FROM postgres:15\n'.repeat(100)), 'it is not a tar archive'],
   ['an empty file', async () => Buffer.alloc(0), 'it has no manifest.json'],
   ['what `docker export` writes', () => tarOf({ 'etc/passwd': 'root' }), 'it has no manifest.json'],
-  ['a copy that broke off', async () => (await saved()).subarray(0, 3000), 'it is cut off'],
-  ['a compressed copy that broke off', async () => gzipSync(await saved()).subarray(0, 200), 'it is cut off'],
+  ['a copy that broke off', async () => (await saved()).subarray(0, 3000), 'it is truncated'],
+  [
+    'a compressed copy that broke off',
+    async () => gzipSync(await saved()).subarray(0, 200),
+    'it is truncated',
+  ],
   [
     'a copy without a layer',
     () => tarOf({ 'manifest.json': JSON.stringify([{ Config: 'c.json', RepoTags: null, Layers: [] }]) }),
-    'it is cut off: c.json is missing',
+    'it is truncated: c.json is missing',
   ],
   ['a damaged index', () => tarOf({ 'manifest.json': '[{' }), 'manifest.json is damaged'],
 ] as const)('says what is wrong with %s', async ([name, bytes, reason]) => {

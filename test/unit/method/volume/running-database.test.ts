@@ -65,7 +65,7 @@ test('refuses the data directory of MariaDB and MySQL, wherever that is in the v
   await lab.startService('files', 'stopped');
   expect(await failureOf(refuseRunningDatabase(lab.volume('mysql')))).toMatchObject({
     code: 'database-running',
-    message: expect.stringContaining('a MariaDB or MySQL server that runs (database'),
+    message: expect.stringContaining('a MariaDB or MySQL server that is running (database'),
     hint: expect.stringContaining('mariadbDump'),
   });
   await refuseRunningDatabase(lab.volume('stopped'));

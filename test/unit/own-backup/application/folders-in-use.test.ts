@@ -50,11 +50,11 @@ test.each([
   ['has had two weeks of holidays', daily('media', 60, 14)],
   ['is that of last year', [...daily('2025', 400, 60), ...daily('2026', 59, 1)]],
 ])('passes a folder that %s', async (_, files) => {
-  expect(await judge(files)).toMatch(/^pass: the newest file is of/);
+  expect(await judge(files)).toMatch(/^pass: the newest file is from/);
 });
 
 test('does not check a folder that only ever got a file a week', async () => {
-  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: no folder received files almost daily/);
+  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: no directory received files almost daily/);
 });
 
 test('names each empty folder at the top, whatever it is called', async () => {

@@ -33,10 +33,10 @@ async function library(kind: FileKind = 'pictures') {
 
 test.each([
   [0, 40, 'pass: read all 40 files'],
-  [2, 40, 'pass: 2 of 40 pictures of uploads are cut or damaged (in 2026)'],
-  [3, 30, 'fail: 3 of 30 pictures of uploads are cut or damaged (in 2026)'],
-  [2, 2, 'fail: 2 of 2 pictures of uploads are cut or damaged (in 2026)'],
-  [20, 1000, 'pass: 20 of 1000 pictures of uploads are cut or damaged (in 2026)'],
+  [2, 40, 'pass: 2 of 40 pictures of uploads are truncated or damaged (in 2026)'],
+  [3, 30, 'fail: 3 of 30 pictures of uploads are truncated or damaged (in 2026)'],
+  [2, 2, 'fail: 2 of 2 pictures of uploads are truncated or damaged (in 2026)'],
+  [20, 1000, 'pass: 20 of 1000 pictures of uploads are truncated or damaged (in 2026)'],
 ])('judges %i broken pictures of %i in a first night', async (broken, read, result) => {
   expect(await (await library()).night(broken, read)).toBe(result);
 });
@@ -47,7 +47,7 @@ test('says which share it has read, and names zeros', async () => {
     'pass: read 50 of 1,000 files, with 5 % of 1.0 GB: the newest, and others in turn',
   );
   expect(await night(50, 50, { all: 1000, zeros: 50 })).toMatch(
-    /^fail: 50 of 50 pictures of uploads that were read have zeros in place of their contents/,
+    /^fail: 50 of 50 pictures of uploads that were read have zeros instead of their contents/,
   );
 });
 

@@ -49,12 +49,12 @@ async function findFaults(restored: {
 
 test('blames no backup for what a service does that runs another image than the user’s', async () => {
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
-  const source = 'not your image: PostgreSQL 17';
+  const source = 'substitute image: PostgreSQL 17';
   expect(await findFaults({ answers, image: { origin: 'archive', source } })).toEqual([
     'FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'FATAL: incompatible (db); it runs not your image: PostgreSQL 17',
+    'FATAL: incompatible (db); it runs substitute image: PostgreSQL 17',
   ]);
 });
 

@@ -128,7 +128,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     result: 'unproven',
     required: true,
     detail:
-      'no service was asked for its data: data/*.db: at least 1 finds the files that the restore has put there. ' +
+      'no service was queried for its data: data/*.db: at least 1 finds the files that the restore has put there. ' +
       'Add to `expect`, and fill in: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations fail without the data']).toMatchObject({
@@ -164,7 +164,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     result: 'unproven',
     required: false,
     detail:
-      'no expectation asks etcd for its data. ' +
+      'no expectation queries etcd for its data. ' +
       'Add to `expect`, and fill in: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
@@ -177,7 +177,7 @@ test('a service counts as asked only by what needs the data', async () => {
   await remember([PAGE.name]);
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({
     result: 'unproven',
-    detail: expect.stringContaining('no expectation asks web for its data') as string,
+    detail: expect.stringContaining('no expectation queries web for its data') as string,
   });
 });
 

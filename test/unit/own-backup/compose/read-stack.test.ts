@@ -139,7 +139,7 @@ test('reads files as people save them', async () => {
     /shop\.yml, line 2, column 1: .*[Tt]ab/,
   );
   await expect(readFiles({ 'shop.yml': Buffer.from([0x61, 0xe4]) })).rejects.toThrow(
-    /shop\.yml, line 1, column 2: not a text/,
+    /shop\.yml, line 1, column 2: not valid UTF-8/,
   );
   await expect(readFiles({ 'shop.yml': 'a: *b' })).rejects.toThrow(/shop\.yml: .*alias.*b/);
 });

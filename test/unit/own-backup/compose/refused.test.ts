@@ -31,7 +31,7 @@ test('names variables without a value once, and not each refusal that follows fr
   web: { image: "web:\${TAG}", ports: ["\${PORT}:80"], volumes: ["\${DATA}:/data"], stdin: true }`;
   expect(reasonsOf(await readFiles({ 'shop.yml': text }))).toEqual([
     'TAG, PORT, DATA: no value, and Docker refuses the stack without them',
-    'services.web.stdin: only Docker Compose knows this field',
+    'services.web.stdin: only Docker Compose supports this field',
   ]);
   expect(reasonsOf(await readFiles({ 'shop.yml': text }, { TAG: '1', PORT: '1', DATA: '/d' }))).toHaveLength(
     1,

@@ -73,8 +73,8 @@ test.for([
   [['node.labels.a == 1', 'node.labels.a == 2'], 'node.labels.a == 1 and node.labels.a == 2'],
   [['node.role == manager', 'node.role != manager'], 'node.role == manager and node.role != manager'],
   [['node.platform.os == windows'], 'node.platform.os == windows'],
-] as const)('refuses %s at once, since no node can ever meet it', async ([constraints, named]) => {
-  await expect(plan({ web: constraints })).rejects.toThrow(`service web: no node can ever meet ${named}`);
+] as const)('refuses %s at once, since no node can satisfy it', async ([constraints, named]) => {
+  await expect(plan({ web: constraints })).rejects.toThrow(`service web: no node can satisfy ${named}`);
   await expect(plan({ web: [constraints[0].replace('windows', 'linux')] })).resolves.toBeDefined();
 });
 

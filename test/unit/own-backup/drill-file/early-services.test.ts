@@ -28,9 +28,9 @@ test.for([
   ['waits for a folder in its own', '/srv/conf/db/ssl', true],
   ['waits for a volume that is such a folder', 'shop_conf', true],
   ['waits for the folder of a service that starts before it', '/srv/vpn', true],
-  ['waits for a folder with a secret', '/srv/keys', true],
+  ['waits for a directory with a secret', '/srv/keys', true],
   ['does not wait for the volume of another service', 'shop_uploads', false],
-  ['does not wait for a folder beside its own', '/srv/conf/dbx', false],
+  ['does not wait for a directory next to its own', '/srv/conf/dbx', false],
 ] as const)('a database server %s', ([, source, isNeeded]) => {
   expect(isNeededEarly(source, [stack], [{ kind: 'dump', service: db } as unknown as Target])).toBe(isNeeded);
 });

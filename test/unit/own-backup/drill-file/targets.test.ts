@@ -74,9 +74,11 @@ test('a wrong name is answered with the nearest, and one that two stacks have wi
     findTargets({ from, restore: { [name]: entry } } as never, [shop, blog]);
   expect(find('uplods', { files: '/x' })).toThrow('restore.uplods: no stack has a volume uplods');
   expect(find('db', { postgres: 'x' })).toThrow('restore.db: several stacks have a service db');
-  expect(find('blog_db', { postgres: 'x' })).toThrow('the entry says postgres, but blog_db is mariadb');
+  expect(find('blog_db', { postgres: 'x' })).toThrow(
+    'the restore target says postgres, but blog_db is mariadb',
+  );
   expect(() => findTargets({ from: undefined, restore: { uploads: { files: '/x' } } }, [shop])).toThrow(
-    'restore.uploads: nothing says where its backup is',
+    'restore.uploads: no backup source is set',
   );
 });
 

@@ -40,7 +40,7 @@ test('the same statement in two databases is two expectations', () => {
 });
 
 test.for<[Parameters<typeof ask>[0], string]>([
-  [{ sql: 'select 1', in: 'keys' }, 'expect: select 1: keys is valkey, which answers no SQL'],
+  [{ sql: 'select 1', in: 'keys' }, 'expect: select 1: keys is valkey, which does not support SQL'],
   [{ tcp: 'mail:25' }, 'expect: mail:25 accepts connections: mail does not run, the drill leaves it out'],
   [{ tcp: ':25' }, 'expect: :25 accepts connections: mail does not run, the drill leaves it out'],
   [

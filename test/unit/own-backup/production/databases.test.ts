@@ -52,7 +52,11 @@ test.for(
       defaultDatabase: 'live',
       missing: ['wiki'],
     },
-    'a server without an entry is missing': { restore: {}, paired: { db: {} }, missing: ['shop', 'wiki'] },
+    'a server without a restore target is missing': {
+      restore: {},
+      paired: { db: {} },
+      missing: ['shop', 'wiki'],
+    },
     'a tool that restores files need not restore unlogged tables': {
       restore: { db: { load: '/base', with: 'restore' } },
       loaded: { db: { orders: 5, 'wiki.public.pages': 0 } },

@@ -32,12 +32,12 @@ test.for([
   'a b:/c',
 ])('the lab says that it has no server for %s, without its password', (name) => {
   const drill = { restore: { [name]: { files: '/a' } }, from: { directory: '.' } };
-  expect(() => findRunbookTargets(drill, [])).toThrow(/^(?!.*tulip).*can put no server/);
+  expect(() => findRunbookTargets(drill, [])).toThrow(/^(?!.*tulip).*cannot serve this address/);
 });
 
 test('only restic and borg have a repository', () => {
   const drill = { restore: { '/srv/restic': { repository: '/a' } }, from: { directory: '.' } };
-  expect(() => findRunbookTargets(drill, [])).toThrow('names no repository of restic or borg');
+  expect(() => findRunbookTargets(drill, [])).toThrow('is not a restic or borg repository');
 });
 
 test('one host leads to two servers by its ports, and an address stays what it is', () => {

@@ -66,7 +66,7 @@ test('a runbook that stops at its last line, hangs or asks is not complete, and 
     'line 3: `docker exec db pg_restore` exited with code 1',
     'line 4: `docker service scale web=3` exited with code 3',
     expect.stringMatching(/^line 4: `docker service scale web=3` did not end: /),
-    expect.stringMatching(/^line 2: .* asks, and nobody answers: add what people type to `answers`/),
+    expect.stringMatching(/^line 2: .* waits for input: add the answer to `answers`/),
   ]);
 });
 

@@ -3,7 +3,11 @@ import { limitOfLab } from '../../../../src/own-backup/runbook/limits.ts';
 
 test.for([
   [125, "Unable to find image 'alpine:3.20' locally", 'the image alpine:3.20'],
-  [6, 'curl: (6) Could not resolve host: s3.example.com', 'no way out of the lab to s3.example.com'],
+  [
+    6,
+    'curl: (6) Could not resolve host: s3.example.com',
+    'the lab has no outside network access to s3.example.com',
+  ],
   [
     1,
     'Fatal: Get "https://s3.example.com/": dial tcp: lookup s3.example.com: no such host',
@@ -11,7 +15,7 @@ test.for([
   ],
   [127, '/root/restore.sh: line 3: aws: command not found', 'the program aws'],
   [1, 'Cannot connect to the Docker daemon at unix:///run/docker.sock.', 'no engine answers'],
-  [1, 'mount: /mnt: permission denied. Operation not permitted', 'change the machine itself'],
+  [1, 'mount: /mnt: permission denied. Operation not permitted', 'changes to the host'],
   [1, 'tar: data.db: Cannot write: No space left on device', 'machine of the lab is full'],
   [137, '', 'ended from outside'],
 ] as const)('an error of the lab is none of the runbook: %s %s', ([code, said, reason]) => {

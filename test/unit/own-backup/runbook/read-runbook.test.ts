@@ -60,7 +60,7 @@ test('a page that Windows saved has the same commands', () => {
 });
 
 test('a page without commands is refused', () => {
-  expect(() => readRunbook('restore.md', '# Call Anna\n')).toThrow('has no block of commands');
+  expect(() => readRunbook('restore.md', '# Call Anna\n')).toThrow('has no shell code block');
 });
 
 test('a script runs as it is', () => {

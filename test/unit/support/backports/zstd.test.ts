@@ -36,7 +36,7 @@ test.for([
   expect(written.length).toBeLessThan(bytes.length / 2 + 1_000_000);
 });
 
-test('a stream that is cut or damaged is an error', async () => {
+test('a stream that is truncated or damaged is an error', async () => {
   await expect(decompress(zstdOf(LOG).subarray(0, -1000))).rejects.toThrow('unexpected EOF');
   await expect(decompress(Buffer.from('no zstd at all'))).rejects.toThrow('invalid zstd data');
 });

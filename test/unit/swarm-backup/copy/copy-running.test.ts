@@ -164,8 +164,8 @@ test.for<[string, string, (other: Buffer) => Buffer | string, string]>([
   ['damaged settings', SETTINGS, () => '', 'is damaged'],
   ['an empty root certificate', ROOT, () => '', 'is damaged'],
   ['half of one', ROOT, (other) => other.subarray(0, 300), 'is damaged'],
-  ['that of another swarm', ROOT, (other) => other, 'is of another swarm than'],
-  ['the node certificate of another', CERTIFICATE, (other) => other, 'is of another swarm than'],
+  ['that of another swarm', ROOT, (other) => other, 'belongs to a different swarm than'],
+  ['the node certificate of another', CERTIFICATE, (other) => other, 'belongs to a different swarm than'],
 ])('never has %s, which the engine reads only when it starts', async ([, path, change, reason]) => {
   const other = await releasedDirectory('31c85e4');
   await writeFile(at(path), change(other.get(path) ?? Buffer.alloc(0)));

@@ -125,7 +125,7 @@ test('reads a snapshot, and refuses one of which only a part was written', () =>
     .bytes(content)
     .finish();
   expect(readSnapshot('a.snap', file)).toEqual({ index: 300, term: 4, data: new Uint8Array(state) });
-  expect(() => readSnapshot('a.snap', Buffer.from(file).fill(0, 500))).toThrow('a.snap is not whole');
-  expect(() => readSnapshot('a.snap', new Uint8Array())).toThrow('a.snap is not whole');
+  expect(() => readSnapshot('a.snap', Buffer.from(file).fill(0, 500))).toThrow('a.snap is incomplete');
+  expect(() => readSnapshot('a.snap', new Uint8Array())).toThrow('a.snap is incomplete');
   expect(() => readSnapshot('a.snap', file.subarray(0, 500))).toThrow();
 });
