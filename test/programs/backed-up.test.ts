@@ -224,14 +224,14 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
     test('a link, or a folder that is one', async () => {
       await symlink(join(home, 'private.env'), join(home, 'bk/opt/shop/link.env'));
       await symlink(home, join(home, 'bk/opt/shop/out'));
-      expect(await outcome(withWeb({ env_file: 'link.env' }))).toMatch(/link\.env in .* is a symbolic link/);
+      expect(await outcome(withWeb({ env_file: 'link.env' }))).toMatch(/link\.env in .* is a symlink/);
       expect(await outcome(withWeb({ env_file: 'out/private.env' }))).toMatch(/lacks it/);
     });
 
     test('a symlink that the drill names in `env`', async () => {
       await symlink(join(home, 'private.env'), join(home, 'bk/opt/shop/stack.env'));
       const said = await outcome(withWeb({ image: '${LEAK}' }), { env: 'backup:/opt/shop/stack.env' });
-      expect(said).toMatch(/stack\.env in .* is a symbolic link/);
+      expect(said).toMatch(/stack\.env in .* is a symlink/);
       expect(said).not.toContain(OF_THIS_MACHINE);
     });
 

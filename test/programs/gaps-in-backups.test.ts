@@ -179,7 +179,7 @@ describe('files', () => {
       await write('bk/other');
       await mkdir(dirname(at(`bk${path}`)), { recursive: true });
       await symlink(at('elsewhere'), at(`bk${path}`));
-      expect(await validate({ uploads })).toMatch(/is a symbolic link.*realpath/);
+      expect(await validate({ uploads })).toMatch(/is a symlink.*realpath/);
     },
   );
 });
@@ -295,7 +295,7 @@ test('a chain of tars is unpacked as the advice says, and named if its beginning
   }
   const restore = { uploads: { files: '/uploads' } };
   const said = await validate(restore, { from: { archives: '../bk' } });
-  expect(said).toContain(`the last of 4, which begin with uploads-${day(3)}.tar.gz`);
+  expect(said).toContain(`the last of 4 archives in a chain that begins with uploads-${day(3)}.tar.gz`);
   await execa('sh', ['-c', /`(\(mkdir .*?)`/.exec(said)?.[1] ?? 'false'], { cwd: at('drills') });
   expect((await readdir(at('drills/unpacked/uploads'))).sort()).toEqual(['0.jpg', '1.jpg', '2.jpg']);
   expect(await validate(restore, { from: { directory: 'unpacked' } })).toBe('');

@@ -52,7 +52,7 @@ describe('a directory store', () => {
     ['/data.tar/data', '/data.tar'],
   ] as const)('refuses %s, and names the symlink and the remedy', async ([pattern, link]) => {
     expect(await pick(pattern).then(() => 'picked', describeError)).toMatch(
-      new RegExp(`${link} (?:in .*)?is a symbolic link[^]*\`from\``),
+      new RegExp(`${link} (?:in .*)?is a symlink[^]*\`from\``),
     );
   });
 
@@ -74,12 +74,12 @@ describe('a directory store', () => {
       async () => point.localPath?.(file),
       () => point.restorePart({ directory, files: [file], roots: [file.path] }, at('volume')),
     ])
-      await expect(read()).rejects.toThrow(/^\/out in .* is a symbolic link/);
+      await expect(read()).rejects.toThrow(/^\/out in .* is a symlink/);
   });
 
   test('refuses such a symlink beside a file', async () => {
     await symlink(at('nas-private/data/a.txt'), at('nas/copy/data/a.txt-wal'));
-    await expect((await pick('/copy/data/a.txt')).beside('-wal')).rejects.toThrow(/-wal in .* symbolic link/);
+    await expect((await pick('/copy/data/a.txt')).beside('-wal')).rejects.toThrow(/-wal in .* symlink/);
   });
 });
 
@@ -88,7 +88,7 @@ test('an archive that a symlink has replaced since the listing is not read', asy
   const store = await openStore({ archives: 'nas' }, { base: stage.path });
   const item = await pickItem(store, '/data/a.txt', { now: new Date() });
   await sh('ln -sf ../nas-private/data.tar nas/night.tar');
-  await expect(readText(item)).rejects.toThrow(/night\.tar in .* is a symbolic link/);
+  await expect(readText(item)).rejects.toThrow(/night\.tar in .* is a symlink/);
 });
 
 describe('a symlink that a tool has unpacked', () => {
@@ -96,18 +96,18 @@ describe('a symlink that a tool has unpacked', () => {
 
   test('does not put outside files into a staged tar', async () => {
     const staged = { directory: entry('/out/data', 'directory'), files: [], root: 'out/data' };
-    await expect(tarOfStaged(staged, unpackLink)).rejects.toThrow(/\/out in .* is a symbolic link/);
+    await expect(tarOfStaged(staged, unpackLink)).rejects.toThrow(/\/out in .* is a symlink/);
   });
 
   test.for(['out', 'out/data'])('does not move or change the outside directory at %s', async (root) => {
     const list = () => sh('find nas-private -printf "%p %m\\n"');
     const before = await list();
     const packed = { root, members: [], self: entry(root, 'directory') };
-    await expect(fillDirectory(at('volume'), packed, unpackLink)).rejects.toThrow(/out is a symbolic link/);
+    await expect(fillDirectory(at('volume'), packed, unpackLink)).rejects.toThrow(/out is a symlink/);
     await sh('tar -cf link.tar -C nas out');
     const [program = '', ...args] = unpackCommand(at('volume'), packed);
     const { stderr } = await execa(program, args, { inputFile: at('link.tar'), reject: false });
-    expect(stderr).toContain('out is a symbolic link');
+    expect(stderr).toContain('out is a symlink');
     expect(await list()).toBe(before);
   });
 
