@@ -95,6 +95,6 @@ function requireNotEmpty(command: Command): void {
   if (name === undefined) return;
   throw usage(
     `${pathOf(command).slice(1).join(' ')}: expected a value for ${name}, got an empty string`,
-    'Pass a value. If it comes from a variable, the variable is not set.',
+    'Pass a value. If you passed a shell variable, check that the variable is set.',
   );
 }

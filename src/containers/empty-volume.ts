@@ -71,7 +71,7 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
     throw finding(`volume ${name}: ${node.name} can't mount it`, {
       code: 'volume-not-mounted',
       node: node.name,
-      hint: `Make its device available on that node first${options['device'] === undefined ? '' : `: ${options['device']}`}.`,
+      hint: `Make the device of the volume available on that node first${options['device'] === undefined ? '' : `: ${options['device']}`}.`,
       cause,
     });
   });
@@ -124,7 +124,7 @@ export async function emptyVolume(volume: Volume): Promise<void> {
     throw finding(`volume ${name}: could not be emptied on ${node.name}`, {
       code: NOT_EMPTIED,
       node: node.name,
-      hint: `Empty or remove it before a service starts on partly restored data: \`docker volume rm ${name}\`.`,
+      hint: `Empty or remove the volume, so that no service starts on partly restored data: \`docker volume rm ${name}\`.`,
       output: emptied.stderr,
     });
 }

@@ -72,7 +72,7 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   if (ended > 0)
     return {
       reason: `has ${ended} tasks that have ended, which would run again`,
-      hint: 'Scale it down to the tasks that run, or back up without stopping services.',
+      hint: 'Scale the service down to its number of running tasks, or back up without stopping services.',
     };
   return updateObjection(service);
 }

@@ -103,7 +103,7 @@ export async function compareContents(
       {
         code: 'restore-incomplete',
         node: volume.node.name,
-        hint: 'Restore another backup. The files of this one were removed from the volume, so do not start the service yet.',
+        hint: 'Restore another backup before you start the service: the incompletely restored files were removed from the volume.',
         output: named.join('\n'),
       },
     );
@@ -114,7 +114,7 @@ export async function compareContents(
       {
         code: 'owners-lost',
         node: volume.node.name,
-        hint: 'Restore into a volume whose file system keeps owners. A share may refuse or ignore them: NFS with root_squash, or CIFS.',
+        hint: 'Restore into a volume whose file system keeps file owners. Network shares, such as CIFS or NFS with root_squash, may not keep them.',
         output: [first, ...others].join('\n'),
       },
     );

@@ -26,7 +26,7 @@ export function requireRestorable(volume: NamedVolume, inspection: VolumeInspect
     throw finding(`volume ${volume.name}: is a cluster volume, which Swarm creates through its CSI driver`, {
       code: 'cluster-volume',
       node: volume.node.name,
-      hint: 'Back it up with the snapshots of its storage: only tasks of a service can mount it.',
+      hint: 'Back up this volume with snapshots of its storage system. swarm-drill cannot mount a cluster volume: only the tasks of a service can.',
     });
 }
 

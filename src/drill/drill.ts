@@ -59,7 +59,7 @@ function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASE
   const names = missing.map((phase) => `\`${phase}\``).join(', ');
   throw usage(
     `drill ${name}: ${missing.length === 1 ? `phase ${names} is` : `phases ${names} are`} missing`,
-    'Add a function of that name to the drill definition. docs/writing-drills.md has an example of each.',
+    'Add a function for each missing phase to the drill definition. docs/writing-drills.md has an example of each phase.',
   );
 }
 

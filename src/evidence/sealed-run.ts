@@ -34,7 +34,7 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
       throw usage(`${directory}: not a run: it has neither ${PLAN_FILE} nor ${RUN_FILE}`, hint);
     throw usage(
       `${directory}: the run is not sealed: it has neither ${BUNDLE_FILE} nor ${STATEMENT_FILE}`,
-      `${hint} Seal one that was killed with \`swarm-drill report ${directory}\`.`,
+      `${hint} If this run was killed, run \`swarm-drill report ${directory}\` to write the missing file.`,
     );
   }
   const file = join(directory, RUN_FILE);
@@ -55,6 +55,6 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
   throw new DrillError(`${path}: changed since it was sealed: ${changed.sort().join(', ')}`, {
     code: 'run-changed',
     blame: 'finding',
-    hint: `Do not rely on it. See what \`swarm-drill verify ${path}\` says.`,
+    hint: `Do not use this run as evidence: it was modified after it ended. For details, run \`swarm-drill verify ${path}\`.`,
   });
 }

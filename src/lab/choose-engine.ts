@@ -32,7 +32,7 @@ export async function chooseEngine({
     if (obstacle === undefined) return { kind: 'embedded' };
     throw new DrillError(`the embedded lab: ${obstacle}`, {
       code: 'no-engine',
-      hint: 'Run as root on Debian or Ubuntu, or name an engine that may be thrown away.',
+      hint: 'Run as root on Debian or Ubuntu, or pass a throwaway Docker engine with --engine.',
     });
   }
   const { host, tried } = await findEngine();

@@ -115,6 +115,6 @@ export async function requireAnswer(address: string, host: string): Promise<void
     code: 'no-engine',
     hint:
       howToReach(reason) ??
-      'Start it, correct --engine, DOCKER_HOST or DOCKER_CONTEXT, or omit them to detect an engine automatically.',
+      'Start the engine, or correct its address in --engine, DOCKER_HOST or DOCKER_CONTEXT. If none of the three is set, swarm-drill looks for an engine itself.',
   });
 }

@@ -95,7 +95,7 @@ async function makeTemplate(
   await ignoreNotFound(engine.volumes.remove(template, { force: true })).catch((cause: unknown) => {
     throw new DrillError(`the volume with the workload images can't be replaced: ${reasonOf(cause)}`, {
       code: 'template-in-use',
-      hint: 'Wait until the run on another machine has unpacked its images, or run `swarm-drill clean --all`.',
+      hint: 'If a run from another machine uses this engine, wait until that run has unpacked its images. Otherwise run `swarm-drill clean --all`.',
       cause,
     });
   });

@@ -32,7 +32,10 @@ export async function takeTurn(
         wait === 0
           ? 'another run is active on this machine'
           : `another run was still active on this machine after ${formatSeconds(wait)}`,
-        { code: 'busy', hint: 'Start it later, or allow more minutes with --wait. Nothing was started.' },
+        {
+          code: 'busy',
+          hint: 'Start this run later, or pass a longer waiting time with --wait (minutes). Nothing was started.',
+        },
       );
     print(
       'another run is active on this machine: both take longer than usual (with --wait, the second one waits)',

@@ -50,7 +50,7 @@ export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition):
   if (verify)
     throw usage(
       `${file}: \`verify\` needs a job in \`backup\``,
-      'For a stored backup, use `expect` or `tests`.',
+      'Add a backup job in `backup`. To test a stored backup, replace `verify` with `expect` or `tests`.',
     );
   return declareBackupDrill(file, parsed.data);
 };

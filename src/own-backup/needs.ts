@@ -140,7 +140,7 @@ const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
   detail: 'no restore target reads from a backup',
-  fix: 'Add a restore target to `restore`. For a runbook, it is the path of the backup on the manager: { /srv/backup: { files: / } }.',
+  fix: 'Add a restore target to `restore`. With a runbook, name the target after the path on the manager where the runbook reads the backup: { /srv/backup: { files: / } }.',
 };
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
@@ -267,8 +267,8 @@ export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
     orchestratorOf(request).unit === 'project'
-      ? 'Put the missing file there, or add the value to `.env` or to `env:` in the drill: docker compose up refuses it, too.'
-      : `Correct the compose file, or put the missing file there: docker stack deploy refuses it, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
+      ? 'Add the missing file, or set the missing variable in `.env` or in `env:` of the drill. `docker compose up` rejects this project, too.'
+      : `Correct the compose file, or add the missing file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );
 }
 
@@ -327,7 +327,7 @@ function describeItem(
   if (rpo === undefined || age <= rpo) return text;
   throw finding(`${text}, ${formatAge(rpo)} allowed`, {
     code: 'too-old',
-    hint: `Check the log of the backup job.${datedBy === NEWEST_FILE ? ' If nothing has changed since, let the job `touch` a file in that folder.' : ''}`,
+    hint: `Check the log of the backup job.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
   });
 }
 

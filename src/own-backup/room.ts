@@ -88,7 +88,11 @@ export function checkRoom(
     free > needed
       ? free > needed + ofImages
         ? { ...disk, state: 'ok' }
-        : { ...disk, state: 'unproven', fix: `Unless the images are there already, make ${makeRoom}` }
+        : {
+            ...disk,
+            state: 'unproven',
+            fix: `Unless an earlier run has already stored the images, make ${makeRoom}`,
+          }
       : { ...disk, state: 'missing', fix: proposal ? `${proposal} Or make ${makeRoom}` : `Make ${makeRoom}` },
     seconds <= NIGHT
       ? { ...time, state: 'ok' }

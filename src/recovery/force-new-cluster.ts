@@ -42,7 +42,7 @@ export async function forceNewCluster(swarm: Swarm, { on, settings }: ForceOptio
   if (!node)
     throw usage(
       'forceNewCluster: expected a surviving manager, got none',
-      'Restore the backup of swarm state if every manager is lost.',
+      'If every manager is lost, restore a swarm state backup instead.',
     );
   const info = (await node.engine.info()).Swarm;
   // From another machine, because a manager that is cut off reaches nobody.
@@ -99,7 +99,7 @@ async function requireSilent(prober: Prober, addresses: readonly string[], clust
       `other managers of this swarm answer at ${alive.map(({ address }) => address).join(', ')}`,
       {
         code: 'others-alive',
-        hint: 'Stop their engines first, or use them to restore the quorum. Two forced managers would be two swarms with the same identity.',
+        hint: 'Stop the engines of those managers first, or restore the quorum with those managers instead. Forcing a new cluster while they run would create two swarms with the same identity.',
       },
     );
 }

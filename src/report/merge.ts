@@ -83,7 +83,7 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
     if (first && second)
       throw usage(
         `the drill ${name} is in ${first.directory} and in ${second.directory}`,
-        'Merge only one of them. Shards overlap unless they are started with the same drill names, tags and earlier reports.',
+        'Merge only one of the two directories. To keep shards from overlapping, start all of them with the same drill names, tags and earlier reports.',
       );
 }
 

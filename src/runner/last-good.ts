@@ -26,7 +26,7 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
   if (!drill || others.length > 0 || !('find' in drill.plan))
     throw usage(
       '--last-good: expected one drill of a stored backup',
-      'Name it: `swarm-drill run shop --last-good`.',
+      'Name exactly one drill that restores a stored backup, e.g. `swarm-drill run shop --last-good`.',
     );
   const plan = drill.plan as unknown as BackupPlan;
   const reports = resolve(request.reports);

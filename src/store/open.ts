@@ -32,7 +32,8 @@ async function fetchBackup(command: string, file: string | undefined, base: stri
     currentSignal().throwIfAborted();
     if (!(error instanceof DrillError)) throw error;
     const reason = reasonOf(error).replace(/^sh: /, '');
-    const hint = 'Run the command in the directory of the drill until it succeeds.';
+    const hint =
+      'Run the `fetch` command by hand in the directory of the drill file, and correct what makes it fail.';
     throw usage(`${reason} (the \`fetch\` command)`, hint);
   });
 }

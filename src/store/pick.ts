@@ -81,7 +81,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
     throw new DrillError(`${pattern}: ${name} has no matching backup for ${at}`, {
       code: 'no-backup-then',
       blame: 'usage',
-      hint: 'Name another day, or the name of a snapshot.',
+      hint: 'Pass another day, or the name of a snapshot, with --at.',
     });
   if (!first) {
     const link = await findLinkAbove(of[0], outer);

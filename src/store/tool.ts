@@ -129,7 +129,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (NO_PASSWORD.test(output))
     return usage(
       `${store}: ${program} got no password`,
-      'Write it into the file that `env` names, as RESTIC_PASSWORD=… or BORG_PASSPHRASE=…. In CI, check that the secret with that file is set.',
+      'Write the password into the file that `env` names, as RESTIC_PASSWORD=… or BORG_PASSPHRASE=…. In CI, check that the secret that holds this file is set.',
     );
   const line = (where?.exec(output)?.[0] ?? output).replace(GOES_ON, '');
   const reason = reasonIn(program, line) ?? error.message;
@@ -150,18 +150,18 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (LOCKED.test(reason))
     return finding(text, {
       ...detail,
-      hint: 'Correct the password in the file that `env` names, and keep it outside of production.',
+      hint: 'Correct the password in the file that `env` names. Keep a copy of the password outside of production.',
     });
   if (seen !== undefined && REPLACED.test(reason))
     return finding(text, {
       ...detail,
-      hint: `Find out who replaced the repository. If that was on purpose, remove ${seen}, which remembers it.`,
+      hint: `Find out who replaced the repository. If that was on purpose, remove ${seen}, which identifies the previous repository.`,
     });
   const damaged = {
     ...detail,
     hint:
       check &&
-      `The backup repository is damaged. \`${check}\` lists all damage. Keep your other copies until it passes.`,
+      `The backup repository is damaged. \`${check}\` lists all damage. Keep your other copies of the backup until that command finds no damage.`,
   };
   if (DAMAGED.test(reason)) return finding(text, damaged);
   if (doing === 'reading') {
@@ -174,7 +174,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
     });
   }
   const hint = OTHER_KEY.test(output)
-    ? 'rclone before 1.63 needs all keys of the server in known_hosts: add those that `ssh-keyscan` prints, once you have compared them. If ssh refuses the server, too, its key has changed.'
+    ? 'Add all host keys of the server to known_hosts, which rclone before 1.63 needs: get them with `ssh-keyscan`, and verify them first. If ssh also refuses the server, the host key has changed.'
     : 'Correct the address or the `env` file of this backup source, and try again.';
   return new DrillError(text, { ...detail, blame: 'usage', hint });
 }

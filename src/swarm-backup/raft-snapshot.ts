@@ -66,7 +66,7 @@ export async function restoreSnapshotInterval(engine: Engine, interval: number):
       {
         code: 'snapshot-interval',
         cause,
-        hint: `Run this on a manager: docker swarm update --snapshot-interval ${interval}. The next backup or restore here tries it again.`,
+        hint: `Run this on a manager: docker swarm update --snapshot-interval ${interval}. The next backup or restore on this machine also tries to set the interval back.`,
       },
     );
   }

@@ -175,7 +175,7 @@ async function compareServices(
     throw new DrillError(`${done} its services were not compared: ${reasonOf(cause)}`, {
       code: cause instanceof DrillError ? cause.code : 'not-compared',
       cause,
-      hint: 'Check them with docker service ls.',
+      hint: 'Check the services with `docker service ls`.',
     });
   }
 }
@@ -234,7 +234,12 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     if (isBack)
       return new DrillError(
         `the file was not restored: ${reason}; the old swarm directory is back in its place, but its engine does not work: ${reasonOf(second)}`,
-        { ...detail, code: 'not-rolled-back', blame: 'harness', hint: `Start it: ${manager.startCommand}.` },
+        {
+          ...detail,
+          code: 'not-rolled-back',
+          blame: 'harness',
+          hint: `Start the engine: ${manager.startCommand}.`,
+        },
       );
     return new DrillError(
       `the file was not restored: ${reason}; and the old state could not be put back: ${reasonOf(second)}`,

@@ -156,7 +156,7 @@ async function requireNotInUse({ engine, root, name }: Manager, operation: Opera
     `a restore on ${name} was interrupted on ${operation.since}, and the engine now runs the restored swarm, which was not compared with its file`,
     {
       code: 'restore-in-use',
-      hint: `To keep that swarm, remove ${root.path}/${INTENT_LOG}. Otherwise run the restore again: it begins by putting ${root.path}/${operation.previous} back.`,
+      hint: `To keep that swarm, remove ${root.path}/${INTENT_LOG}. Otherwise run the restore again, which first puts the old swarm directory back from ${root.path}/${operation.previous}.`,
     },
   );
 }

@@ -20,22 +20,22 @@ export const FAILURES = {
   noRepository: {
     code: 'no-repository',
     reason: 'the vault has no repository',
-    hint: 'Check whether it was moved or removed there. A backup creates a new one, without older recovery points.',
+    hint: 'Check whether the repository was moved or removed in the vault. The next backup creates a new repository, without the older recovery points.',
   },
   noRecoveryPoint: {
     code: 'no-recovery-point',
     reason: 'the vault does not have this recovery point',
-    hint: 'List its recovery points, and find out who could remove this one.',
+    hint: 'List the recovery points in the vault, and find out who could have removed the missing one.',
   },
   locked: {
     code: 'repository-locked',
     reason: 'the repository is locked',
-    hint: 'Find the process that holds the lock. Wait for it if it runs; unlock only if it is known to be dead.',
+    hint: 'Find the process that holds the lock, and wait until it ends. Unlock the repository only if you are sure that the process is dead.',
   },
   wrongPassword: {
     code: 'wrong-password',
     reason: 'the password does not open the repository',
-    hint: "Use the password that the repository was created with, from where the vault's keys are kept.",
+    hint: 'Use the password that the repository was created with. Look for it where you keep the keys of the vault.',
   },
   incomplete: {
     code: 'incomplete',
@@ -50,7 +50,7 @@ export const FAILURES = {
   damaged: {
     code: 'artifact-damaged',
     reason: 'the vault returns other data than was stored',
-    hint: "Nothing was restored from it. Restore another recovery point, and check the vault's disk.",
+    hint: "Restore another recovery point, and check the vault's disk. Nothing was restored from the damaged data.",
   },
   full: {
     code: 'vault-full',
@@ -65,7 +65,7 @@ export const FAILURES = {
   refused: {
     code: 'vault-refused',
     reason: 'the vault refused access',
-    hint: 'Check that key and host key belong to this vault, and what the key permits.',
+    hint: 'Check that the access key and the host key belong to this vault, and that the access key has the permissions that it needs.',
   },
   unreachable: {
     code: 'vault-unreachable',

@@ -60,7 +60,7 @@ test.each([
   [
     '--last-failed without an earlier result',
     ['run', '--last-failed', '--reports', 'nowhere'],
-    ['has a result in nowhere', 'without --last-failed'],
+    ['has a result in nowhere', 'Omit --last-failed'],
   ],
   [
     'an option of old runs that would be ignored',

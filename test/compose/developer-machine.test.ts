@@ -2,6 +2,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { embeddedObstacle } from '../../src/lab/embedded.ts';
 import { connect } from '../../src/lab/engine/connect.ts';
@@ -9,7 +10,7 @@ import { openLab } from '../../src/lab/open.ts';
 import { folderOf } from '../support/conda-forge.ts';
 import { DrillRun } from '../support/drill-run.ts';
 import { needs } from '../support/needs.ts';
-import { swarmDrill, swarmDrillWith } from '../support/program.ts';
+import { MAIN, swarmDrill, swarmDrillWith } from '../support/program.ts';
 
 test('Compose 5 from conda-forge, which calls its version "dev", reads a project', async (context) => {
   const bin = await folderOf(context, 'docker-compose', '5');
@@ -30,13 +31,17 @@ test('Compose 5 from conda-forge, which calls its version "dev", reads a project
   );
   await mkdir(join(home, 'backup/data'), { recursive: true });
   await writeFile(join(home, 'backup/data/a.txt'), 'one\n');
-  const drill = join(home, 'app.drill.yml');
+  await mkdir(join(home, 'drills'));
   await writeFile(
-    drill,
-    'compose: compose.yml\nfrom: { directory: backup }\nrestore: { data: { files: /data } }\nrto: 1h\n',
+    join(home, 'drills/app.drill.yml'),
+    'compose: ../compose.yml\nfrom: { directory: ../backup }\nrestore: { data: { files: /data } }\nrto: 1h\n',
   );
-  const { stdout, stderr } = await swarmDrillWith(env, 'validate', drill);
-  expect(stdout, stderr).toMatch(/^ok +.*\/data/m);
+  const { stdout, stderr } = await execa(process.execPath, [MAIN, 'validate'], {
+    cwd: home,
+    env,
+    reject: false,
+  });
+  expect(stdout, stderr).toMatch(/ok +.*\/data/);
 });
 
 test(

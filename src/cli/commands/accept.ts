@@ -57,7 +57,7 @@ export const acceptSubcommand = new Command('accept')
       throw usage(
         `${name}: no loss is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
-          ? 'If only an expectation failed, change it in the drill.'
+          ? 'If the drill failed only because of an expectation, change that expectation under `expect` in the drill file.'
           : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());

@@ -88,6 +88,6 @@ function onlyKind(directory: string): CiKind {
   if (kind && others.length === 0) return kind;
   throw usage(
     kind ? `this project uses ${[kind, ...others].join(' and ')}` : 'found no CI system in this project',
-    `Name one: ${CI_KINDS.map((name) => `\`swarm-drill ci init ${name}\``).join(', ')}.`,
+    `Name the CI system to write a job for: ${CI_KINDS.map((name) => `\`swarm-drill ci init ${name}\``).join(', ')}.`,
   );
 }

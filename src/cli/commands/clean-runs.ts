@@ -66,7 +66,7 @@ function requirePromise(seconds: number, promised: string | undefined, by: strin
   if (promised === undefined || seconds >= parseDuration(promised)) return;
   throw usage(
     `runs can't be removed after ${formatAge(seconds)}: ${by} promises to keep them for ${promised}`,
-    'Keep the runs for longer, or change `retention` in evidence.yml and run a drill, which records the new retention period.',
+    'Pass a longer period with --keep. Or shorten `retention` in evidence.yml, and then run a drill to record the new period.',
   );
 }
 

@@ -85,7 +85,7 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
   throw task === 'engine'
     ? usage(
         `options that are only for --old-runs: ${flags}`,
-        'Add --old-runs to remove files of old runs, or --published. Nothing was removed.',
+        'Add --old-runs to remove the files of old runs. --reports, --evidence and --dry-run also work with --published. Nothing was removed.',
       )
-    : usage(`options that are not for ${task}: ${flags}`, 'Omit them. Nothing was removed.');
+    : usage(`options that are not for ${task}: ${flags}`, 'Omit these options. Nothing was removed.');
 }

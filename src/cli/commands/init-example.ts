@@ -7,7 +7,10 @@ import { asReachedHere, DEFAULT_REPORTS, FILES, projectFile } from '../../suppor
 
 export async function initExample(composeFiles: readonly string[]): Promise<void> {
   if (composeFiles.length > 0)
-    throw usage('--example writes its own stack, and takes no compose file', 'Pass only one of the two.');
+    throw usage(
+      '--example writes its own stack, and takes no compose file',
+      'Pass either --example or a compose file.',
+    );
   for (const file of await writeExample(FILES)) console.log(`wrote ${relative('.', file)}`);
   const steps = [
     ...(await findNotIgnored([`${DEFAULT_REPORTS}/`])).map((path) => `Add ${path} to .gitignore.`),

@@ -41,7 +41,7 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
   if (options.name !== undefined || options.counts)
     throw usage(
       `${options.counts ? '--counts' : '--name'} is for one project`,
-      'Pass the compose file of that project, too.',
+      'Pass the compose file of one project, too. Or omit the option to write drills for all projects in the backup.',
     );
   const base = join(options.project, 'drills');
   using _shared = shareStores(base);

@@ -49,7 +49,7 @@ export const manifestSubcommand = new Command('manifest')
     if (isPiped && process.stdout.isTTY)
       throw usage(
         'manifest: the output is compressed, and standard output is a terminal',
-        'Redirect it, or name a file.',
+        'Redirect standard output, or pass a file with --output.',
       );
     const warn = (text: string): void => {
       console.error(audienceOf(process.stderr).show(`swarm-drill: warning: ${text}`));

@@ -110,6 +110,6 @@ function chooseNode(all: readonly Kept[], { drill, lab }: KeptRequest): Kept {
   if (newest) return newest;
   throw usage(
     `nothing is kept${drill === undefined ? '' : ` of ${drill}`}${lab === undefined ? '' : ` in the lab ${lab}`}`,
-    names.length > 0 ? `These drills are kept: ${names.join(', ')}.` : AGAIN,
+    names.length > 0 ? `Open one of the drills that were run with --keep: ${names.join(', ')}.` : AGAIN,
   );
 }

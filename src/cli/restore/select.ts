@@ -17,7 +17,7 @@ export async function selectToRestore(
   { all, only, printEnv }: Selection,
 ): Promise<Drill[]> {
   if (all && names.length > 0)
-    throw usage('--all takes no names of drills', 'Leave out --all, or the names.');
+    throw usage('--all takes no names of drills', 'Pass either --all or the names of drills.');
   if (!all && names.length === 0)
     throw usage("missing required argument 'drill'", 'Name a drill, or add --all.');
   if ((only || printEnv) && names.length !== 1)
@@ -34,15 +34,15 @@ export async function selectToRestore(
   if (!all && job)
     throw usage(
       `${job.name} ${TESTS_JOB}`,
-      'Name a drill without `backup`. `swarm-drill init` writes one for your stored backup.',
+      'Name a drill that restores a stored backup, which is a drill without the `backup` field. To write such a drill, run `swarm-drill init`.',
     );
   if (!all) return drills;
 
   const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
   if (restorable.length === 0)
     throw usage(
-      'no drill restores an existing backup without a runbook or custom code',
-      '`swarm-drill init` writes such a drill.',
+      'no drill restores an existing backup (drills with a runbook or custom code do not count)',
+      'Run `swarm-drill init` to write a drill that restores your stored backup.',
     );
   for (const drill of drills.filter((one) => !restorable.includes(one)))
     console.log(`skipped ${drill.name}: it ${whySkipped(drill)}`);

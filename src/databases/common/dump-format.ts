@@ -129,7 +129,10 @@ function openText(from: (skipped: number) => Readable, start: string, name: stri
 function explain(name: string, cause: unknown, hasTerminalLines: boolean): unknown {
   const { code = '', message } = cause as NodeJS.ErrnoException;
   if (code === 'command-missing')
-    return usage(`${name}: ${message}, which decompresses it`, 'Install it on this machine.');
+    return usage(
+      `${name}: ${message}, which decompresses it`,
+      'Install the missing program on this machine.',
+    );
   if (code !== 'filter-failed' && !code.startsWith('Z_')) return cause;
   return hasTerminalLines ? throughTerminal(name) : damagedDump(name, cause);
 }

@@ -63,7 +63,7 @@ async function* onlyFile(tar: Readable, name: string): AsyncGenerator<Buffer> {
         if (first !== undefined)
           throw usage(
             `${name}: contains several files: ${first}, ${file}`,
-            'Use `from: { archives: <its directory> }`, and name one of the files. Dumps from mydumper need myloader.',
+            'Set `from: { archives: <directory of the tar file> }` in the drill, and name one of the files as the dump. Dumps from mydumper need myloader.',
           );
         first = file;
         yield* entry as AsyncIterable<Buffer>;

@@ -28,6 +28,6 @@ export async function findServerFolder(
   if (isKept) return { path, owner };
   throw usage(
     `${service.name} keeps its files in ${path}, and mounts no named volume there`,
-    'Mount a volume or a host directory at that path in the compose file. Files cannot be restored without one, in production either.',
+    'Mount a volume or a host directory at that path in the compose file. Production needs this mount for a restore, too.',
   );
 }

@@ -94,7 +94,7 @@ export async function loadMariadbDump(
     throw finding(`the dump is empty: it has no table (service ${service.service})`, {
       code: 'empty-dump',
       node: server.task.node.name,
-      hint: 'Name the database that the application uses when you dump it.',
+      hint: 'Make the backup job dump the database that the application uses.',
     });
   return {
     tables: Object.keys(tables).length,

@@ -71,7 +71,7 @@ export async function findServer(service: MariadbService): Promise<MariadbServer
     {
       code: 'no-access',
       node: task.node.name,
-      hint: 'Name a user with all privileges as `user`, and the file in the container with its password as `passwordFile`.',
+      hint: 'Set `user` to a user with all privileges, and `passwordFile` to the path of its password file in the container.',
     },
   );
 }

@@ -134,7 +134,7 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
     code: 'no-access',
     node: task.node.name,
     output: answer.output ?? '',
-    hint: 'Name a superuser as `user`, and the file in the container with its password as `passwordFile`.',
+    hint: 'Set `user` to a superuser, and `passwordFile` to the path of its password file in the container.',
     cause: answer,
   });
 }

@@ -135,6 +135,6 @@ function explain({ name, node }: ServiceVolume, cause: unknown): unknown {
   return finding(`volume ${name}: the server does not load the snapshot: ${reason}`, {
     code: cause.code,
     node: node.name,
-    hint: 'Restore another snapshot, or use the version of the server that wrote it, or a newer one.',
+    hint: 'Restore another snapshot, or use a server version at least as new as the version that wrote the snapshot.',
   });
 }

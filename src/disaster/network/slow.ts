@@ -71,7 +71,10 @@ function requireValid({ delay, loss, rate }: SlowOptions, others: number): void 
   if (rate !== undefined && !(rate >= LEAST_RATE && rate <= MOST_RATE))
     throw usage(`slowNetwork: expected ${LEAST_RATE} to ${MOST_RATE} bytes a second, got ${rate}`, hint);
   if (others === 0)
-    throw usage('slowNetwork: no other node is left to measure with', 'Leave at least one node as it is.');
+    throw usage(
+      'slowNetwork: no other node is left to measure with',
+      'Leave at least one node out of the nodes that you slow down.',
+    );
 }
 
 /** Limits of what can be told apart from a busy machine, and sent within a second. */

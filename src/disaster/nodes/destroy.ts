@@ -22,7 +22,7 @@ export async function destroyNodes(swarm: Swarm, targets: Targets): Promise<Afte
   if (others.nodes.length === 0)
     throw usage(
       `destroyNodes: expected 1 to ${swarm.nodes.length - 1} of ${swarm.nodes.length} nodes, got ${nodes.length}`,
-      'Name at least one node, and use destroyAllNodes to destroy all of them.',
+      'Leave at least one node out, or use destroyAllNodes to destroy all nodes.',
     );
   return destroy(swarm, nodes, others);
 }

@@ -43,7 +43,7 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
   if (allowed && !allowed.includes(key.id))
     throw usage(
       `attest --as ${role}: evidence.yml does not list the key ${key.id} of ${name} under people.${list} today`,
-      'Add it there, or sign with a key that is listed.',
+      'Add the key to that list in evidence.yml, or sign with a key that is listed.',
     );
   if (finding !== undefined) requireFinding(finding, sealed);
 }
@@ -109,7 +109,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
   throw new DrillError(`${retest.path}: expected a later run in which ${drill} recovered, got: ${got}`, {
     code: 'no-retest',
     blame: 'finding',
-    hint: 'Correct the cause, run the drill again with the same objectives and size, and name that run with --retest. A check that failed has to pass there: unproven or not checked is not enough. If the check no longer applies, explain that with --as exception and --until.',
+    hint: 'Correct the cause, run the drill again with the same objectives and size, and pass the new run with --retest. Every check that failed must pass in the new run; "unproven" or "not checked" is not enough. If a check no longer applies, record an exception with --as exception and --until.',
   });
 }
 

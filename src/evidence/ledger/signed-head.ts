@@ -45,6 +45,6 @@ const changed = (directory: string, what: string): DrillError =>
     code: 'ledger-changed',
     blame: 'finding',
     hint:
-      'Keep both files as evidence, then restore a complete copy of the ledger. If you have none, rename the reports directory: the next ' +
+      'Keep the ledger and its signed head file as evidence, then restore a complete copy of the ledger. If you have none, rename the reports directory: the next ' +
       'run begins a new ledger.',
   });

@@ -29,7 +29,7 @@ const PeopleFile = z.looseObject({ people: EvidenceFacts.shape.people.unwrap() }
 export function readPeople(file: string): Pick<Pinned, 'people' | 'persons'> {
   const facts = parseYaml(PeopleFile, readTextSync(file), {
     name: file,
-    hint: 'Pass a file with `people:` and in it operators, approvers and reviewers, each with name and key.',
+    hint: 'Pass a YAML file that lists `operators`, `approvers` and `reviewers` under `people`, each person with `name` and `key`.',
   });
   const { people, keys } = resolveKeys(facts.people, dirname(file));
   return { people, persons: keys };

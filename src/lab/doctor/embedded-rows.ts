@@ -27,7 +27,8 @@ export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
 async function checkNamespaces(): Promise<DoctorRow> {
   const subject = 'namespaces';
   const kinds = ['mount', 'pid', 'net', 'ipc', 'uts'];
-  const fix = 'In a container, start it with --privileged. Otherwise install util-linux.';
+  const fix =
+    'If swarm-drill runs in a container, start that container with --privileged. Otherwise install util-linux.';
   return runProgram('unshare', [...kinds.map((kind) => `--${kind}`), '--fork', 'true']).then(
     () => ok(subject, kinds.join(', ')),
     (error: unknown) => impossible(subject, reasonOf(error), fix),

@@ -58,7 +58,7 @@ function readCertificates(directory: string): { ca?: string; cert?: string; key?
   if (!existsSync(directory))
     throw usage(
       `expected the certificates of the engine in ${directory}, which does not exist`,
-      'Correct the docker context, the address or DOCKER_CERT_PATH.',
+      'Correct the certificate directory in the docker context, in the engine address, or in DOCKER_CERT_PATH.',
     );
   const entries = Object.entries(CERTIFICATE_FILES)
     .map(([name, file]) => [name, join(directory, file)] as const)

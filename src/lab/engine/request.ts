@@ -45,7 +45,7 @@ export async function sendRequest<T = unknown>(
       `the engine has not answered ${request.method} ${path} within ${formatSeconds(limit)}`,
       {
         code: 'no-answer',
-        hint: 'look at its log; restart an engine that accepts connections and does not answer',
+        hint: 'Check the log of the Docker engine. If the engine accepts connections but still does not answer, restart it.',
         cause,
       },
     );

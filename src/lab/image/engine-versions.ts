@@ -86,6 +86,6 @@ export function requireEngineVersion(node: string, expected: EngineVersion, actu
   throw labFailure(`${node}: expected engine ${expected}, got ${actual}`, {
     code: 'engine-version',
     node,
-    hint: `Remove the image of engine ${expected} from the lab's engine, and check what its registry has under that name.`,
+    hint: `Remove the node image for Docker ${expected} from the engine that runs the lab, and check which version the registry has under that image name.`,
   });
 }

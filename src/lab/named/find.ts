@@ -43,7 +43,7 @@ export interface ImageSource {
 export const NOT_BUILT = {
   reason: 'no engine of this machine has it, and its Dockerfile is not here',
   blame: 'lab',
-  hint: 'Run `docker compose build` on this machine, or write the image to a file with `docker save`, and name that in `images` of the drill.',
+  hint: 'Run `docker compose build` on this machine. Or write the image to a file with `docker save`, and list the file under `images` in the drill.',
 } as const;
 
 /** @param beforePulling is called once it is known what can't be had; it may throw */

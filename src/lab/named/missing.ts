@@ -24,7 +24,7 @@ export function requireImages(
     blame: decides,
     hint:
       decides === 'usage'
-        ? 'Correct the image name, or run the drills separately. An unset variable can leave the name incomplete.'
+        ? 'Correct the image name: an unset variable can leave it incomplete. If two drills need different digests of one image, run them separately.'
         : (missing.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET),
   });
 }

@@ -117,7 +117,7 @@ function databaseOf({ database, task }: MariadbServer): string {
   throw finding(`service ${task.service}: no database is named`, {
     code: 'no-database',
     node: task.node.name,
-    hint: 'Name it as `database`, or set MARIADB_DATABASE or MYSQL_DATABASE in the service.',
+    hint: 'Set `database` to the database to dump, or set MARIADB_DATABASE or MYSQL_DATABASE in the service.',
   });
 }
 

@@ -59,7 +59,7 @@ export const combineWithWal = (
     if (archive === volume.name)
       throw usage(
         `archived WAL: would be restored into the volume of the database, ${archive}`,
-        'Name another volume for the archive.',
+        'Set `archive` to a volume other than the volume of the database.',
       );
     const restored: RestoredWal[] = [];
     for (const kept of wal) restored.push(await kept.restoreInto({ ...volume, name: archive }));

@@ -77,7 +77,7 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
           {
             code: 'not-archived',
             node: task.node.name,
-            hint: 'Make archive_command copy into that directory and fail when it can not.',
+            hint: 'Make archive_command copy each WAL file into that directory, and fail if the copy fails.',
           },
         );
       await packFiles(volume, directory.path, files, (tar) => put(WAL, tar));

@@ -76,7 +76,7 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
     if (/no identity matched/.test(String(error)))
       throw finding('sealed secrets: encrypted for another identity', {
         code: 'wrong-identity',
-        hint: 'Find the identity that belongs to the recipient; keep old identities for old backups.',
+        hint: 'Pass the age identity (private key) that the secrets were encrypted for. Keep old identities for old backups.',
       });
     throw damaged('not a complete age file');
   }
@@ -85,5 +85,5 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
 const damaged = (reason: string, where: readonly string[] = []) =>
   finding(`sealed secrets: ${reason}${where.length > 0 ? ` (${where.join(', ')})` : ''}`, {
     code: 'sealed-damaged',
-    hint: 'Use another copy of the sealed file; nothing was created from this one.',
+    hint: 'Use another copy of the encrypted secrets file. No secret was created from this copy.',
   });

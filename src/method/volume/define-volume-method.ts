@@ -85,7 +85,7 @@ export function defineVolumeMethod<Own extends ArtifactMetadata>({
 }
 
 export const CONCURRENT_WRITES: Limit = {
-  sentence: 'a consistent state: files that change during the backup come from different moments',
+  sentence: 'consistency between files: files that change during the backup come from different moments',
 };
 
 /** What a copy loses that has names, contents, owners, modes and times. */
@@ -98,7 +98,7 @@ export const PLAIN_FILES: readonly Limit[] = [
   { sentence: 'holes in sparse files: they are restored as zeros', loses: ['sparse files'] },
 ];
 export const NO_FLAGS: Limit = {
-  sentence: 'flags of files that chattr sets, e.g. no-dump and immutable',
+  sentence: 'file attributes set with chattr, e.g. no-dump and immutable',
   loses: ['file flags', 'immutable files'],
 };
 

@@ -20,7 +20,7 @@ export const volumeArchive = (): VolumeMethod =>
       ...TAR_LIMITS,
       {
         sentence:
-          'a consistent state: files that change during the backup come from different moments, and one that shrinks while tar reads it fails the backup',
+          'consistency between files: files that change during the backup come from different moments, and one that shrinks while tar reads it fails the backup',
       },
     ],
     async backup(volume, artifact, { copying }) {

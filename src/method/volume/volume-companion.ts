@@ -50,7 +50,7 @@ export const volumeCompanion = (): VolumeMethod =>
       { sentence: 'fractions of a second in file times: they are rounded', loses: ['mtime below a second'] },
       NO_SOCKETS,
       NO_FLAGS,
-      { sentence: 'a consistent state, if a service that writes to the volume lacks the stop label' },
+      { sentence: 'consistency between files, if a service that writes to the volume lacks the stop label' },
     ],
 
     async backup(volume, artifact, { copying }) {
@@ -96,7 +96,7 @@ async function findLabelledServices(volume: Volume): Promise<ServiceInspection[]
     {
       code: 'companion-not-on-manager',
       node: node.name,
-      hint: 'Place the volume on a manager, or remove the label to back up without stopping the service.',
+      hint: 'Place the volume on a manager. Or remove the label docker-volume-backup.stop-during-backup from the service, to back up without stopping it.',
     },
   );
 }
@@ -111,7 +111,7 @@ function refuseEnded(labelled: readonly ServiceInspection[], running: readonly R
       `service ${ended.Spec.Name}: has ended, and would run again after the backup sidecar stopped it`,
       {
         code: 'not-pausable',
-        hint: `Remove the label ${STOP_LABEL} from it.`,
+        hint: `Remove the label ${STOP_LABEL} from the service.`,
       },
     );
 }

@@ -37,7 +37,7 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
         : [
             {
               sentence:
-                'a consistent state: files that change while the snapshot is copied come from different moments',
+                'consistency between files: files that change while the snapshot is copied come from different moments',
             },
           ]),
     ],
@@ -91,8 +91,8 @@ async function requireEnabledPlugin({ node }: Volume, driver: string): Promise<v
     code: 'no-plugin',
     node: node.name,
     hint: plugin
-      ? `Find out why, then run \`docker plugin enable ${driver}\` there.`
-      : 'Install it there first: a restored swarm has its services, but not its plugins.',
+      ? `Find out why the plugin is disabled, then run \`docker plugin enable ${driver}\` on that node.`
+      : 'Install the plugin on that node first: restoring a swarm does not restore its plugins.',
   });
 }
 
@@ -103,7 +103,7 @@ function requireDriver({ node, name }: Volume, actual: string, expected: string)
   throw finding(`volume ${name}: wrong driver on ${node.name} (expected ${wanted}, got ${actual})`, {
     code: 'other-driver',
     node: node.name,
-    hint: 'Back it up with another method. To restore, use another name, or remove that volume first.',
+    hint: 'For a backup, use another backup method. For a restore, use another volume name, or remove the existing volume first.',
   });
 }
 

@@ -59,7 +59,7 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   if (unknown.length > 0)
     throw usage(
       `${run}: the ledger's branch does not have ${unknown.join(', ')}`,
-      'Download the run again, and sign that copy: this one was signed without --ledger-branch.',
+      'Download the run again, and sign the new copy with --ledger-branch. The current copy was signed without that option.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

@@ -74,7 +74,7 @@ export class Secrets {
 const missing = (reason: string, start: string): DrillError =>
   new DrillError(reason, {
     code: 'no-secret',
-    hint: `${start}, and try it with \`swarm-drill notify test\`.`,
+    hint: `${start}, and test the notification with \`swarm-drill notify test\`.`,
   });
 
 /** Shorter parts of a URL are words like `hooks` or `api`, and replacing them would make a message unreadable. */

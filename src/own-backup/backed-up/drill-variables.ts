@@ -87,7 +87,7 @@ export function requireNotWithheld(
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
         `${file} of the backup sets ${name}, which would change what Docker runs here`,
-        `Add its value to \`env\` of the drill, after that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
+        `Set the variable yourself in \`env\` of the drill, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
       );
   }
 }

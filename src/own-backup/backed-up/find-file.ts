@@ -22,8 +22,8 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     throw usage(`${pattern} is in the backup, but the drill has no backup source`, 'Add `from`.');
   if (from.fetch !== undefined)
     throw usage(
-      `${pattern} is needed before \`fetch\` runs`,
-      'Run that command before swarm-drill, and remove `fetch` from the drill.',
+      `${pattern} comes from \`fetch\`, but the drill has to read it before \`fetch\` runs`,
+      'Run the `fetch` command yourself before you start swarm-drill, and remove `fetch` from the drill.',
     );
   const item = await findItem(from, pattern, {
     base,
@@ -33,7 +33,8 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     withNear: 'folder',
     mayBeLink: true,
   });
-  if (item.kind !== 'file') throw usage(`${item.path} of the backup is a directory`, 'Name the file in it.');
+  if (item.kind !== 'file')
+    throw usage(`${item.path} of the backup is a directory`, 'Name a file inside that directory.');
   return item;
 }
 

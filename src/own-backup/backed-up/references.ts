@@ -49,7 +49,7 @@ export function referencesIn(
     if (unset.length > 0)
       throw usage(
         `${file} of the backup names a file by ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
-        'Add the value to `env` of the drill, or the file that sets it to the backup.',
+        'Set each of these variables in `env` of the drill. Or include the file that sets them in the backup.',
       );
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
     if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)

@@ -63,7 +63,7 @@ export async function takeFiles(
       if (bytes > LIMITS.bytes)
         throw usage(
           `${path} of the backup is larger than ${LIMITS.bytes / 2 ** 20} MiB`,
-          'Mount it as a volume.',
+          'Mount this file as a volume in the compose file, instead of using it as a secret or config.',
         );
       const content = await buffer(await followed.open());
       const here = join(into, 'files', path);
@@ -121,7 +121,10 @@ export async function takeFiles(
   }
   for (const path of taken.keys())
     if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
-      throw usage(`${path} of the backup has COMPOSE_ENV_FILES`, 'Name these files in `env` of the drill.');
+      throw usage(
+        `${path} of the backup has COMPOSE_ENV_FILES`,
+        'List the files that COMPOSE_ENV_FILES refers to in `env` of the drill.',
+      );
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
 }
 

@@ -110,7 +110,7 @@ async function lookAtNamed(
   if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
     throw usage(
       `${item.path} is a directory, or is larger than ${LARGEST_COPY / 2 ** 20} MiB`,
-      'Name the file itself.',
+      'Set `backup` of this entry in `copies` to the path of a single, smaller file.',
     );
   return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);
 }

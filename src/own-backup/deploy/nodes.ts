@@ -148,7 +148,7 @@ function requirePossible({ name }: ServiceFacts, all: readonly (Constraint & { t
   if (wrong.length === 0) return;
   throw usage(
     `service ${name}: no node can satisfy ${wrong.map(({ text }) => text).join(' and ')}`,
-    'Correct its constraints in the compose file, or name it in `leave-out`.',
+    'Correct the placement constraints in the compose file, or add the service to `leave-out`.',
   );
 }
 

@@ -62,7 +62,10 @@ type Fields = Pick<LoadTarget, 'path' | 'by' | 'into'>;
 function readLoad(name: string, entry: Of<'load'>, service: ServiceFacts): Fields {
   const { load: path, with: command, stopped, into } = entry;
   if (command !== undefined && into !== undefined)
-    throw usage(`restore.${name}: \`into\` has no effect on the command in \`with\``, 'Remove one of them.');
+    throw usage(
+      `restore.${name}: \`into\` has no effect on the command in \`with\``,
+      'Remove `into` or `with`.',
+    );
   if (command !== undefined) return { path, into, by: { with: command, ...(stopped && { stopped }) } };
   const store = dataStoreOf(service);
   const tool = store?.tool?.(service);
@@ -85,7 +88,7 @@ function readPhysical(
   if (database && familyOf(of) !== familyOf(database))
     throw usage(
       `restore.${name}: ${field} restores ${of}, but ${name} is ${database}`,
-      'Name the service of that database.',
+      'Rename this restore target to the service that runs the database that the backup is from.',
     );
   const values: Readonly<Record<string, unknown>> = entry;
   return { path: values[field] as string, by: tool, into: values[intoField ?? ''] as string | undefined };

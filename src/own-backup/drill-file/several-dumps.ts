@@ -31,7 +31,7 @@ export function listDumps(
   if (database !== undefined)
     throw usage(
       `restore.${entry}: has several dumps, and one \`database\``,
-      'Remove `database`: each dump names its own.',
+      'Remove `database`: with several dumps, each dump is loaded into its own database.',
     );
   const named = Array.isArray(patterns)
     ? patterns.map((path: string) => [calledLike(path), path] as const)

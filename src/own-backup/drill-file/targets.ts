@@ -141,7 +141,7 @@ function findTarget(
     if (!name.startsWith('/'))
       throw usage(
         `restore.${name}: only a bind mount can come with the project`,
-        'Name its path as in the compose file: `./conf`.',
+        'Use `project` only for a bind mount, and name the restore target after its path in the compose file, e.g. `./conf`.',
       );
     sourceOf(name, stacks);
     return { kind: 'project', name, reason: entry.project, services: usersOf(name, stacks) };
@@ -150,7 +150,7 @@ function findTarget(
   if (from && 'swarm-state' in from)
     throw usage(
       `restore.${name}: a swarm state backup contains no volumes or databases`,
-      'Add a `from:` to this restore target, or to the drill, and name the swarm file in `swarm:`.',
+      'Set `from:` to the backup that contains the data, in this restore target or in the drill. Put the swarm state backup in `swarm:`.',
     );
   if (!from)
     throw usage(
@@ -160,7 +160,7 @@ function findTarget(
   if ('repository' in entry)
     throw usage(
       `restore.${name}: \`repository\` can be used only with a runbook`,
-      `Write { files: ${entry.repository} }, or add the \`runbook\`.`,
+      `Write { files: ${entry.repository} }, or add a \`runbook\` to the drill.`,
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);

@@ -23,8 +23,8 @@ export async function findAbsent(
     throw usage(
       `the runbook starts ${name} as ${other}, and the drill looks for ${fullName}`,
       inProject
-        ? `Give the project that name: \`compose: { ${stack}: <its file> }\`.`
-        : `Call its stack ${stack} in \`stack\`, or leave \`stack\` out.`,
+        ? `Use the project name of the runbook in the drill: \`compose: { ${stack}: <its file> }\`.`
+        : `Rename the stack to ${stack} in the \`stack\` field of the drill, or remove that field.`,
     );
   }
   const answers = questions.map(async (question): Promise<Answered[]> => {

@@ -51,7 +51,7 @@ async function readHeader(where: string, written: HeaderValue, base: string): Pr
   if (value === '')
     throw usage(
       `${where}: its value is empty`,
-      'Set the variable, or fill the file, that the header refers to.',
+      'Give a value to the variable or file that the header refers to.',
     );
   knowSecrets([value]);
   const { prefix = '' } = written;

@@ -37,7 +37,7 @@ export function toQuestion(expectation: Expectation, session: Session, measured:
   if (!absent) return question;
   throw usage(
     `expect: ${question.name}: ${absent.name} does not run, the drill leaves it out`,
-    'Remove this expectation, or the service from `leave-out`.',
+    'Remove this expectation, or remove the service from `leave-out`.',
   );
 }
 
@@ -201,7 +201,9 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
   const published = services.flatMap(({ ports }) => ports.flatMap((one) => one.published ?? []));
   throw usage(
     `${where}: no service publishes port ${port}`,
-    published.length > 0 ? `There are ${published.join(', ')}.` : 'Write `service:port/path`.',
+    published.length > 0
+      ? `Use one of the published ports: ${published.join(', ')}.`
+      : 'Write `service:port/path`.',
   );
 }
 

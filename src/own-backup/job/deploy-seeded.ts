@@ -78,9 +78,9 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
 
 const NOT_STARTED = 'the stack does not start on empty volumes';
 const START_HINT =
-  'This says nothing about the backup job. Inspect the service with `--keep`. If it needs the internet, name it in `leave-out`.';
+  'Run the drill with `--keep`, and inspect the service. If the service needs the internet, add it to `leave-out`. This error says nothing about the backup job.';
 const SEED_HINT =
-  'Correct this step of `seed`. If it ran before the application was ready, give the service a healthcheck: the drill waits for it.';
+  'Correct this step of `seed`. If the step ran before the application was ready, give the service a healthcheck: the drill waits until the service is healthy.';
 
 const asMistake =
   (what: string, hint: string) =>

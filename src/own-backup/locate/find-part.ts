@@ -110,7 +110,7 @@ function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNul
   if (kind === 'file')
     throw usage(
       `restore.${name}: ${path} is one file`,
-      'If it is a tar archive, name a directory inside it, or end the path with a slash. Otherwise remove `part`.',
+      'Remove `part`, which works only for directories. If the file is a tar archive, you can instead end the path with a slash, or name a directory inside the archive.',
     );
   throw usage(
     `restore.${name}: the backup has files below a symbolic link`,

@@ -69,7 +69,7 @@ async function resolve(
   const refusal = (): Error =>
     usage(
       `${path}: the symlink ${followed[0]} of the backup does not resolve inside the restored directory`,
-      'Use the path that `realpath` prints for it in production, in the compose file and in the drill. Or replace the symlink with its target, and back up again.',
+      'Run `realpath` on this path in production, and use the result in both the compose file and the drill. Or replace the symlink with its target, and back up again.',
     );
   const rest = partsOf(path);
   let current = path.startsWith('/') ? '/' : '.';

@@ -19,6 +19,6 @@ export async function requireWhole(name: string, item: StoredItem): Promise<void
   if (!first || parts.length < 2) return;
   throw usage(
     `${name}: ${item.path} is one of ${parts.length} parts of a dump, which begin with ${posix.basename(first.path)}`,
-    'Let a `fetch` command join the parts with `cat`, in the order of their names, and name the whole file.',
+    'Add a `fetch` command that joins the parts with `cat`, in the order of their names. Then point this restore target to the joined file.',
   );
 }

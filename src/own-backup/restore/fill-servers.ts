@@ -158,7 +158,7 @@ export async function startServers(
     throw labFailure(`a database server failed to start before any data was loaded: ${reasonOf(error)}`, {
       code: error.code,
       output: error.output,
-      hint: 'This says nothing about the backup. Start the service on an empty machine: it may need a directory, an owner or a variable that only production has. `swarm-drill doctor` checks this machine.',
+      hint: 'Check whether the service starts on an empty machine: it may need a directory, a file owner or a variable that only production has. To check this machine, run `swarm-drill doctor`. This error says nothing about the backup.',
     });
   });
 }

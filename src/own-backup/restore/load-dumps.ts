@@ -62,7 +62,7 @@ async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never>
     blame: error.blame,
     output: error.output ?? '',
     isOwnOutput: error.isOwnOutput,
-    hint: 'Make the job dump the schema, too: remove --data-only or --no-create-info. If the application has to create them first, rehearse that with a `runbook`.',
+    hint: 'Make the job dump the schema, too: remove --data-only or --no-create-info. If the application has to create the tables before the load, write those steps in a `runbook`.',
   });
 }
 

@@ -144,7 +144,8 @@ export function findForeign(
     .flatMap((stack) => stack.secrets)
     .filter(({ isExternal, fullName }) => isExternal && !(fullName in (drill.secrets ?? {})))
     .filter(({ fullName }) => !isCreated(fullName));
-  const fix = 'Create it in the runbook, or name its value in `secrets`.';
+  const fix =
+    'Create the secret in the runbook, or say where its value comes from under `secrets` in the drill.';
   return [
     ...found,
     ...wanted

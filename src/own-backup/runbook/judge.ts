@@ -132,7 +132,7 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'If the lab cannot run this line and the rest works without it, add part of the line to `may-fail`.'
+    ? 'If the line fails only in the lab, and the rest of the runbook works without it, add a piece of its text to the list `runbook.may-fail`.'
     : 'The report shows the runbook line by line.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })

@@ -18,7 +18,7 @@ export function* readMarkdown(lines: readonly string[]): Generator<Part> {
     if (level >= MOST_LEVELS - 1)
       throw usage(
         `runbook, line ${start + 1}: more than ${MOST_LEVELS} levels of lists and quotes`,
-        'Name the right file.',
+        'Check that `runbook` names the right file, or nest its lists and quotes less deeply.',
       );
     if (type === 'heading_open')
       yield { level: Number(tag.slice(1)) - 1, title: tokens[index + 1]?.content ?? '' };

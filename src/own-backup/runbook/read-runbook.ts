@@ -171,7 +171,7 @@ function fillIn(name: string, script: string, values: Readonly<Record<string, st
     if (!script.includes(one))
       throw usage(
         `runbook.values: no command of ${name} has ${one}`,
-        'Spell the placeholder exactly as in the runbook, or remove it.',
+        'Spell the placeholder exactly as in the runbook, or remove it from `runbook.values`.',
       );
     if (values[one]?.includes('\n'))
       throw usage(`runbook.values: the value of ${one} has several lines`, 'Write one line.');

@@ -21,7 +21,7 @@ export function findRunbookTargets(
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
         `restore.${name}: the runbook restores it`,
-        'Remove this restore target. With a `runbook`, `restore` gives the path of the backup on the manager: { /srv/backup: { files: … } }.',
+        'Remove this restore target. With a `runbook`, use `restore` only to say where the runbook finds the backup on the manager: { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);
     const source = entry.from ?? from;
@@ -42,8 +42,8 @@ function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
   throw usage(
-    `restore.${redactPasswords(name)}: the lab cannot serve this address`,
-    'Write a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password. If the runbook has another address, give it one of these through `values` or a file in `place`.',
+    `restore.${redactPasswords(name)}: the lab cannot simulate backup storage at this address`,
+    'Use an address that the lab can simulate: a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password and not on localhost. If the runbook uses another kind of address, replace that address through `values` or a file in `place`.',
   );
 }
 

@@ -73,7 +73,7 @@ const withoutYes = (error: unknown): unknown =>
     ? new DrillError(error.message, {
         code: error.code,
         blame: 'usage',
-        hint: 'This command never replaces a swarm. Use a machine that is not part of a swarm, or see docs/real-swarm.md to repair or replace it first.',
+        hint: 'Use a machine that is not part of a swarm: this command never replaces a swarm. To repair or replace the existing swarm first, see docs/real-swarm.md.',
       })
     : error;
 
@@ -159,7 +159,7 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
     `the state of the swarm is restored, and other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
     {
       code: 'nodes-alive',
-      hint: `To restore the backup anyway, add --set-aside. If no data is lost, let the nodes take tasks again: ${resume.join('; ')}`,
+      hint: `To restore the backup anyway, add --set-aside. To keep the current data instead, let the nodes take tasks again: ${resume.join('; ')}`,
     },
   );
 }

@@ -55,12 +55,12 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
   if (read.runbook)
     throw usage(
       `${name} rehearses your runbook, and swarm-drill does not run that on a real machine`,
-      `Follow ${read.runbook.file} yourself. The last report of the drill shows each of its lines with its time.`,
+      `Follow ${read.runbook.file} yourself. The last report of the drill shows how long each line of the runbook took.`,
     );
   if (!namesStacks(read.drill))
     throw usage(
       `${name} names no stack and no project`,
-      '`swarm-drill swarm restore` restores the state of a swarm alone.',
+      'Add `stack` or `compose` to the drill. To restore only the swarm state, use `swarm-drill swarm restore`.',
     );
   requireAccepted(read);
   requireNames(read);
@@ -77,7 +77,7 @@ export async function findJob(
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
-    const hint = `To use the last backup that contains it, add --at ${new Date().toISOString().slice(0, 10)}, or an earlier day.`;
+    const hint = `To use the last backup that contains this path, add --at ${new Date().toISOString().slice(0, 10)}, or an earlier day.`;
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });
   return { ...(await jobOf(name, read, found, reports)), setsAside, only };

@@ -56,7 +56,7 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
       thrown.push(
         mistake(`${place}: a timer or an event listener failed`, {
           cause,
-          hint: 'Catch the error there, or do the work in a function that the drill waits for.',
+          hint: 'Catch the error inside the timer or listener, or do the work in a function that the drill awaits.',
         }),
       );
   });

@@ -158,7 +158,12 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
   const other = same.find((one) => one !== drill && (one.file !== drill?.file || one.file.endsWith('.ts')));
   if (!drill || !other) return drill ? [drill] : [];
   if (other.file === drill.file)
-    return [{ ...drill, mistake: usage(`${drill.name} is declared twice`, 'Give one of them a `variant`.') }];
+    return [
+      {
+        ...drill,
+        mistake: usage(`${drill.name} is declared twice`, 'Give one of the two declarations a `variant`.'),
+      },
+    ];
   const mistake = usage(
     `two files declare a drill named ${drill.name}: ${[drill, other].map(({ file }) => relative(process.cwd(), file)).join(' and ')}`,
     'Rename one of the files, or run them one after the other.',
@@ -176,7 +181,7 @@ const withoutLoader = (trace: string): string =>
 const noDrills = (project = PROJECT): Error =>
   usage(
     `this project has no drill: there is no ${SUFFIXES} in ${join(project, 'drills')}`,
-    '`swarm-drill init <compose file>` writes one for your stack, and `swarm-drill init --example` an example; docs/writing-drills.md is a tutorial.',
+    'Run `swarm-drill init <compose file>` to write a drill for your stack, or `swarm-drill init --example` to write an example. docs/writing-drills.md is a tutorial.',
   );
 
 function unknownDrill(name: string, known: readonly string[]): Error {

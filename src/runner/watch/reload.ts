@@ -33,7 +33,11 @@ export async function loadAnew({ name, file }: DrillFile): Promise<Loaded> {
   const drill = declaredDrills()
     .slice(before)
     .find((one) => one.file === file && one.name === name);
-  if (!drill) throw usage(`${file} declares no drill "${name}" any more`, 'Name it again, or quit with q.');
+  if (!drill)
+    throw usage(
+      `${file} declares no drill "${name}" any more`,
+      'Give the drill its previous name again, or press q to quit.',
+    );
   if (drill.plan.runbook) files.add(drill.plan.runbook.file);
   return { drill, files: filesOfDrill() };
 }

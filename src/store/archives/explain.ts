@@ -13,7 +13,7 @@ export function explainArchive(archive: string, place: string, error: unknown): 
   if (!isOfArchive || code === 'store-failed' || blame === 'lab') return error;
   const reason = `${archive}: ${reasonOf(error).replace(/^sh: /, '')} (${place})`;
   if (code === 'command-missing' || blame === 'usage')
-    return usage(reason, hint ?? 'Install it on this machine.');
+    return usage(reason, hint ?? 'Install the missing program on this machine.');
   if (isOfMachine(reasonOf(error)))
     return labFailure(reason, {
       code: 'machine-full',

@@ -41,7 +41,8 @@ const REASON =
 /** Its lines have the names of files. */
 function explain(error: unknown, password: string | undefined): unknown {
   const output = error instanceof DrillError ? (error.output ?? '') : '';
-  const hint = 'Name `passphrase-file` in `from`, or ZIP_PASSWORD in its `env` file.';
+  const hint =
+    'Set `passphrase-file` in `from` to a file with the password, or set ZIP_PASSWORD in the file that `from.env` names.';
   if (/Wrong password/i.test(output))
     return password === undefined
       ? usage('is password-protected', hint)
@@ -49,7 +50,10 @@ function explain(error: unknown, password: string | undefined): unknown {
   const [reason] = REASON.exec(output) ?? [];
   if (reason === undefined) return error;
   return /Unsupported|volume/i.test(reason)
-    ? usage(`7-Zip can't read it: ${reason.toLowerCase()}`, 'Unpack it with a `fetch` command.')
+    ? usage(
+        `7-Zip can't read it: ${reason.toLowerCase()}`,
+        'Add a `fetch` command to `from` that unpacks the archive.',
+      )
     : finding(`is damaged or truncated (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {
         code: 'archive-damaged',
       });

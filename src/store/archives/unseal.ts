@@ -61,7 +61,10 @@ async function decryptAge(
   if (identities.length === 0 && (passphrase === undefined || isForSsh)) {
     if (keyFile !== undefined) return decryptByProgram(input, keyFile);
     throw isForSsh
-      ? usage('is encrypted with age for an SSH key', 'Name its private key in `key` of `from`.')
+      ? usage(
+          'is encrypted with age for an SSH key',
+          'Set `key` in `from` to the file with the private SSH key.',
+        )
       : usage('is encrypted with age', NAME_KEY);
   }
   const decrypter = new Decrypter();

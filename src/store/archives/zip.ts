@@ -62,7 +62,10 @@ async function listZip(zip: Zip): Promise<ZipEntry[]> {
 async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
   const entries = await list7z(zip);
   if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
-  throw usage('has two files that 7-Zip lists under one name', 'Unpack it with a `fetch` command.');
+  throw usage(
+    'has two files that 7-Zip lists under one name',
+    'Add a `fetch` command to `from` that unpacks the archive.',
+  );
 }
 
 /** In bytes, as in Linux. */

@@ -70,7 +70,7 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
   if (labels && isRemote)
     throw usage(
       `${tool.store}: labels can be read only from a local repository`,
-      'Mount the repository, or copy it with `fetch`.',
+      'Mount the repository on this machine, or copy it here with a `fetch` command.',
     );
   // Without a cache, a remote repository would send its index for each command.
   const run = ['--no-lock', '--cache-dir', await cacheOf(repository)];

@@ -76,7 +76,7 @@ export async function openContainerManager(options: ContainerOptions): Promise<M
   if (!mount)
     throw usage(
       `${name} has no volume at ${dataRoot}, so its engine's data would be removed with the container`,
-      'Use --data-root to give the path in the container that its engine keeps its data in.',
+      'Pass --data-root with the path of the Docker data directory inside the container.',
     );
   const helper = await startHelper(outer, found, scope);
   const paths = { path: dataRoot, localPath: mount.Source };

@@ -115,7 +115,7 @@ async function requireDefaultUnit(dataRoot: string): Promise<void> {
   throw usage(
     `the engine with its data in ${dataRoot} runs in ${unit}, and the default commands stop and start docker.service`,
     ofUser
-      ? 'Give the commands for the engine of this user with --stop-command and --start-command.'
+      ? "Pass --stop-command and --start-command with the commands that stop and start this user's engine."
       : `Pass --stop-command 'systemctl stop ${unit}' --start-command 'systemctl start ${unit}'`,
   );
 }

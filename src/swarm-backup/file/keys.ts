@@ -55,7 +55,7 @@ export function readUnlockKey(path: string): string {
   if (key === undefined)
     throw usage(
       `--unlock-key-file: expected a key that begins with SWMKEY-1- in ${path}`,
-      'Write the output of `docker swarm unlock-key -q` to it.',
+      'Write the output of `docker swarm unlock-key -q` to that file.',
     );
   return key;
 }
@@ -70,11 +70,18 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
   if (source === undefined) return undefined;
   // The launcher (start.mjs) communicates with this process on that descriptor: reading it would never end.
   if (source === 3 && process.channel)
-    throw usage('--passphrase-fd 3: that descriptor is in use', 'Use 0, or 4 and higher.');
+    throw usage(
+      '--passphrase-fd 3: that descriptor is in use',
+      'Use file descriptor 0 (standard input), or 4 or higher.',
+    );
   if (typeof source === 'number' && isatty(source))
     throw usage(`${where} is a terminal, and this command does not prompt`, 'Give a pipe or a file.');
   const passphrase = readText(source, where).replace(/\r?\n$/, '');
-  if (passphrase === '') throw usage(`${where}: expected a passphrase, got nothing`, 'Write one to it.');
+  if (passphrase === '')
+    throw usage(
+      `${where}: expected a passphrase, got nothing`,
+      'Write the passphrase to that file or file descriptor.',
+    );
   return passphrase;
 }
 
@@ -84,7 +91,7 @@ function readLines(path: string, where: string): { word: string; where: string }
     .map((line, index) => ({ word: line.trim(), where: `${where}, line ${index + 1}` }))
     .filter(({ word }) => word !== '' && !word.startsWith('#'));
   if (words.length === 0)
-    throw usage(`${where}: there is no key in ${path}`, 'Write one to it, one per line.');
+    throw usage(`${where}: there is no key in ${path}`, 'Write the keys to that file, one per line.');
   return words;
 }
 

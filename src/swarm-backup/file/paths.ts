@@ -18,8 +18,8 @@ export async function resolveOutput(
   const link = await readlink(path).catch(() => undefined);
   if (link !== undefined && !existsSync(path))
     throw usage(
-      `${path} leads to ${link}, which does not exist`,
-      'Mount the disk with it, or remove the link.',
+      `${path} is a symlink to ${link}, which does not exist`,
+      'Mount the disk that holds the target of the symlink, or remove the symlink.',
     );
   // What a link leads to is replaced, and not the link.
   const file = link === undefined ? join(directory, basename(path)) : await realpath(path);
@@ -31,11 +31,12 @@ export async function resolveOutput(
   if (forbidden !== undefined && `${file}${sep}`.startsWith(`${forbidden}${sep}`))
     throw usage(
       `${file} is inside the swarm directory, which the engine may wipe`,
-      'Write it elsewhere, preferably to another machine.',
+      'Pass another path with --output, preferably on another machine.',
     );
   if (!existsSync(file)) return file;
   if (!(await stat(file)).isFile()) throw usage(`${file} is not a file`, 'Give the path of a file.');
-  if (!overwrite) throw usage(`${file} already exists`, 'Give another name, or --overwrite.');
+  if (!overwrite)
+    throw usage(`${file} already exists`, 'Pass another name with --output, or add --overwrite.');
   return file;
 }
 

@@ -34,7 +34,7 @@ export async function sealStream(plain: Readable, lock: SealingKey) {
     if (!(workFactor >= LEAST_WORK_FACTOR))
       throw usage(
         `the work factor of a passphrase: expected at least ${LEAST_WORK_FACTOR}, got ${workFactor}`,
-        `Leave it out; it is ${DEFAULT_WORK_FACTOR} then.`,
+        `Omit \`workFactor\` to use the default, ${DEFAULT_WORK_FACTOR}.`,
       );
     encrypter.setPassphrase(passphrase);
     encrypter.setScryptWorkFactor(workFactor);
@@ -95,8 +95,8 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
     {
       code: 'wrong-key',
       hint: needsPassphrase
-        ? 'Give the passphrase it was made with, with --passphrase-file.'
-        : 'Give the identity of one of its recipients, with --identity-file.',
+        ? 'Use --passphrase-file to pass the passphrase that the file was encrypted with.'
+        : 'Use --identity-file to pass the private key (age identity) of a recipient that the file was encrypted for.',
     },
   );
 }
@@ -106,14 +106,14 @@ export function checkRecipient(word: string, where: string): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
       `${where}: expected a recipient, got an identity, which is secret`,
-      'Create a new identity (this one may have been seen), and give the recipient that `age-keygen -y` prints: age1….',
+      'Create a new identity, because this private key may have been exposed. Then pass its public key (age1…), which `age-keygen -y` prints.',
     );
   const plugin = pluginOf(word);
   if (plugin !== undefined) {
     if (isInstalled(plugin)) return;
     throw usage(
       `${where}: ${word} needs the program ${plugin}, which is not on this machine`,
-      `Install ${plugin}, or give a recipient of age-keygen.`,
+      `Install ${plugin}, or use a public key that age-keygen created.`,
     );
   }
   try {
@@ -134,8 +134,8 @@ export async function checkIdentity(word: string, where: string): Promise<void> 
     throw usage(
       `${where}: expected an age identity (AGE-SECRET-KEY-1…), got ${word.length} other characters`,
       /^AGE-PLUGIN-/i.test(word)
-        ? 'A plugin may ask for a PIN, and this command does not: decrypt the file with age, encrypt it for another recipient, and restore that.'
-        : 'Give a file as age-keygen writes it. Decrypt an encrypted identity file first.',
+        ? 'Decrypt the backup with age, encrypt it for a key from age-keygen, and restore the new file. Plugin identities are not supported, because they may ask for a PIN.'
+        : 'Pass an identity file as age-keygen writes it. If the identity file is encrypted, decrypt it first.',
     );
   }
 }

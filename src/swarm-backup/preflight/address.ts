@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (${twin.hardware}) has the address ${address}, as ${name} does: if ${backedUp} runs there, a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `Release the address (\`${twin.release}\`), and run the restore again: it then checks which machine has it. If your network answers on behalf of absent machines (proxy ARP), pass --address-is-free.`,
+      hint: `Remove the address from this machine (\`${twin.release}\`), and run the restore again, so that it can check what runs on the other machine. If your network answers on behalf of absent machines (proxy ARP), pass --address-is-free.`,
     },
   );
 }

@@ -39,7 +39,7 @@ export async function requireManager(
         probe.state === 'locked'
           ? 'Unlock it first: docker swarm unlock.'
           : ((probe.state === 'pending' ? await adviseOnQuorum({ root }) : undefined) ??
-            'See with `docker node ls` whether it is still starting. If not, keep a copy of its directory before you repair it.'),
+            'Check with `docker node ls` whether the swarm is still starting. If it is not, copy the swarm directory before you try a repair.'),
     });
   await requireSameEngine({ root, engine }, probe.nodeId);
   await requireKey();
@@ -59,7 +59,7 @@ async function requireSameEngine(
       `${root.path}/swarm: expected the directory of node ${nodeId}, whose engine answers, got that of ${owner ?? 'no node'}`,
       {
         code: 'data-root',
-        hint: `Pass --data-root ${DockerRootDir}, or name the engine of ${root.path} with --engine.`,
+        hint: `Pass --data-root ${DockerRootDir}, or use --engine to select the engine that keeps its data in ${root.path}.`,
       },
     );
   }

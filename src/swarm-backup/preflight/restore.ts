@@ -155,6 +155,6 @@ async function requireSwarmMode({ engine, name }: Manager): Promise<void> {
   if (Driver.startsWith('nftables'))
     throw finding(`the engine of ${name} uses nftables, which Docker does not support in swarm mode`, {
       code: 'no-swarm-mode',
-      hint: 'Start it without its option firewall-backend. If it has the feature swarm-nftables, run docker swarm init, then restore with --yes.',
+      hint: 'Restart the engine without the option `firewall-backend`. Or, if the engine has the feature `swarm-nftables` enabled, run `docker swarm init`, then restore with --yes.',
     });
 }

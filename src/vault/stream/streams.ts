@@ -148,7 +148,7 @@ const MISSING: FailureKind = { ...FAILURES.damaged, reason: 'the vault does not 
 const WRONG_KEY: FailureKind = {
   code: 'wrong-key',
   reason: 'the key does not decrypt the artifact',
-  hint: 'Use the key that the vault had when the backup was made, from where its keys are kept.',
+  hint: 'Use the key that the vault had when the backup was made. Look for it where you keep the keys of the vault.',
 };
 
 type Ended = Pick<ProcessOutput, 'stderr' | 'exitCode'>;

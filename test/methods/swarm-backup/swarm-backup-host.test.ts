@@ -208,7 +208,9 @@ test('the old swarm runs after the command that a restore names when the engine 
     },
   });
   await machine.ok('touch /run/repaired');
-  await machine.ok(/Start it: (.*)\.$/.exec((json['error'] as { hint: string }).hint)?.[1] ?? 'false');
+  await machine.ok(
+    /Start the engine: (.*)\.$/.exec((json['error'] as { hint: string }).hint)?.[1] ?? 'false',
+  );
   expect(await services()).toBe('keeper\n');
   expect(await secretInside()).toBe(value);
 });

@@ -165,7 +165,7 @@ test('leaves it to a person which swarm stays when a restore was killed after "f
 });
 
 /** Part of the hint once the restore has begun. */
-const PUT_BACK = expect.stringContaining('back in its place') as string;
+const PUT_BACK = expect.stringContaining('was put back') as string;
 
 test.each([
   ['check the whole file', undefined],

@@ -93,7 +93,7 @@ test.each<[string, (file: string, first: string) => Promise<void>]>([
       await expect(appendEntry(reports, removed('three'), by)).rejects.toMatchObject({
         code: 'ledger-changed',
         message: expect.stringContaining('its signed head has entry 2 with the hash') as string,
-        hint: expect.stringContaining('Keep both files as evidence') as string,
+        hint: expect.stringContaining('Keep the ledger and its signed head file as evidence') as string,
       });
     expect(await text()).toBe(before);
     expect(await readFile(signed, 'utf8')).toBe(head);

@@ -72,8 +72,8 @@ function listsOf(page: string, variants: readonly AnyMethod[]): string[] {
     .flatMap(([names, sentences]) => {
       const shared = page in VOLUMES ? sentences.filter((one) => SHARED.includes(one)) : [];
       const own = sentences.filter((one) => !shared.includes(one));
-      const link = shared.length > 0 ? [`[${shared.map(subjectOf).join(', ')}](${SHARED_LINK})`] : [];
-      return [...(names === all ? [] : [`By ${names}:`]), toList([...own, ...link])];
+      const links = shared.map((one) => `[${subjectOf(one)}](${SHARED_LINK})`);
+      return [...(names === all ? [] : [`Only with ${names}:`]), toList([...own, ...links])];
     });
 }
 

@@ -66,13 +66,13 @@ export const attestSubcommand = new Command('attest')
     if (directories.length > 1 && !['reviewer', 'approver'].includes(role))
       throw usage(
         `attest --as ${role}: expected one run, got ${directories.length}`,
-        'A finding belongs to one run: name that run.',
+        'Pass only the directory of the run in which the drill failed.',
       );
     const loaded = await readSigningKey({ file: signingKey, descriptor: signingKeyFd });
     if (!loaded)
       throw usage(
         'attest: a signing key is required',
-        'Pass it with --signing-key; `swarm-drill keys init --output me.pem` makes one.',
+        'Pass a private key file with --signing-key. To create a key, run `swarm-drill keys init --output me.pem`.',
       );
     for (const warning of loaded.warnings) console.error(`warning: ${warning}`);
     const people = (await loadFacts(evidence))?.facts.people;
@@ -111,7 +111,7 @@ function nameOf(keyId: string, people: People | undefined): string {
   if (name === undefined)
     throw usage(
       `attest: evidence.yml names no one with the key ${keyId}`,
-      'Pass --name, or add the key to people in evidence.yml.',
+      'Pass your name with --name, or add the key under `people` in evidence.yml.',
     );
   return name;
 }

@@ -87,7 +87,7 @@ async function exportReports(
   if (output === undefined || branch === undefined)
     throw usage(
       `expected --format reports with --output and --ledger-branch`,
-      'Pass an output directory and the branch that holds the ledger, e.g. swarm-drill-ledger.',
+      'Pass both options: a directory with --output, and the branch that holds the ledger with --ledger-branch, e.g. swarm-drill-ledger.',
     );
   const { here, absent, unsealed, unknown } = await gatherReports(directories, output, {
     branch,
@@ -110,23 +110,27 @@ async function exportReports(
 
 async function render(directory: string, { format, from, to, at }: Options): Promise<string> {
   if (from === undefined && to === undefined) {
-    if (at !== undefined) throw usage('--at needs --from and --to', 'Omit it for a single run.');
+    if (at !== undefined)
+      throw usage(
+        '--at needs --from and --to',
+        'Add --from and --to to export a period, or omit --at to export a single run.',
+      );
     if (existsSync(join(directory, LEDGER_FILE)))
       throw usage(
         `${directory}: expected one run, got a directory of runs`,
-        'Name a run, e.g. reports/latest; or a period, with --format page, --from and --to.',
+        'Pass the directory of one run, e.g. reports/latest. To export a period, add --format page, --from and --to.',
       );
     return FORMATS[format]?.(await readRunView(directory)) ?? '';
   }
   if (from === undefined || to === undefined)
     throw usage(
       `expected both --from and --to, got only --${from === undefined ? 'to' : 'from'}`,
-      'Name the first and the last day of the period.',
+      'Pass the first day of the period with --from, and the last day with --to.',
     );
   if (format !== 'page')
     throw usage(
       `expected --from and --to with --format page, got --format ${format}`,
-      'OSCAL and CycloneDX describe one run: export each run of the period.',
+      'Use --format page for a period. For OSCAL or CycloneDX, omit --from and --to, and export each run separately.',
     );
   return renderPeriodPage(await readPeriod(directory, from, to, at));
 }

@@ -54,7 +54,7 @@ export async function withManager<T>(
   if (node !== undefined && (stopCommand ?? startCommand) !== undefined)
     throw usage(
       '--node was given with a command to stop or start the engine',
-      'Omit the command: a node is stopped and started as a container.',
+      'Omit --stop-command and --start-command: with --node, swarm-drill stops and starts the container itself.',
     );
   // Loaded only now, because they load the Docker client.
   const { findEngine } = await import('../../../lab/engine/endpoint.ts');

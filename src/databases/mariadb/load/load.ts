@@ -38,7 +38,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
   if (database === undefined && problem?.message.includes('ERROR 1046 '))
     throw usage(
       'the dump does not say which database it belongs to',
-      'Name the database, or set MARIADB_DATABASE or MYSQL_DATABASE in the service.',
+      'Set `database` where the drill restores this dump, or set MARIADB_DATABASE or MYSQL_DATABASE in the service.',
     );
   const stops = `${server.client} stops before the end of the dump, unless it has --force: ${harmless}`;
   return {

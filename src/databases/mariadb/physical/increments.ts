@@ -49,7 +49,7 @@ export function chainOf(parts: readonly Part[]): Part[] {
     `${newest.base ?? 'a backup'} is missing: the incremental backup ${newest.name} depends on it, and no backup ends at its LSN ${newest.from}`,
     {
       code: 'increment-missing',
-      hint: 'Take a new full backup now. Make the job delete a full backup only together with its incremental backups.',
+      hint: 'Take a new full backup now. Make the backup job keep each backup as long as an incremental backup depends on it.',
     },
   );
 }

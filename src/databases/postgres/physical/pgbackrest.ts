@@ -39,7 +39,7 @@ export const PGBACKREST: Tool = {
     if (stanza === undefined || !stanzas.includes(stanza))
       throw usage(
         `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}`}`,
-        'Name the directory that contains `archive` and `backup`, and set `stanza` to one of its stanzas.',
+        'Set `pgbackrest` to the directory that contains `archive` and `backup`, and `stanza` to the stanza to restore.',
       );
     const env = { STANZA: stanza, DATA: folder.path, OWNER: folder.owner };
     await run({ command: RESTORE, env, image: IMAGE.role });

@@ -56,7 +56,7 @@ export function requireReplayed(printed: string): void {
   if (Number(major) < 12)
     throw usage(
       `the backup is from Postgres ${major}, but WAL replay needs version 12 or newer`,
-      'Rehearse your own restore with a `runbook`.',
+      'Write your own restore commands in a `runbook`, and the drill runs those instead.',
     );
   const size = BigInt(all('size')[0] ?? 2 ** 24);
   const inLog = 2n ** 32n / size;
@@ -94,5 +94,5 @@ export function requireReplayed(printed: string): void {
 const incomplete = (reason: string, newest: string): Error =>
   finding(`${reason}: the restore does not reach the newest WAL file, ${newest}`, {
     code: 'wal-incomplete',
-    hint: 'Take a new full backup now: nothing after this file can be restored. Then check the log of `archive_command`.',
+    hint: 'Take a new full backup now: changes after the missing or damaged WAL file cannot be restored. Then check the log of `archive_command`.',
   });

@@ -28,7 +28,7 @@ export async function readWalCoverage(
     throw finding(`${archive.node.name}: there is no volume ${archive.name} with archived WAL`, {
       code: 'no-volume',
       node: archive.node.name,
-      hint: 'Restore the archived WAL first, on the node of the database. If there is none, create the volume.',
+      hint: 'Restore the archived WAL first, on the node of the database. If you have no archived WAL, create an empty volume with that name.',
     });
   const chain = chainSegments(lastSegment, await listArchive(archive, path, segmentBytes), segmentBytes);
   const [first] = chain.contiguous;

@@ -37,14 +37,14 @@ export function parseTarget(to: string, baseEnded: string): RecoveryTarget {
   if (Number.isNaN(whole.getTime()))
     throw usage(
       `recovery target: expected a time with its zone, got "${to}"`,
-      'Write it as 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, or write base or latest.',
+      'Set `to` to a time like 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, or to "base" or "latest".',
     );
   // Postgres writes microseconds into its WAL, which a Date does not have.
   const target = `${whole.toISOString().slice(0, 19)}.${fraction.padEnd(6, '0')}Z`;
   if (target < baseEnded)
     throw finding(`recovery target: ${target} is before the end of the base backup (${baseEnded})`, {
       code: 'target-before-base',
-      hint: 'Name a later time, or base for the end of this base backup, or restore an earlier one.',
+      hint: 'Set `to` to a later time, or to "base" for the end of this base backup. Or restore an earlier base backup.',
     });
   return target;
 }

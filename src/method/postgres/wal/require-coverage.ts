@@ -30,7 +30,7 @@ export function requireOneArchive(
     if (one.volume !== archive || one.path !== path)
       throw usage(
         `archived WAL: is in more than one place (expected /${path} of volume ${archive}, got /${one.path} of ${one.volume})`,
-        'Restore all WAL into the same volume, and pass the name of that volume.',
+        'Restore all WAL into the same volume, and set `archive` to the name of that volume.',
       );
     if (one.server !== base.server)
       throw finding(
@@ -62,7 +62,7 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
       `recovery target: there is no archived WAL after the base backup, which ends at ${base.ended}`,
       {
         code: 'no-wal',
-        hint: 'Restore archived WAL first, or name base, the end of the base backup, as the target.',
+        hint: 'Restore archived WAL first, or set `to` to "base" to recover only to the end of the base backup.',
       },
     );
   if (wanted.timeline !== base.end.timeline)
@@ -70,7 +70,7 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
       `archived WAL: ends on timeline ${wanted.timeline}, which began after the base backup on timeline ${base.end.timeline}`,
       {
         code: 'other-timeline',
-        hint: 'Restore a base backup of that timeline, or name a time before the promotion.',
+        hint: 'Restore a base backup from the newer timeline, or set `to` to a time before that timeline began.',
       },
     );
   const segment = segmentBefore(wanted, base.segmentBytes);
@@ -88,7 +88,7 @@ function endsEarly(
   const time = last !== undefined && last >= base.ended ? last : '';
   const gap = `before ${wanted}; recovery is possible up to ${time || 'the end of the base backup'}`;
   const possible = time ? `a time up to ${time}` : 'base, the end of the base backup';
-  const hint = `Name ${possible}, or find what is missing and restore the WAL again.`;
+  const hint = `Set \`to\` to ${possible}. Or find the missing WAL files and restore the WAL again.`;
   if (damage !== undefined)
     return finding(`archived WAL: damaged ${gap}`, { code: 'wal-damaged', output: damage, hint });
   if (unreachable.length > 0)
@@ -100,6 +100,6 @@ function endsEarly(
     });
   return finding(`archived WAL: ends with segment ${contiguous.at(-1) ?? base.lastSegment} ${gap}`, {
     code: 'wal-ends',
-    hint: `Name ${possible}, or latest, or restore WAL that was backed up later.`,
+    hint: `Set \`to\` to ${possible}, or to "latest". Or restore WAL that was backed up later.`,
   });
 }

@@ -47,7 +47,7 @@ export async function runPreflight(
   if (reasons.length > 0)
     throw finding(`cannot deploy the stack (nothing was created): ${reasons.join('; ')}`, {
       code: 'not-deployable',
-      hint: 'Create the external objects, seal the secret values, and remove or rename the conflicting objects.',
+      hint: 'Fix each listed problem: create missing external objects, add missing secret values to the encrypted secrets file, and remove or rename conflicting objects.',
     });
   return missing.map((spec) => {
     const value = spec.Driver ? undefined : values.get(spec.Name);

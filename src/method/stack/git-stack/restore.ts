@@ -97,7 +97,7 @@ export async function restoreStack(
         `stack ${stack} differs from the record: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
-          hint: "The commit is the recorded one: compare the versions of the docker CLI, look for variables in the manager's environment, and check what the swarm ran before.",
+          hint: "Check whether the docker CLI version or the manager's environment variables have changed since the backup, and what the swarm ran before this restore. The commit is the same as at the backup.",
         },
       );
   });

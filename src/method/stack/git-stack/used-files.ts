@@ -21,7 +21,7 @@ const Rendered = z.object({
 
 const RENDERED = {
   name: 'the rendered compose files',
-  hint: 'Report it with the version of the docker CLI.',
+  hint: 'Report this error to the swarm-drill project, with the version of your docker CLI.',
   hideValues: true,
 };
 

@@ -44,7 +44,7 @@ export async function readWorkTree({ directory, compose, env }: StackFilesInGit)
   if (untracked.length > 0)
     throw finding(`not in any commit: ${untracked.join(', ')}`, {
       code: 'untracked-file',
-      hint: `Run \`${commandLine(['git', 'add', '--force', '--', ...untracked])}\`, then commit and push: .gitignore may name them, and git status does not show such files.`,
+      hint: `Run \`${commandLine(['git', 'add', '--force', '--', ...untracked])}\`, then commit and push: git status does not show these files if .gitignore matches them.`,
     });
   return {
     commit,

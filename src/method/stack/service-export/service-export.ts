@@ -201,6 +201,6 @@ function refuse(reasons: readonly string[]): void {
   const all = [...new Set(reasons)].join('; ');
   throw finding(`cannot rebuild the export here (nothing was created): ${all}`, {
     code: 'not-rebuildable',
-    hint: 'Fix these, exclude a service with `leaveOut`, or map the host to its replacement with `hosts`.',
+    hint: 'Fix each listed problem. To skip a service, list it in `leaveOut`. To replace a host, map it to the new host in `hosts`.',
   });
 }

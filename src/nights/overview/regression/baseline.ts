@@ -89,7 +89,7 @@ export async function writeBaseline(file: string, baseline: Baseline): Promise<v
 
 /** @throws DrillError `usage` for a file that does not exist, or is not a baseline */
 export async function readBaseline(file: string): Promise<Baseline> {
-  const hint = `Save one with \`swarm-drill history --save-baseline\` after some runs, or name its file with --baseline.`;
+  const hint = `Save a baseline with \`swarm-drill history --save-baseline\` after some runs, or pass an existing baseline file with --baseline.`;
   const bytes = await readFile(file).catch((error: unknown) => {
     throw usage(`${file}: no baseline can be read: ${systemReason(error)}`, hint);
   });

@@ -38,6 +38,6 @@ async function requireAbsent(path: string): Promise<void> {
   if (obstacle === undefined) return;
   throw usage(
     `${relative('.', path)}: ${obstacle}`,
-    'Nothing was written. Move it, or use an empty directory.',
+    'Move the existing file or directory away, or run the command in an empty directory. Nothing was written.',
   );
 }

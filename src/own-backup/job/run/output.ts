@@ -59,8 +59,8 @@ export class JobOutput {
       hint:
         hint ??
         (isInit
-          ? 'The lab has initialised the repository. If the job has to do that, add `creates-repository: true` to `backup`.'
-          : "Read the job's output in the report. The lab has no internet access, and serves only the address in `from`."),
+          ? 'If the job creates the repository itself, add `creates-repository: true` to `backup`. Otherwise the drill creates the repository before the job runs.'
+          : "Read the job's output in the report. The lab has no internet access: the only backup storage that it simulates is at the address in `from`."),
     });
   }
 }

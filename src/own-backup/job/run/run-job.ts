@@ -61,7 +61,7 @@ export async function planJob(
       if (!command && !isOneShot(service))
         throw usage(
           `backup.command: expected a command, because ${service.name} is not a one-shot service`,
-          'Add the command that its scheduler runs.',
+          'Set `backup.command` to the command that starts the backup in production, e.g. the command in the crontab.',
         );
       steps.push({
         title: `the backup job in ${service.name}`,
@@ -93,7 +93,10 @@ export async function runJob(session: Session, { steps }: PlannedJob): Promise<v
 function findJobService(name: string, drill: BackupDrill, stacks: readonly StackFacts[]): ServiceFacts {
   const service = findService(name, stacks, 'backup.in');
   if ([service.name, service.fullName].some((one) => one in drill['leave-out']))
-    throw usage(`backup.in: ${name} is in \`leave-out\``, 'Remove it from `leave-out`: the job runs in it.');
+    throw usage(
+      `backup.in: ${name} is in \`leave-out\``,
+      'Remove the service from `leave-out`: the backup job runs in this service.',
+    );
   return service;
 }
 

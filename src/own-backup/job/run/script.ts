@@ -53,7 +53,7 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
     if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
       throw usage(
         `${where} is this machine's backup storage`,
-        'Remove this path from the drill: the job starts with empty storage.',
+        'Remove this path from `backup.place`: the job must start with empty backup storage.',
       );
     if (!existsSync(resolvePath(base, placed)))
       throw usage(`${where}: no such file or directory`, 'Correct the path.');

@@ -44,7 +44,7 @@ function planStep(
 function findFixture(name: string, where: string, base: string): string {
   const path = resolvePath(base, name);
   if (existsSync(path)) return path;
-  throw usage(`${where}: ${name} does not exist`, 'Paths are relative to the drill file.');
+  throw usage(`${where}: ${name} does not exist`, 'Correct the path. Write it relative to the drill file.');
 }
 
 function findRunning(name: string, where: string, { stacks, leftOut }: Stacks): ServiceFacts {

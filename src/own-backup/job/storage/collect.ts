@@ -45,7 +45,7 @@ export async function collectStore(
   if ((await readdir(copy)).length === 0)
     throw finding(`the backup job stored nothing in ${store.address}`, {
       code: 'nothing-stored',
-      hint: `Check that \`${store.where}\` is the address that the job writes to.`,
+      hint: `Check that the field \`${store.where}\` of the drill is set to the address that the job writes to.`,
     });
 
   const links = (await runProgram('find', [copy, '-type', 'l', '-print0']))

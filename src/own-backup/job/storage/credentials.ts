@@ -26,7 +26,7 @@ async function readOwnValues(file: string, names?: readonly string[]): Promise<V
   if (inherited !== undefined)
     throw usage(
       `${file}: ${inherited} takes its value from this machine's environment, which a backup job must not get`,
-      "Write a test value into the file: the lab's servers accept any key.",
+      'Write a test value for this variable into the file: the simulated backup storage in the lab accepts any key.',
     );
   knowSecrets(secretsIn(own));
   return own;
@@ -57,7 +57,7 @@ export async function readPassword(
   const missing = (variable: string): Error =>
     usage(
       `${where}.env: expected a file with ${variable}`,
-      "Write the job's test password there. A backup job drill runs no password command, and reads no password file outside the project.",
+      "Set this variable to the job's test password, in the file that `env` names. A drill with `backup` runs no password command, and reads no password file outside the project.",
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;

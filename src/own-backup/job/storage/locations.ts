@@ -66,14 +66,14 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   // The message leaves out the address, which may contain a password.
   if (!address || address.kind === 'manager' || isLoopback(address))
     throw usage(
-      `${where}: the lab can't serve this address`,
-      'Point the job and `from` to a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`, without a password and not on localhost. See docs/reference/job-storage.md.',
+      `${where}: the lab can't simulate backup storage at this address`,
+      'Use an address that the lab can simulate, both in the job and in `from`: a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`. The address must not contain a password or point to localhost. See docs/reference/job-storage.md.',
     );
   const [service] = stacks.flatMap(({ services }) => allNamed(services, hostOf(address) ?? ''));
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))
     throw usage(
       `${where}: ${service.name} is a service of the stack, and is destroyed with the nodes`,
-      'If the service represents external storage, add it to `leave-out`: the lab then serves its address.',
+      'If the service stands for external storage, add it to `leave-out`. The lab then simulates storage at this address, which survives the nodes.',
     );
   return address;
 }
@@ -101,7 +101,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   if (isOfHost(path))
     throw usage(
       `${where}: ${path} belongs to the node's system`,
-      'Name the directory that the job writes to.',
+      'Set this field to the directory that the backup job writes to, instead of a system directory.',
     );
   if (isMounted(path)) return { kind: 'path', path };
 

@@ -89,6 +89,6 @@ function requireInLab(drill: BackupDrill): void {
   if (fetched)
     throw usage(
       `${fetched.where}.fetch: a backup job drill fetches nothing from outside the lab`,
-      'Remove `fetch`, and name the address that the job writes to.',
+      'Remove `fetch`, and set `from` to the address that the job writes to.',
     );
 }

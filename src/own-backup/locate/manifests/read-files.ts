@@ -44,7 +44,7 @@ export async function readClosest(candidates: readonly Candidate[], time: number
   if (chosen.length > MAX_FILES)
     throw finding(`${chosen.length} files are named like a manifest, and the limit is ${MAX_FILES}`, {
       code: 'manifest-refused',
-      hint: 'Set `manifest` in the drill to its path, or to false.',
+      hint: 'Set `manifest` in the drill to the path of the right manifest, or to false to use no manifest.',
     });
   const read: ReadFile[] = [];
   for (const { point, prefix, file, takenAt, writtenAt } of chosen) {

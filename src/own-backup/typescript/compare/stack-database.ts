@@ -36,7 +36,7 @@ export function sqlOf(service: ServiceFacts): SqlServer {
 export const noSqlServer = ({ name, database }: Pick<ServiceFacts, 'name' | 'database'>): Error =>
   usage(
     `${name}: expected a Postgres, MariaDB or MySQL server, got ${database ?? 'a service without a database'}`,
-    'Name the service of the database itself. Other data is restored with the files of its volume, in `volumes`.',
+    'Name the service of the database itself. To restore other data, list its volume in `volumes`.',
   );
 
 export interface StackDatabase extends DatabaseContents {

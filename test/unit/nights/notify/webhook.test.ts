@@ -284,6 +284,6 @@ describe('a webhook that fails', () => {
     await writeFile(join(directory, 'wrong'), 'file:///etc/SECRET');
     const delivery = await deliverTo({ kind: 'slack', ...target }, brokenNight(), directory);
     expect(delivery).toMatchObject({ result: 'failed', reason });
-    expect(delivery?.hint).toContain('try it with `node src/cli/start.mjs notify test`');
+    expect(delivery?.hint).toContain('test the notification with `node src/cli/start.mjs notify test`');
   });
 });

@@ -32,7 +32,9 @@ test.for([
   'a b:/c',
 ])('the lab says that it has no server for %s, without its password', (name) => {
   const drill = { restore: { [name]: { files: '/a' } }, from: { directory: '.' } };
-  expect(() => findRunbookTargets(drill, [])).toThrow(/^(?!.*tulip).*cannot serve this address/);
+  expect(() => findRunbookTargets(drill, [])).toThrow(
+    /^(?!.*tulip).*cannot simulate backup storage at this address/,
+  );
 });
 
 test('only restic and borg have a repository', () => {

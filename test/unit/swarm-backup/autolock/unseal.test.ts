@@ -56,7 +56,7 @@ test('refuses another unlock key', () => {
   expect(refusalOf(text, newUnlockKey())).toMatchObject({
     code: 'wrong-unlock-key',
     blame: 'finding',
-    hint: expect.stringContaining('the key from the time of the backup'),
+    hint: expect.stringContaining('unlock key from the time of the backup'),
   });
 });
 
