@@ -88,7 +88,7 @@ interface Lost {
 }
 
 const WAYS: Readonly<Record<string, Lost>> = {
-  'no engine answers, and there is no other lab': {
+  'no Docker engine is available': {
     lose: () => run(),
     told: message,
     reason: /"verdict":"inconclusive".*does not answer/,
@@ -114,7 +114,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
     told: message,
     reason: /"event":"failed".*none\.pem: the signing key/,
   },
-  'no drill is left to run': {
+  'all drill files are gone': {
     lose: () => run(['no-such-drill']),
     told: message,
     reason: /"event":"failed".*no-such-drill/,
@@ -133,7 +133,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
     told: message,
     reason: /"exitCode":75.*another run is active on this machine/,
   },
-  'the branch of the ledger can’t be read': {
+  'the ledger branch can’t be read': {
     lose: async () => {
       execFileSync('git', ['init', '--quiet'], { cwd: project });
       execFileSync('git', ['remote', 'add', 'origin', join(project, 'none.git')], { cwd: project });
@@ -142,7 +142,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
     told: message,
     reason: /"event":"failed".*none\.git/,
   },
-  'the directory of reports can’t be written': {
+  'the reports directory can’t be written': {
     lose: async () => {
       await writeFile(join(project, 'file'), '');
       await run(['--reports', 'file/reports']);
@@ -166,7 +166,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
     told: async () => `${ping()} ${await status()}`,
     reason: /^no ping .*shop: overdue: no run since /s,
   },
-  'a drill is no longer started, and others are': {
+  'one drill is no longer run, but the others are': {
     lose: () => enterNights(0, (index) => (index < 8 ? ['shop', 'wiki'] : ['shop'])),
     told: status,
     reason: /wiki: overdue: no run since /,

@@ -21,7 +21,7 @@ export const postgresPointInTime = (): Method<PostgresService, PointInTimeTarget
     name: 'postgres point in time',
     limits: [
       { sentence: 'a time before the base backup ended, or after the last WAL that was backed up' },
-      { sentence: 'a time after a later promotion: a new timeline needs a new base backup' },
+      { sentence: 'changes made after the server was promoted: a new timeline needs a new base backup' },
       ...BASE_BACKUP_LIMITS,
     ],
     backup: takeBaseBackup,

@@ -59,7 +59,7 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
     name: 'postgres wal archive',
     limits: [
       { sentence: 'a database without a base backup: archived WAL only continues one' },
-      { sentence: 'anything written after it was backed up' },
+      { sentence: 'anything written after the WAL archive was backed up' },
     ],
 
     async backup(source, { put }) {

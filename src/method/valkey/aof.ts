@@ -24,9 +24,9 @@ export const valkeyAof = (): Method<KeyValueService, Volume, LoadedKeys> =>
   defineKeyValueMethod({
     name: 'valkey aof',
     limits: [
-      { sentence: 'anything written after its files were read' },
+      { sentence: 'anything written after the AOF files were read' },
       DATA_ONLY,
-      { sentence: 'a server older than 7, whose AOF is one file without a manifest' },
+      { sentence: 'the AOF of a server older than version 7, which is a single file without a manifest' },
     ],
     stores: 'yes',
 

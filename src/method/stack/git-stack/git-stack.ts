@@ -36,7 +36,7 @@ const LIMITS: readonly Limit[] = [
   { sentence: 'submodules and files in LFS: a commit contains only references to them' },
   {
     sentence:
-      'files in bind-mounted directories that the commit does not have; a relative mount gets those of the commit',
+      'uncommitted files in bind-mounted directories: a mount with a relative path gets only the committed files',
   },
 ];
 const LIMITS_AT_VAULT: readonly Limit[] = [
