@@ -114,7 +114,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
     told: message,
     reason: /"event":"failed".*none\.pem: the signing key/,
   },
-  'all drill files are gone': {
+  'no drill matches the selection': {
     lose: () => run(['no-such-drill']),
     told: message,
     reason: /"event":"failed".*no-such-drill/,
