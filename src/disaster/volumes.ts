@@ -42,7 +42,7 @@ export async function pruneVolumes(swarm: Swarm, target: Node | string): Promise
   if (unused.length === 0)
     throw usage(
       `pruneVolumes: ${node.name} has no volume without a container`,
-      'First scale a service that uses a volume on this node to 0, so that there is a volume to prune.',
+      'First scale a service that uses a volume on this node to 0: only unused volumes can be pruned.',
     );
   return causeFailure({
     name: `prune the volumes of ${node.name}`,

@@ -74,7 +74,7 @@ function validate(name: string, plan: Conditions): void {
   if (typeof objectives !== 'object') throw usage(`drill ${name}: \`objectives\` is missing`, hint);
   const { managers, workers } = topology;
   if (variant !== undefined && !/^[a-z0-9-]+$/.test(variant))
-    throw usage(`expected a variant of lower-case letters, digits and "-", got "${variant}"`, hint);
+    throw usage(`\`variant\` may contain only lower-case letters, digits and "-", got "${variant}"`, hint);
   if (!isWithin(managers, 1, MOST_MANAGERS))
     throw usage(`expected 1 to ${MOST_MANAGERS} managers, got ${managers}`, hint);
   if (!isWithin(workers, 0, MOST_WORKERS))

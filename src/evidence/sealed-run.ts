@@ -50,7 +50,7 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
   const ends = withUnpushedEnds(entries, findIn(dirname(path))).filter(isEnd);
   const end = ends.findLast((entry) => entry.run === id);
   if (end && end.statement !== statement.digest)
-    changed.push('its statement, which the ledger has otherwise');
+    changed.push('its statement, which differs from the one in the ledger');
   if (changed.length === 0) return { ...run, statement, report, ends };
   throw new DrillError(`${path}: changed since it was sealed: ${changed.sort().join(', ')}`, {
     code: 'run-changed',

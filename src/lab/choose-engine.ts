@@ -30,7 +30,7 @@ export async function chooseEngine({
   if (named !== undefined && !isEmbedded(named)) return { kind: 'named', address: named };
   if (named !== undefined) {
     if (obstacle === undefined) return { kind: 'embedded' };
-    throw new DrillError(`the embedded lab: ${obstacle}`, {
+    throw new DrillError(`the embedded lab can't start: ${obstacle}`, {
       code: 'no-engine',
       hint: 'Run as root on Debian or Ubuntu, or pass a throwaway Docker engine with --engine.',
     });
@@ -41,18 +41,21 @@ export async function chooseEngine({
   if (obstacle === undefined) return { kind: 'embedded' };
   if (host !== undefined)
     throw new DrillError(
-      `the engine that was found, ${host}, may be a production engine: it has ${describeOthers(others)}; the embedded lab: ${obstacle}`,
+      `the engine that was found, ${host}, may be a production engine: it has ${describeOthers(others)}; the embedded lab can't be used instead: ${obstacle}`,
       {
         code: 'engine-in-use',
         hint: `Run the drill as root on Debian or Ubuntu: it then starts an engine of its own. Or use an engine on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
       },
     );
-  throw new DrillError(`no Docker engine to drill on: ${tried.join('; ')}; the embedded lab: ${obstacle}`, {
-    code: 'no-engine',
-    hint:
-      howToReach(tried.join('; ')) ??
-      'Start Docker, name an engine with --engine, or run as root on Debian or Ubuntu for the embedded lab.',
-  });
+  throw new DrillError(
+    `no Docker engine to drill on: ${tried.join('; ')}; the embedded lab can't be used instead: ${obstacle}`,
+    {
+      code: 'no-engine',
+      hint:
+        howToReach(tried.join('; ')) ??
+        'Start Docker, name an engine with --engine, or run as root on Debian or Ubuntu for the embedded lab.',
+    },
+  );
 }
 
 /** Returns the names of running containers that no drill has made, and of stopped ones of a project: a backup job may have stopped it. */

@@ -49,7 +49,7 @@ export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition):
   if (parsed.data.backup) return declareJobDrill(file, parsed.data, { verify, ...(isFunction && { seed }) });
   if (verify)
     throw usage(
-      `${file}: \`verify\` needs a job in \`backup\``,
+      `${file}: \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
       'Add a backup job in `backup`. To test a stored backup, replace `verify` with `expect` or `tests`.',
     );
   return declareBackupDrill(file, parsed.data);

@@ -59,9 +59,12 @@ export async function forceNewCluster(swarm: Swarm, { on, settings }: ForceOptio
     return lead(await restartEngine(swarm, node, 'whose manager does not lead'));
   });
   if (cluster !== before)
-    throw finding(`expected the cluster ${before}, ${node.name} is now in ${cluster}`, {
-      code: 'not-the-same',
-    });
+    throw finding(
+      `the cluster id of ${node.name} changed from ${before} to ${cluster} during --force-new-cluster`,
+      {
+        code: 'not-the-same',
+      },
+    );
   const leader = swarm.node(node.name);
   if (!(await step('try an overlay network', () => canCreateOverlay(leader.engine)))) {
     const restarted = await restartEngine(swarm, leader, 'which refuses overlay networks');

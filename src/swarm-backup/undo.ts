@@ -153,7 +153,7 @@ async function requireNotInUse({ engine, root, name }: Manager, operation: Opera
   const { state } = await probeSwarm(engine);
   if (state === 'silent' || state === 'none') return;
   throw finding(
-    `a restore on ${name} was interrupted on ${operation.since}, and the engine now runs the restored swarm, which was not compared with its file`,
+    `a restore on ${name} was interrupted on ${operation.since}, and the engine now runs the restored swarm, which has not been checked against the backup`,
     {
       code: 'restore-in-use',
       hint: `To keep that swarm, remove ${root.path}/${INTENT_LOG}. Otherwise run the restore again, which first puts the old swarm directory back from ${root.path}/${operation.previous}.`,

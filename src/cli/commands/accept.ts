@@ -67,7 +67,7 @@ export const acceptSubcommand = new Command('accept')
       const names = [...new Set(found.map((one) => one.name))];
       const nearest = nearestName(thing, names);
       throw usage(
-        `${name}: ${thing} is not missing`,
+        `${name}: ${thing} is not missing according to the recorded results, so there is no loss to accept`,
         `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}Missing: ${names.join(', ')}.`,
       );
     });

@@ -87,7 +87,9 @@ function onlyKind(directory: string): CiKind {
   const [kind, ...others] = detectKinds(directory);
   if (kind && others.length === 0) return kind;
   throw usage(
-    kind ? `this project uses ${[kind, ...others].join(' and ')}` : 'found no CI system in this project',
+    kind
+      ? `this project uses more than one CI system: ${[kind, ...others].join(' and ')}`
+      : 'found no CI system in this project',
     `Name the CI system to write a job for: ${CI_KINDS.map((name) => `\`swarm-drill ci init ${name}\``).join(', ')}.`,
   );
 }

@@ -40,7 +40,7 @@ const HEADINGS: Readonly<Record<Checked['state'], string>> = {
 export async function initFromBackup(from: string, options: InitOptions): Promise<boolean> {
   if (options.name !== undefined || options.counts)
     throw usage(
-      `${options.counts ? '--counts' : '--name'} is for one project`,
+      `${options.counts ? '--counts' : '--name'} works only for a single project, but no compose file was given`,
       'Pass the compose file of one project, too. Or omit the option to write drills for all projects in the backup.',
     );
   const base = join(options.project, 'drills');

@@ -29,7 +29,7 @@ export async function selectToRestore(
   const mistake = drills.find((drill) => drill.mistake)?.mistake;
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
-    throw usage(`${names.join(' or ')} has several drills`, 'Name one of them.');
+    throw usage(`${names.join(' or ')} matches several drills`, 'Name one of them.');
   const job = drills.find(({ plan }) => isJobPlan(plan));
   if (!all && job)
     throw usage(

@@ -48,7 +48,7 @@ export function addressOfContext(name: string): string | undefined {
   if (docker.SkipTLSVerify === true)
     throw usage(
       `the docker context "${name}" skips the verification of its engine`,
-      'Create the context with a CA certificate: docker context create NAME --docker host=tcp://…,ca=…,cert=…,key=….',
+      'Recreate the context without skip-tls-verify, and with a CA certificate: docker context create NAME --docker host=tcp://…,ca=…,cert=…,key=….',
     );
   const certificates = join(configDirectory(), 'contexts/tls', sha256(name), 'docker');
   if (!existsSync(certificates)) return docker.Host;

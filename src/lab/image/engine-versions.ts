@@ -73,11 +73,14 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
       code: 'no-image',
       hint: 'Run this drill where the image can be pulled or built, or with another engine version.',
     });
-  throw new DrillError(`the lab was opened without images for nodes with engine ${version}`, {
-    code: 'no-image',
-    blame: 'usage',
-    hint: "Name the version in the drill's plan (`engineVersion` or `otherEngineVersions`), or with --engine-version.",
-  });
+  throw new DrillError(
+    `the drill needs a node with Docker ${version}, but that version was not requested when the lab started`,
+    {
+      code: 'no-image',
+      blame: 'usage',
+      hint: "Name the version in the drill's plan (`engineVersion` or `otherEngineVersions`), or with --engine-version.",
+    },
+  );
 }
 
 /** @param actual as the engine reports it, e.g. `26.1.5+dfsg1` @throws DrillError `engine-version` */

@@ -132,7 +132,7 @@ async function restoreManager(artifact: ArtifactReader<Metadata>, site: Site): P
   const manager = { name, role: 'manager' } as const;
   if (site.addressOf(manager) !== address)
     throw finding(
-      `the backup is from ${name} at ${address}, but this node has ${site.addressOf(manager)}: --force-new-cluster keeps the old address`,
+      `the backup is from ${name} at ${address}, but this node has ${site.addressOf(manager)}: a restored manager needs its old address, because --force-new-cluster does not change it`,
       { code: 'moved-address' },
     );
   const [empty, bytes, { identity, unlockKey }] = await Promise.all([

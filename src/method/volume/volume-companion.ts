@@ -108,7 +108,7 @@ function refuseEnded(labelled: readonly ServiceInspection[], running: readonly R
   );
   if (ended)
     throw finding(
-      `service ${ended.Spec.Name}: has ended, and would run again after the backup sidecar stopped it`,
+      `service ${ended.Spec.Name}: has already ended, but the backup sidecar would start it again after the backup`,
       {
         code: 'not-pausable',
         hint: `Remove the label ${STOP_LABEL} from the service.`,

@@ -58,7 +58,7 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   const unknown = globSync(`${ATTESTATIONS}/*`, { cwd: run }).filter((name) => !isKnown(name));
   if (unknown.length > 0)
     throw usage(
-      `${run}: the ledger's branch does not have ${unknown.join(', ')}`,
+      `${run}: this copy of the run has attestations that are not on the ledger branch: ${unknown.join(', ')}`,
       'Download the run again, and sign the new copy with --ledger-branch. The current copy was signed without that option.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);

@@ -61,6 +61,6 @@ export function requireAllowed(
   const lines = Object.fromEntries(open.map(({ name }) => [name, '<why>']));
   throw usage(
     `in the compose file of the backup, ${open.map(({ what }) => what).join('; ')}`,
-    `If production needs this, add \`${yamlLine({ allow: lines })}\` to the drill. Or name the service in \`leave-out\`.`,
+    `A compose file from a backup needs your permission for access outside its project. If production needs this access, add \`${yamlLine({ allow: lines })}\` to the drill. Or name the service in \`leave-out\`.`,
   );
 }

@@ -86,7 +86,7 @@ export function requireNotWithheld(
     const reference = new RegExp(String.raw`(?<!\$)\$\{?${name.replaceAll(/\W/g, '.')}\b`);
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
-        `${file} of the backup sets ${name}, which would change what Docker runs here`,
+        `${file} in the backup sets ${name}, but a backup may not set variables that control Docker or other programs on this machine`,
         `Set the variable yourself in \`env\` of the drill, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
       );
   }

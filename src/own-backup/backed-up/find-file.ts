@@ -19,7 +19,10 @@ export const questionOf = ({ base, from, at }: Backup): unknown => [base, from, 
 /** Compose files stay the same for years, so no RPO applies. The item may be a symlink. */
 export async function findFile(pattern: string, { from, base, at, open }: Backup): Promise<StoredItem> {
   if (!from || 'swarm-state' in from)
-    throw usage(`${pattern} is in the backup, but the drill has no backup source`, 'Add `from`.');
+    throw usage(
+      `${pattern} has to be read from the backup, but the drill has no backup source`,
+      'Add `from`.',
+    );
   if (from.fetch !== undefined)
     throw usage(
       `${pattern} comes from \`fetch\`, but the drill has to read it before \`fetch\` runs`,

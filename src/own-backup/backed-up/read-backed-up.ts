@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} of the backup sets ${names.join(', ')}, which would change what Docker runs here`,
+      `${file} in the backup sets ${names.join(', ')}, but a backup may not set variables that control Docker or other programs on this machine`,
       'Write the values that the project needs into `env` of the drill.',
     );
 }

@@ -48,7 +48,7 @@ export function referencesIn(
     const unset = variables.filter((name) => !Object.hasOwn(values, name));
     if (unset.length > 0)
       throw usage(
-        `${file} of the backup names a file by ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
+        `${file} in the backup has a file path that uses ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
         'Set each of these variables in `env` of the drill. Or include the file that sets them in the backup.',
       );
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');

@@ -122,7 +122,7 @@ export async function takeFiles(
   for (const path of taken.keys())
     if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
       throw usage(
-        `${path} of the backup has COMPOSE_ENV_FILES`,
+        `${path} in the backup has COMPOSE_ENV_FILES, which is not supported in a backed-up .env`,
         'List the files that COMPOSE_ENV_FILES refers to in `env` of the drill.',
       );
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };

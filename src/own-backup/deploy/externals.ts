@@ -55,7 +55,7 @@ export async function readExternalValues(
   const [first, ...others] = wanted.filter(({ source }) => source === undefined);
   if (first)
     throw finding(
-      `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: external, and no backup has ${others.length === 0 ? 'its value' : 'their values'}: the only copy is in the swarm`,
+      `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: external, and no backup has ${others.length === 0 ? 'its value' : 'their values'} (an external secret or config exists only in the production swarm)`,
       {
         code: 'no-value',
         hint: `Keep the value outside the swarm, and tell the drill where to get it: ${first.kind}s: { ${first.name}: { command: … } }, or { file: … }.`,

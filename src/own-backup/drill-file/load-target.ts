@@ -88,7 +88,7 @@ function readPhysical(
   if (database && familyOf(of) !== familyOf(database))
     throw usage(
       `restore.${name}: ${field} restores ${of}, but ${name} is ${database}`,
-      'Rename this restore target to the service that runs the database that the backup is from.',
+      'Rename this restore target: it must have the name of the service whose database was backed up.',
     );
   const values: Readonly<Record<string, unknown>> = entry;
   return { path: values[field] as string, by: tool, into: values[intoField ?? ''] as string | undefined };

@@ -36,6 +36,9 @@ export function requirePartsFit(
     const target = targets.find((one) => one.name === name);
     const database = target && databaseIn(target, stacks);
     if (database !== undefined)
-      throw usage(`restore.${name}: contains the data files of the database ${database}`, WHOLE_DATABASE);
+      throw usage(
+        `restore.${name}: \`part\` can't be used, because this target contains the data files of the database ${database}`,
+        WHOLE_DATABASE,
+      );
   }
 }

@@ -30,7 +30,7 @@ export function listDumps(
   if (typeof patterns === 'string') return [{ name: entry, path: patterns, databaseName: database }];
   if (database !== undefined)
     throw usage(
-      `restore.${entry}: has several dumps, and one \`database\``,
+      `restore.${entry}: \`database\` can't be used with several dumps`,
       'Remove `database`: with several dumps, each dump is loaded into its own database.',
     );
   const named = Array.isArray(patterns)
@@ -41,7 +41,7 @@ export function listDumps(
   );
   if (unclear)
     throw usage(
-      `restore.${entry}: the name of ${unclear[1]} does not identify its database`,
+      `restore.${entry}: can't tell from the file name which database ${unclear[1]} belongs to`,
       'Name the database of each dump: { shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }.',
     );
   const own = ownDatabaseOf(service);

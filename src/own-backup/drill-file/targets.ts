@@ -140,8 +140,8 @@ function findTarget(
   if ('project' in entry) {
     if (!name.startsWith('/'))
       throw usage(
-        `restore.${name}: only a bind mount can come with the project`,
-        'Use `project` only for a bind mount, and name the restore target after its path in the compose file, e.g. `./conf`.',
+        `restore.${name}: \`project\` (copy from the project directory instead of the backup) works only for a bind mount`,
+        'Name the restore target after the source path of a bind mount in the compose file, e.g. `./conf`. For a volume, replace `project` with `files` or `empty`.',
       );
     sourceOf(name, stacks);
     return { kind: 'project', name, reason: entry.project, services: usersOf(name, stacks) };

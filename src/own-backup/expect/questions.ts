@@ -185,7 +185,10 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
   const { pathname, search } = new URL(`http://localhost${written}`);
   const path = pathname + search;
   if (port === '')
-    throw usage(`${where}: no address`, 'Write `:8080/path` of a published port, or `service:port/path`.');
+    throw usage(
+      `${where}: not a valid address`,
+      'Write `:8080/path` for a published port, or `service:port/path`. The port is required.',
+    );
   if (name !== '' && name !== 'localhost') {
     const service = findService(name, stacks, where);
     return { endpoint: { service, port: number, isPublished: false }, scheme, path };

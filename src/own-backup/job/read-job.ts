@@ -34,7 +34,10 @@ export async function readJobDrill(file: string, written: BackupDrill): Promise<
   const read = { ...plain, stacks, knownStacks: stacks };
   const inParts = read.targets.find(isInParts);
   if (inParts)
-    throw usage(`restore.${inParts.name}: a drill with \`backup\` compares every file`, 'Remove `part`.');
+    throw usage(
+      `restore.${inParts.name}: \`part\` can't be used in a drill with \`backup\`, which restores and compares every file`,
+      'Remove `part`.',
+    );
   return {
     read,
     storage,

@@ -109,11 +109,11 @@ function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNul
   if (inParts) return inParts;
   if (kind === 'file')
     throw usage(
-      `restore.${name}: ${path} is one file`,
-      'Remove `part`, which works only for directories. If the file is a tar archive, you can instead end the path with a slash, or name a directory inside the archive.',
+      `restore.${name}: ${path} is one file, but \`part\` needs a directory`,
+      'Remove `part`. Or, if the file is a tar archive, end the path with a slash, or name a directory inside the archive.',
     );
   throw usage(
-    `restore.${name}: the backup has files below a symbolic link`,
+    `restore.${name}: \`part\` can't be used, because the backup has files below a symbolic link`,
     'Remove `part`, or name the directory that the symlink points to.',
   );
 }
@@ -124,7 +124,10 @@ function checkListing(name: string, files: Iterable<StoredFile>, always: readonl
   const absent = new Map(always.map((pattern) => [pattern, partsOf(pattern)]));
   for (const { path, type } of files) {
     if (OF_SERVERS.test(path) && !always.some((pattern) => isBelow(partsOf(pattern), path)))
-      throw usage(`restore.${name}: contains the data files of a database server`, WHOLE_DATABASE);
+      throw usage(
+        `restore.${name}: \`part\` can't be used, because this target contains the data files of a database server`,
+        WHOLE_DATABASE,
+      );
     if (type === 'directory') folders.push(path);
     for (const [pattern, parts] of absent) if (isBelow(parts, path)) absent.delete(pattern);
   }

@@ -19,9 +19,9 @@ export interface Foreign {
   readonly fix: string;
 }
 
-const PLACE = 'If the operator copies this file to the manager, list it in `place`.';
+const PLACE = 'If the operator copies this file to the manager, list it in `runbook.place`.';
 const OTHER =
-  'The lab has no way there. If the backup is there, name its address in `restore`: { user@host:/path: { files: … } }.';
+  'The lab cannot reach that host. If the backup is there, name its address in `restore`: { user@host:/path: { files: … } }.';
 
 const OLD_NODE = 'a node of the old swarm';
 const LOOK_UP = 'Look it up: `$(hostname)` is the node where the runbook runs.';

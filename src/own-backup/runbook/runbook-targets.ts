@@ -20,7 +20,7 @@ export function findRunbookTargets(
     const isRepository = 'repository' in entry;
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
-        `restore.${name}: the runbook restores it`,
+        `restore.${name}: the runbook restores it, so the drill must not restore it as well`,
         'Remove this restore target. With a `runbook`, use `restore` only to say where the runbook finds the backup on the manager: { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);
@@ -43,7 +43,7 @@ function requireAddress(name: string): Address {
   if (address && !isLoopback(address)) return address;
   throw usage(
     `restore.${redactPasswords(name)}: the lab cannot simulate backup storage at this address`,
-    'Use an address that the lab can simulate: a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password and not on localhost. If the runbook uses another kind of address, replace that address through `values` or a file in `place`.',
+    'Use an address that the lab can simulate: a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password and not on localhost. If the runbook uses another kind of address, replace that address with `runbook.values`, or copy in a different settings file with `runbook.place`.',
   );
 }
 

@@ -66,8 +66,8 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `runbook.${field}: \`place\` copies no compose file to the manager`,
-    'Add the directory of the compose file to `place`, or replace `true` with the command that starts the services.',
+    `runbook.${field}: \`true\` needs the compose files on the manager, but \`runbook.place\` does not copy them there`,
+    'Add the directory of the compose file to `runbook.place`, or replace `true` with the command that starts the services.',
   );
 }
 

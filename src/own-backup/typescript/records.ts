@@ -69,7 +69,7 @@ export function findRecordStorage(
     if (volume && mount.disposable === undefined) return { kind: 'files', volume, service, path };
   }
   throw usage(
-    `no service of ${session.stacks.map(({ name }) => name).join(', ')} can store the drill's test records: a Postgres, MariaDB or MySQL server, or a volume with a name`,
+    `no service of ${session.stacks.map(({ name }) => name).join(', ')} can store the drill's test records: none is a Postgres, MariaDB or MySQL server, or keeps files in a named volume`,
     'Add a command that stores a test record, `write: { in: "<service>", command: "… $ID …" }`, and a `read` command that prints the ids of all stored records.',
   );
 }

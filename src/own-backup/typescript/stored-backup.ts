@@ -84,6 +84,6 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 
 const misplaced = (part: string, place: string): Error =>
   usage(
-    `${part}: expected a ${place} of a stack as its restore target`,
+    `${part}: can be restored only into a ${place} of a stack`,
     'Write `shop.restoreInto(swarm, { volumes: { uploads: night.files(…) }, databases: { db: night.dump(…) } })`, with your own names.',
   );

@@ -82,7 +82,10 @@ export function dumpTarget(
 ): DumpTarget {
   if (!runsSql(service)) throw noSqlServer(service);
   if (roles !== undefined && !DUMPS[service.database].hasRolesApart)
-    throw usage(`${service.name}: only Postgres has a file with roles`, 'Remove `roles`.');
+    throw usage(
+      `${service.name}: \`roles\` works only for Postgres, and this service runs another database`,
+      'Remove `roles`.',
+    );
   return {
     kind: 'dump',
     name: asWritten(service.fullName, stacks),

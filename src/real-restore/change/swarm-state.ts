@@ -156,7 +156,7 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
       dockerOn(machine, 'node', 'update', '--availability', 'active', '--label-rm', PAUSED, ID),
     );
   return labFailure(
-    `the state of the swarm is restored, and other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
+    `the swarm state was restored, but other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
     {
       code: 'nodes-alive',
       hint: `To restore the backup anyway, add --set-aside. To keep the current data instead, let the nodes take tasks again: ${resume.join('; ')}`,

@@ -43,7 +43,7 @@ export async function openMachine(named: string | undefined, subject: string): P
   const address = namedEngine(named) ?? currentContext() ?? DEFAULT_ENGINE;
   if (isEmbedded(address))
     throw usage(
-      'the embedded lab is deleted with all its data when the command ends',
+      'cannot restore into the embedded lab: it is deleted with all its data when the command ends',
       'Pass a real engine with --engine.',
     );
   const endpoint = await openEndpoint(address);

@@ -59,7 +59,7 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
     );
   if (!namesStacks(read.drill))
     throw usage(
-      `${name} names no stack and no project`,
+      `${name} has neither \`stack\` nor \`compose\`, so there is no application to restore`,
       'Add `stack` or `compose` to the drill. To restore only the swarm state, use `swarm-drill swarm restore`.',
     );
   requireAccepted(read);

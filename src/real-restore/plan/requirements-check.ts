@@ -18,7 +18,7 @@ type NeedOf<Kind extends Need['kind']> = Extract<Need, { readonly kind: Kind }>;
 const NOT_CHECKED: Unmet = {
   state: 'note',
   reason: 'not checked',
-  fix: 'Verify this yourself, or a service may not start.',
+  fix: 'Check this requirement yourself: a service may not start without it.',
 };
 
 const unmet = (reason: string, remedy: string): Unmet => ({

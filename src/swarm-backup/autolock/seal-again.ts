@@ -38,10 +38,13 @@ export async function sealAgain({ engine, root, name }: Manager): Promise<string
         { limit: SEAL_LIMIT },
       );
     } catch (cause) {
-      throw finding(`the key file of ${name} is not sealed again: ${reasonOf(cause)}`, {
-        code: 'not-sealed',
-        cause,
-      });
+      throw finding(
+        `the engine of ${name} did not encrypt its node key file with the unlock key again: ${reasonOf(cause)}`,
+        {
+          code: 'not-sealed',
+          cause,
+        },
+      );
     }
   });
   return key;

@@ -113,7 +113,7 @@ async function requireDefaultUnit(dataRoot: string): Promise<void> {
   if (unit === undefined || unit === 'docker.service') return;
   const ofUser = unit.startsWith('user@');
   throw usage(
-    `the engine with its data in ${dataRoot} runs in ${unit}, and the default commands stop and start docker.service`,
+    `the engine with its data in ${dataRoot} runs in the systemd unit ${unit}, but by default swarm-drill stops and starts docker.service`,
     ofUser
       ? "Pass --stop-command and --start-command with the commands that stop and start this user's engine."
       : `Pass --stop-command 'systemctl stop ${unit}' --start-command 'systemctl start ${unit}'`,

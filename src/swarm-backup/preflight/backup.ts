@@ -56,7 +56,7 @@ async function requireSameEngine(
   if (owner !== nodeId) {
     const { DockerRootDir } = await engine.info();
     throw new DrillError(
-      `${root.path}/swarm: expected the directory of node ${nodeId}, whose engine answers, got that of ${owner ?? 'no node'}`,
+      `${root.path}/swarm belongs to ${owner ?? 'no node'}, but the selected engine is node ${nodeId}`,
       {
         code: 'data-root',
         hint: `Pass --data-root ${DockerRootDir}, or use --engine to select the engine that keeps its data in ${root.path}.`,

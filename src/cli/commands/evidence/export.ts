@@ -86,7 +86,7 @@ async function exportReports(
 ): Promise<void> {
   if (output === undefined || branch === undefined)
     throw usage(
-      `expected --format reports with --output and --ledger-branch`,
+      `--format reports needs both --output and --ledger-branch`,
       'Pass both options: a directory with --output, and the branch that holds the ledger with --ledger-branch, e.g. swarm-drill-ledger.',
     );
   const { here, absent, unsealed, unknown } = await gatherReports(directories, output, {
@@ -129,7 +129,7 @@ async function render(directory: string, { format, from, to, at }: Options): Pro
     );
   if (format !== 'page')
     throw usage(
-      `expected --from and --to with --format page, got --format ${format}`,
+      `--from and --to work only with --format page, not with --format ${format}`,
       'Use --format page for a period. For OSCAL or CycloneDX, omit --from and --to, and export each run separately.',
     );
   return renderPeriodPage(await readPeriod(directory, from, to, at));

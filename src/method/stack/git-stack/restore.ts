@@ -94,7 +94,7 @@ export async function restoreStack(
     const found = findChanges(running, record, 'the record');
     if (found.length > 0)
       throw finding(
-        `stack ${stack} differs from the record: ${redactValues(files.values, found.join('; '))}`,
+        `the backup has a record of the stack's definition, and the restored stack ${stack} differs from the record: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
           hint: "Check whether the docker CLI version or the manager's environment variables have changed since the backup, and what the swarm ran before this restore. The commit is the same as at the backup.",

@@ -199,7 +199,7 @@ function withoutUnusable(wanted: SwarmDefinition, unusable: readonly Obstacle[])
 function refuse(reasons: readonly string[]): void {
   if (reasons.length === 0) return;
   const all = [...new Set(reasons)].join('; ');
-  throw finding(`cannot rebuild the export here (nothing was created): ${all}`, {
+  throw finding(`cannot recreate the exported services in this swarm (nothing was created): ${all}`, {
     code: 'not-rebuildable',
     hint: 'Fix each listed problem. To skip a service, list it in `leaveOut`. To replace a host, map it to the new host in `hosts`.',
   });

@@ -52,7 +52,7 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
     const where = `backup.place.${path}: ${placed}`;
     if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
       throw usage(
-        `${where} is this machine's backup storage`,
+        `${where} is part of the backup storage that the job writes to, so it can't be copied into the lab`,
         'Remove this path from `backup.place`: the job must start with empty backup storage.',
       );
     if (!existsSync(resolvePath(base, placed)))

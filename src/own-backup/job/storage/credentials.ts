@@ -25,7 +25,7 @@ async function readOwnValues(file: string, names?: readonly string[]): Promise<V
   const inherited = (names ?? Object.keys(own)).find((name) => own[name] !== filled[name]);
   if (inherited !== undefined)
     throw usage(
-      `${file}: ${inherited} takes its value from this machine's environment, which a backup job must not get`,
+      `${file}: ${inherited} takes its value from this machine's environment, but the job in the lab must not get real credentials`,
       'Write a test value for this variable into the file: the simulated backup storage in the lab accepts any key.',
     );
   knowSecrets(secretsIn(own));

@@ -100,7 +100,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   const path = [fromDrill, ...stacks.map((stack) => fullPath(text, stack))].find(isMounted) ?? fromDrill;
   if (isOfHost(path))
     throw usage(
-      `${where}: ${path} belongs to the node's system`,
+      `${where}: ${path} is a system path, and can't be used as backup storage`,
       'Set this field to the directory that the backup job writes to, instead of a system directory.',
     );
   if (isMounted(path)) return { kind: 'path', path };

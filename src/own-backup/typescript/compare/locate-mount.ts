@@ -40,7 +40,10 @@ export async function successorOf(
   const moved = nodes.filter((one) => !own(one));
   const found = own(node) ?? now.filter((copy) => !nodes.includes(copy.node.name))[moved.indexOf(node)];
   if (found) return found;
-  throw finding(`${mount.name}: no replica has taken the place of the one on ${node}`, {
-    code: 'replica-lost',
-  });
+  throw finding(
+    `${mount.name}: after the restore, no replica has a copy of this mount to replace the copy that was on ${node}`,
+    {
+      code: 'replica-lost',
+    },
+  );
 }
