@@ -175,7 +175,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   }
   const hint = OTHER_KEY.test(output)
     ? 'Add all host keys of the server to known_hosts, which rclone before 1.63 needs: get them with `ssh-keyscan`, and verify them first. If ssh also refuses the server, the host key has changed.'
-    : 'Correct the address or the `env` file of this backup source, and try again.';
+    : 'Correct the address in `from` of the drill file, or the `env` file that it names, and try again.';
   return new DrillError(text, { ...detail, blame: 'usage', hint });
 }
 

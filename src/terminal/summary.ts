@@ -1,7 +1,7 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
 import type { CheckResult } from '../model/check.ts';
-import { countSuffix, formatPassed, isNotApplicable, statusOf } from '../report/check-status.ts';
+import { countStatus, countSuffix, formatPassed, isNotApplicable, statusOf } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn } from '../report/view/advice.ts';
@@ -74,13 +74,14 @@ function formatResult(report: Report, colours: Palette): string[] {
     report.verdict
   ];
   const open = report.checks.filter(({ result }) => result !== 'pass');
+  const notChecked = countStatus(report.checks, 'not checked');
   const changes = buildChanges(report);
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${report.reason}`,
     ...formatFacts(report),
-    `  checks: ${formatPassed(report.checks)} passed${countSuffix(report.checks, 'not checked')}`,
+    `  checks: ${formatPassed(report.checks)} passed${countSuffix(report.checks, 'unproven')}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`,
     ...open
-      .filter(({ comparison, findings, notChecked }) => notChecked ?? (!comparison && !findings))
+      .filter((check) => check.notChecked ?? (!check.comparison && !check.findings))
       .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
       .map((check) => formatCheck(check, colours)),
     ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [

@@ -200,7 +200,7 @@ describe('git', needs('git'), () => {
       await commit('stack.yml');
       expect(await check()).toContain(LOST);
       await execa(process.execPath, [MAIN, 'ci', 'init', kind], { cwd: join(home, 'notes') });
-      expect(await check()).toContain('../.env is in the CI secret SWARM_DRILL_FILE_ENV');
+      expect(await check()).toContain('../.env is expected in the CI secret SWARM_DRILL_FILE_ENV');
     },
   );
 });

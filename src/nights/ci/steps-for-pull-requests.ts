@@ -16,7 +16,7 @@ export async function stepsForPullRequests(drills: readonly Drill[], directory: 
     `Pull requests run the drills with the tag smoke: ${smoke.map(({ name }) => name).join(', ')}. If they use an image that you build, add that command at the marked place in the job.`,
     ...(missing.length > 0
       ? [
-          `Pull requests get no secrets, but these drills read ${missing.join(', ')}. Commit test values instead.`,
+          `Pull requests get no secrets, but these drills read ${missing.join(', ')}. Make sure that they also run without them: put test values in \`env\` of the drill file, or in a committed file.`,
         ]
       : []),
   ];

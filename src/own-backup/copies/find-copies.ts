@@ -39,7 +39,7 @@ export function findCopies(files: readonly NeededFile[], search: CopySearch): Pr
     const inGit = await lookInGit(file).catch(asMissing);
     if (inGit.is === 'same') return inGit;
     const secret = await findCiSecret(file, search.base);
-    if (secret !== undefined) return { is: 'stated', where: `in the CI secret ${secret}` };
+    if (secret !== undefined) return { is: 'stated', where: `expected in the CI secret ${secret}` };
     return (await pickCandidate(file, findCandidates(file, await areas(), search.stored))) ?? inGit;
   };
   return Promise.all(

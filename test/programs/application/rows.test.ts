@@ -232,7 +232,7 @@ test('takes neither commits nor names that a few files have by chance for files'
     ...filesOf([1, 9, 18, 27, 36], (id) => `icons/${id}.png`),
   };
   expect(await drill({ tables, files })).toBe(
-    'open: no database column matches the names of the restored files (2 text columns searched)',
+    'open: no database column matches the names of 5 or more restored files (2 text columns searched)',
   );
 });
 

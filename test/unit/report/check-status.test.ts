@@ -20,7 +20,11 @@ const textOf = (html: string): string => html.replaceAll(/<style>[^]*?<\/style>|
 test.for<[string, string, string]>([
   ['the report page', textOf(renderReport(report)), '2 of 2'],
   ['the run page', textOf(renderIndex(run, 'run')), '2 checks passed'],
-  ['the terminal', formatDrill(report, createPalette()).join('\n'), 'checks: 2 of 2 passed, 1 not checked'],
+  [
+    'the terminal',
+    formatDrill(report, createPalette()).join('\n'),
+    'checks: 2 of 2 passed; 1 more not checked',
+  ],
   ['JUnit', renderJunit(run), '<skipped message="not checked: '],
   ['vitest', writeTests('shop.drill.yml', [report]), 'context.skip("not checked: '],
   ['a notification', toMarkdown(message), '2 checks passed'],

@@ -10,7 +10,7 @@ import type { Judged, Past } from '../findings.ts';
 import type { Survey } from '../survey.ts';
 import { whenServerIsUp } from '../when-server-is-up.ts';
 import { findEmptyBesideRows } from './empty-folders.ts';
-import { sampleColumns } from './find-columns.ts';
+import { ENOUGH, sampleColumns } from './find-columns.ts';
 import { judgeRows, readBefore } from './judge-rows.ts';
 import { type Matched, matchColumn } from './match-column.ts';
 import type { BackupTimes } from './sort-missing.ts';
@@ -68,7 +68,7 @@ export async function compareRows(
     if (folders.length === 0) return 'no application files were restored';
     if (columns.length === 0) return 'the database has no rows with text';
     if (matched.length > 0) return 'no row names a file that this backup should contain';
-    return `no database column matches the names of the restored files (${count(columns.length, 'text column')} searched)`;
+    return `no database column matches the names of ${ENOUGH} or more restored files (${count(columns.length, 'text column')} searched)`;
   };
   return { ...judged, findings, detail: explain() };
 }
