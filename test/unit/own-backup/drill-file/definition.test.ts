@@ -5,7 +5,10 @@ import { format } from 'prettier';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { BackupDrill } from '../../../../src/own-backup/drill-file/definition.ts';
+import { globSync } from '../../../../src/support/backports/backports.ts';
 import { parseYaml } from '../../../../src/support/yaml.ts';
+import { blocksOf } from '../../../support/manual/walk.ts';
+import { ROOT } from '../../../support/program.ts';
 
 const docs = path.join(import.meta.dirname, '../../../../docs');
 const read = (text: string) => parseYaml(BackupDrill, text, { name: 'shop.drill.yml', hint: 'Correct it.' });
@@ -29,6 +32,19 @@ test.for(['your-backup.md', '../README.md'])('the drill in docs/%s is one', asyn
   expect(drill).toMatchObject({ rto: 4 * 3600, rpo: 26 * 3600 });
   expect(Object.keys(drill.restore)).toContain('db');
   expect(example.trim().split('\n').length).toBeLessThanOrEqual(15);
+});
+
+test('every drill file in the manual, and every excerpt of one, is valid', () => {
+  const excerpts = globSync(['README.md', 'docs/**/*.md'], { cwd: ROOT }).flatMap((page) =>
+    blocksOf(page)
+      .filter(({ language, text }) => language === 'yaml' && /^(restore|copies|swarm):/m.test(text))
+      .map(({ text }) => ({ page, text })),
+  );
+  expect(excerpts.length).toBeGreaterThan(12);
+  for (const { page, text } of excerpts) {
+    const whole = /^(stack|compose):/m.test(text) ? text : `stack: { shop: shop.yml }\n${text}`;
+    expect(() => read(whole), `${page}:\n${text}`).not.toThrow();
+  }
 });
 
 test('a secret that was written where its place belongs is not repeated', () => {
