@@ -1,7 +1,6 @@
 // Puts a backup in the place of the swarm directory, one step at a time; undo.ts undoes each of them.
 import { Readable } from 'node:stream';
 import { pack } from 'tar-stream';
-import { seconds } from '../support/clock.ts';
 import { DrillError, finding, wordsOf } from '../support/errors.ts';
 import { runLinked } from '../support/program/linked-streams.ts';
 import { waitUntil } from '../support/poll.ts';
@@ -14,6 +13,7 @@ import { ENGINE_STATE, isExpired, NODE_CERTIFICATE, NODE_KEY, SWARM } from './fi
 import { waitUntilManaging } from './engine/probe.ts';
 import { unlockSwarm } from './engine/unlock.ts';
 import type { Manifest } from './file/manifest.ts';
+import { renewPrivateKey } from './autolock/renew-key.ts';
 import { proveLocked, sealAgain } from './autolock/seal-again.ts';
 import { unsealKeyFile } from './autolock/unseal.ts';
 import { readSwarmFile } from './file/read.ts';
@@ -158,8 +158,8 @@ export async function restartSwarm(
   if (raftIndex !== undefined && interval !== undefined)
     await restoreSnapshotInterval(manager.engine, interval);
   if (strategy.by !== 'unsealed key') return undefined;
+  await renewPrivateKey(manager, certificate);
   const newKey = await step('lock the swarm again', () => sealAgain(manager));
-  await waitForPrivateKey(manager, certificate);
   await step('prove that it is locked', () => proveLocked(manager, node.id, newKey));
   return newKey;
 }
@@ -172,29 +172,6 @@ function hintOfRefusal(cause: unknown, { Spec }: Manifest['init']): { readonly h
   return {
     hint: `Start the external CA of the swarm first (this host has to reach ${urls}), then restore again.`,
   };
-}
-
-const RENEWAL_LIMIT = seconds(60);
-
-/**
- * A manager that is locked replaces the private key that was on the disk unsealed, in the background. After a restart it would do so only
- * when its certificate is due (swarmkit, manager/manager.go, updateKEK).
- * @param before the certificate of that key
- */
-async function waitForPrivateKey({ name, root }: Manager, before: string | undefined): Promise<void> {
-  const isNew = async () =>
-    (await root.read(NODE_CERTIFICATE)) === before ? { notYet: 'it has the old one' } : { done: true };
-  try {
-    await step('wait for a new private key', () =>
-      waitUntil(`a new private key of ${name}`, isNew, { limit: RENEWAL_LIMIT }),
-    );
-  } catch (error) {
-    if (!(error instanceof DrillError) || error.code !== 'wait-timeout') throw error;
-    await step(
-      `${name} keeps the private key that was unsealed until its certificate is renewed`,
-      () => undefined,
-    );
-  }
 }
 
 const waitForCertificate = ({ name, root, limit }: Manager): Promise<boolean> =>

@@ -5,8 +5,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 
 import { clientAt } from '../../../src/lab/engine/connect.ts';
 import type { Node } from '../../../src/swarm/node/node.ts';
 import { siteManager } from '../../../src/swarm-backup/engine/site-node.ts';
-import { isKeyEncrypted, NODE_KEY } from '../../../src/swarm-backup/file/node-key.ts';
+import { isKeyEncrypted, NODE_CERTIFICATE, NODE_KEY } from '../../../src/swarm-backup/file/node-key.ts';
 import { parseKeyFile } from '../../../src/swarm-backup/autolock/key-file.ts';
+import { renewPrivateKey } from '../../../src/swarm-backup/autolock/renew-key.ts';
 import { unsealKeyFile } from '../../../src/swarm-backup/autolock/unseal.ts';
 import { newUnlockKey } from '../../support/sealed-key.ts';
 import { SecretListener } from '../../support/secret-listener.ts';
@@ -122,6 +123,17 @@ describe('a restore', () => {
     await node.engine.swarm.unlock(newKey);
     expect(await stateOf()).toBe('active');
     expect(await seenInside(node)).toEqual([value, 'config of keeper']);
+  });
+
+  test('repeats the request for a new private key if the first one had no effect', async () => {
+    const manager = siteManager(stage.site, node);
+    const before = parseKeyFile(unsealKeyFile(await nodeKey(), newKey));
+    // No renewal is under way, as after a request that has failed.
+    await renewPrivateKey(manager, await manager.root.read(NODE_CERTIFICATE));
+    const text = await nodeKey();
+    expect(isKeyEncrypted(text)).toBe(true);
+    const now = parseKeyFile(unsealKeyFile(text, await node.engine.swarm.unlockKey()));
+    expect(now.body).not.toEqual(before.body);
   });
 
   test('shows no key in arguments, environments, inspections, output or the intent log', async () => {
