@@ -130,7 +130,11 @@ describe('beside a decoy repository', needs('restic'), () => {
   });
 
   test.for([
-    ['an address on this machine', { from: { ...DRILL.from, restic: `s3:${server}/shop` } }, "can't serve"],
+    [
+      'an address on this machine',
+      { from: { ...DRILL.from, restic: `s3:${server}/shop` } },
+      "can't simulate",
+    ],
     ['`fetch`', { from: { ...DRILL.from, fetch: `touch ${decoy}/fetched` } }, 'fetches nothing'],
     ['a compose file in the backup', { compose: 'backup:/compose.yml' }, 'no backup exists'],
   ] as const)('refuses %s', async ([, fields, expected]) => {

@@ -61,7 +61,7 @@ test.for([
 });
 
 test.for([
-  [{ restic: 'b2:shop' }, "can't serve"],
+  [{ restic: 'b2:shop' }, "can't simulate backup storage"],
   [{ directory: 's3:http://web:9000/shop' }, 'is a service of the stack'],
   [{ directory: '/nas/shop' }, "inside the job's container"],
   [{ restic: '/mnt/nas' }, 'expected a file with RESTIC_PASSWORD'],

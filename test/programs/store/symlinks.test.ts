@@ -103,11 +103,11 @@ describe('a symlink that a tool has unpacked', () => {
     const list = () => sh('find nas-private -printf "%p %m\\n"');
     const before = await list();
     const packed = { root, members: [], self: entry(root, 'directory') };
-    await expect(fillDirectory(at('volume'), packed, unpackLink)).rejects.toThrow(/out is a symlink/);
+    await expect(fillDirectory(at('volume'), packed, unpackLink)).rejects.toThrow(/out is a symbolic link/);
     await sh('tar -cf link.tar -C nas out');
     const [program = '', ...args] = unpackCommand(at('volume'), packed);
     const { stderr } = await execa(program, args, { inputFile: at('link.tar'), reject: false });
-    expect(stderr).toContain('out is a symlink');
+    expect(stderr).toContain('out is a symbolic link');
     expect(await list()).toBe(before);
   });
 
