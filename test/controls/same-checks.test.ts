@@ -186,6 +186,8 @@ describe('one table of checks', needs('root'), () => {
           (one) =>
             `${one.name}: ${one.notChecked ? 'not checked' : one.result} ${one.differences.join('; ')}`,
         )
+        // Rows get their dates when the dump is loaded, and midnight may pass between two runners.
+        .map((line) => line.replaceAll(/\d{4}-\d\d-\d\d/g, '<day>'))
         .sort();
     expect(summarise(checks, CHECKS)).toEqual(summarise(inYaml.checks, rows));
   });

@@ -70,7 +70,7 @@ test('a wrong key, and none, are mistakes in the drill: its own fields are named
   const wrong = await validate('wrong', { passphrase: '../ops/passphrase' });
   expect(wrong.exitCode).toBe(64);
   expect(wrong.stderr).toContain('swarm.age is encrypted for recipients, and a passphrase was given');
-  expect(wrong.stderr).toContain('with `from.identity`');
+  expect(wrong.stderr).toContain('Use `from.identity`');
   const none = await validate('none', {});
   expect(none.exitCode).toBe(64);
   expect(none.stderr).toContain('expected either an identity or a passphrase');
