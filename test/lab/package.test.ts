@@ -33,7 +33,7 @@ test('says how to start where there is no drill', async () => {
   expect(stderr).toContain(
     `this project has no drill: there is no *.drill.ts or *.drill.yml in ${project.home}`,
   );
-  expect(stderr).toContain('what to do: `npx swarm-drill init <compose file>`');
+  expect(stderr).toContain('what to do: Run `npx swarm-drill init <compose file>`');
   expect(stderr).toContain('node_modules/swarm-drill/docs/writing-drills.md');
 });
 

@@ -34,7 +34,7 @@ test.each([
   ],
   ['files of zeros', zeros, /^not-recovered: .* of \.\/gitea have zeros instead of their contents/],
   ['a cut pack of git', cutPack, /^not-recovered: 1 of 5 git repositories .* is refused by git fsck/],
-  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures .* are cut/],
+  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures .* are truncated/],
   ['the database of a newer version', newerDatabase, /^not-recovered: .*Your database .* is for a newer/],
 ])('is not green with %s, and says why', async (_, damage, reason) => {
   expect(await firstNight(GITEA, damage)).toMatch(reason);

@@ -19,7 +19,7 @@ test.each([
     /^not-recovered: the newest \d+ of \d+ files that image\.img_name names are missing/,
   ],
   ['files of zeros', zeros, /^not-recovered: .* pictures of images have zeros instead of their contents/],
-  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures of images are cut/],
+  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures of images are truncated/],
   [
     'the tables of another version',
     otherSchema,

@@ -39,7 +39,11 @@ export function notesTests(lab: SwarmLab): void {
 
   test('finds a note that is missing, and one that moved', async () => {
     const baseline = await pad.contents();
-    expect(await observe(baseline, 'notes match')).toEqual({ compared: baseline.length, differences: [] });
+    expect(await observe(baseline, 'notes match')).toMatchObject({
+      compared: baseline.length,
+      differences: [],
+      data: { restored: baseline.length },
+    });
 
     await inVolume('cp notes.txt kept; sed -i 1d notes.txt');
     expect(await observe(baseline, 'notes match')).toMatchObject({
