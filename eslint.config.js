@@ -229,13 +229,14 @@ const FOLDER_OF_DATABASE = {
 };
 
 const isPart = (type) => ({ element: { type } });
-const importRules = Object.entries(LAYERS).flatMap(([from, { may, types = [] }]) => [
-  ...[from, ...may].map((to) => ({ from: isPart(from), allow: { to: isPart(to) } })),
-  ...types.map((to) => ({
-    from: isPart(from),
-    allow: { to: isPart(to), dependency: { kind: 'type' } },
-  })),
-]);
+// One policy for each folder: the plugin tries every policy on every import.
+const importRules = Object.entries(LAYERS).map(([from, { may, types = [] }]) => ({
+  from: isPart(from),
+  allow: [
+    { to: isPart([from, ...may]) },
+    ...(types.length > 0 ? [{ to: isPart(types), dependency: { kind: 'type' } }] : []),
+  ],
+}));
 
 const guardRule = (names) => [
   'error',
