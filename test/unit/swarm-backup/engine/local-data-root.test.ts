@@ -102,5 +102,7 @@ test('writes where a link leads to, and refuses one that leads nowhere', async (
   const output = { output: join(home, 'latest.age'), overwrite: true };
   expect(await resolveOutput(output, root)).toBe(join(await realpath(home), 'monday.age'));
   await rm(join(home, 'monday.age'));
-  await expect(resolveOutput(output, root)).rejects.toThrow('is a symlink to monday.age, which does not exist');
+  await expect(resolveOutput(output, root)).rejects.toThrow(
+    'is a symlink to monday.age, which does not exist',
+  );
 });
