@@ -21,8 +21,10 @@ const uploads = (extension: string, content: string | Buffer, number = 20): File
     Array.from({ length: number }, (_, index) => [`uploads/scan-${index}.${extension}`, content]),
   );
 const withSql = (sql: string): string => dumpOfShop().replace(dumpEnd, `${sql}\n${dumpEnd}`);
+/** Not `now()`: each runner loads the dump at another time, and midnight may pass in between. */
+const NOW = `timestamptz '${new Date().toISOString()}'`;
 const SCANS = `CREATE TABLE public.scans AS
-SELECT 'scan-' || n || '.jpg' AS path, now() - (60 - n) * interval '1 day' AS created_at FROM generate_series(0, 58) n;`;
+SELECT 'scan-' || n || '.jpg' AS path, ${NOW} - (60 - n) * interval '1 day' AS created_at FROM generate_series(0, 58) n;`;
 
 /** All three get the same images: a drill warns if the lab substitutes one. */
 const IMAGES = [POSTGRES_IMAGE, { names: [PYTHON], base: toolsRecipe }];
@@ -186,8 +188,6 @@ describe('one table of checks', needs('root'), () => {
           (one) =>
             `${one.name}: ${one.notChecked ? 'not checked' : one.result} ${one.differences.join('; ')}`,
         )
-        // Rows get their dates when the dump is loaded, and midnight may pass between two runners.
-        .map((line) => line.replaceAll(/\d{4}-\d\d-\d\d/g, '<day>'))
         .sort();
     expect(summarise(checks, CHECKS)).toEqual(summarise(inYaml.checks, rows));
   });

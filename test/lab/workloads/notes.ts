@@ -39,10 +39,15 @@ export function notesTests(lab: SwarmLab): void {
 
   test('finds a note that is missing, and one that moved', async () => {
     const baseline = await pad.contents();
-    expect(await observe(baseline, 'notes match')).toMatchObject({
+    expect(await observe(baseline, 'notes match')).toEqual({
       compared: baseline.length,
       differences: [],
-      data: { restored: baseline.length },
+      data: {
+        name: 'notes',
+        unit: 'notes',
+        restored: baseline.length,
+        expected: { count: baseline.length, from: 'fixtures' },
+      },
     });
 
     await inVolume('cp notes.txt kept; sed -i 1d notes.txt');

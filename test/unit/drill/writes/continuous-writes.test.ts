@@ -16,8 +16,10 @@ type Attempt = Extract<JournalEvent, { event: 'attempt' }>;
 class Record {
   readonly attempts: Attempt[] = [];
   readonly #began = monotonic();
-  now = (): number => monotonic() - this.#began;
-  write = (event: object): void => void this.attempts.push({ t: this.now(), ...event } as Attempt);
+  /** An event gets the time that was read last: a second reading would depend on the load of the machine. */
+  #last = 0;
+  now = (): number => (this.#last = monotonic() - this.#began);
+  write = (event: object): void => void this.attempts.push({ t: this.#last, ...event } as Attempt);
 }
 
 const answering = (write: Application['write']): Application => ({ write, present: async (ids) => ids });
@@ -40,9 +42,7 @@ test('records each acknowledged write once, under an id that checks leave out', 
   expect(writes.acknowledged.map(({ id }) => id)).toEqual(ids);
   for (const { t, started, seconds: took, error } of journal.attempts) {
     expect(error).toBeNull();
-    // On a busy machine, any time may pass before the attempt is recorded.
-    expect(took).toBeGreaterThan(0);
-    expect(took).toBeLessThanOrEqual(t - started);
+    expect(t - started).toBeCloseTo(took, 2);
   }
 });
 
