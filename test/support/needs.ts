@@ -1,6 +1,7 @@
 // What a test needs of its machine. Where something is lacking, the test is skipped, and `test/schedule/skipped.ts` names it with what it lacks.
 import { spawnSync } from 'node:child_process';
 import type { TestContext, TestOptions } from 'vitest';
+import { isGnuTar } from '../schedule/gnu-tar.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -49,7 +50,7 @@ const KNOWN = {
   etcd: { ...large('etcd-server', 'etcd-client'), ...allOf('etcd', 'etcdctl') },
   git: tool('git'),
   'GNU find': { isThere: () => succeeds('find', '--version') },
-  'GNU tar': { isThere: () => succeeds('tar', '--sort=name', '--version') },
+  'GNU tar': { isThere: () => isGnuTar('tar') },
   gpg: { ...tool('gpg', 'gpg-agent'), ...allOf('gpg', 'gpg-agent') },
   groovyc: large('groovy', 'default-jre-headless'),
   promtool: large('prometheus'),

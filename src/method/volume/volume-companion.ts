@@ -96,7 +96,7 @@ async function findLabelledServices(volume: Volume): Promise<ServiceInspection[]
     {
       code: 'companion-not-on-manager',
       node: node.name,
-      hint: 'Place the volume on a manager. Or remove the label docker-volume-backup.stop-during-backup from the service, to back up without stopping it.',
+      hint: `Place the volume on a manager. Or remove the label ${LABEL_NAME} from the service, to back up without stopping it.`,
     },
   );
 }
