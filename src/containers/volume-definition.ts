@@ -65,7 +65,7 @@ export function requireSameKind(
     {
       code: 'other-volume',
       node: node.name,
-      hint: `Remove it with \`docker volume rm ${name}\`, so that the restore recreates it with its original options. Or create it yourself with the options that you need.`,
+      hint: `A volume of that name but of another kind is in the way. Remove it with \`docker volume rm ${name}\`, so that the restore recreates it with its original options. Or create it yourself with the options that you need.`,
     },
   );
 }

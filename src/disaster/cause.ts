@@ -1,8 +1,7 @@
 // Causes a failure, and proves it by looking at every affected object before and after.
 import type { Aftermath, Reversible } from '../model/disaster.ts';
 import { seconds, type Seconds } from '../support/clock.ts';
-import { DrillError } from '../support/errors.ts';
-import { waitUntil } from '../support/poll.ts';
+import { isWaitTimeout, waitUntil } from '../support/poll.ts';
 import { secretDigest } from '../support/sha256.ts';
 import { step } from '../support/trace.ts';
 
@@ -62,7 +61,7 @@ export async function causeFailure<S>(failure: Failure<S>): Promise<Aftermath<S>
       { limit },
     ).catch((error: unknown) => {
       // The proof shows what has not changed.
-      if (!(error instanceof DrillError && error.code === 'wait-timeout')) throw error;
+      if (!isWaitTimeout(error)) throw error;
     }),
   );
   const proof = witnesses.map(({ what, id }, at) => ({

@@ -48,7 +48,8 @@ export async function removeStack(swarm: Swarm, stack: string): Promise<Aftermat
 async function removeObjects(swarm: Swarm, kind: Kind, names: Names): Promise<Aftermath<Swarm>> {
   const all = [names].flat();
   const name = `remove the ${kind}${all.length === 1 ? '' : 's'} ${all.join(', ')}`;
-  if (all.length === 0) throw usage(`${name}: none is named`, 'Name at least one.');
+  if (all.length === 0)
+    throw usage(`${name}: the list of names is empty`, 'Pass the name of at least one object to remove.');
   return causeFailure({
     name,
     survivors: swarm,

@@ -13,7 +13,11 @@ export const findTarget = (swarm: Swarm, target: Node | string): Node =>
 /** @throws DrillError `no-node` for an unknown name; `usage` if none is given */
 export function findTargets(swarm: Swarm, targets: Targets, disaster: string): readonly Node[] {
   const names = new Set([targets].flat().map((node) => (typeof node === 'string' ? node : node.name)));
-  if (names.size === 0) throw usage(`${disaster}: expected at least one node, got none`, 'Name a node.');
+  if (names.size === 0)
+    throw usage(
+      `${disaster}: expected at least one node, got none`,
+      'Pass at least one node to this function.',
+    );
   return [...names].map((name) => swarm.node(name));
 }
 

@@ -22,7 +22,8 @@ export async function removeVolumes(
 ): Promise<Aftermath<Swarm>> {
   const node = findTarget(swarm, target);
   const volumes = [names].flat();
-  if (volumes.length === 0) throw usage('removeVolumes: no volume is named', 'Name at least one volume.');
+  if (volumes.length === 0)
+    throw usage('removeVolumes: no volume is named', 'Pass the name of at least one volume to remove.');
   return causeFailure({
     name: `remove ${volumes.join(', ')} from ${node.name}`,
     survivors: swarm,

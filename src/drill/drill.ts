@@ -82,7 +82,10 @@ function validate(name: string, plan: Conditions): void {
   if (tags && (tags.length === 0 || tags.some((tag) => !TAGS.includes(tag))))
     throw usage(`expected tags (one or several of ${TAGS.join(', ')}), got [${tags.join(', ')}]`, hint);
   if (runsAlone !== undefined && (typeof runsAlone !== 'string' || runsAlone.trim() === ''))
-    throw usage(`expected the reason why the drill must run without others, got "${runsAlone}"`, hint);
+    throw usage(
+      `\`runsAlone\` must be a text that explains why no other drill may run at the same time, got "${runsAlone}"`,
+      hint,
+    );
   for (const [objective, value] of Object.entries(objectives))
     if (!(value > 0))
       throw usage(`expected an ${objective.toUpperCase()} above 0 seconds, got ${value}`, hint);

@@ -95,7 +95,7 @@ async function makeTemplate(
   await ignoreNotFound(engine.volumes.remove(template, { force: true })).catch((cause: unknown) => {
     throw new DrillError(`the volume with the workload images can't be replaced: ${reasonOf(cause)}`, {
       code: 'template-in-use',
-      hint: 'If a run from another machine uses this engine, wait until that run has unpacked its images. Otherwise run `swarm-drill clean --all`.',
+      hint: 'Another swarm-drill run on the same Docker engine may be using this volume: wait until that run ends. Otherwise run `swarm-drill clean --all`.',
       cause,
     });
   });
@@ -164,7 +164,10 @@ export function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
   for (const recipe of [toolsRecipe, ...workloads]) {
     const { role } = recipe;
     if (recipes.has(role) && !isDeepStrictEqual(recipes.get(role), recipe))
-      throw usage(`two different images have the role "${role}"`, 'Give one of the images another role.');
+      throw usage(
+        `two different images have the role "${role}"`,
+        'Each image recipe of a run needs its own `role`. Rename the role of one of the two.',
+      );
     recipes.set(role, recipe);
   }
   recipes.delete(toolsRecipe.role);

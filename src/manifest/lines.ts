@@ -21,7 +21,7 @@ const KEY = '"swarm-drill-manifest"';
 export const tooLarge = (name: string, what: string, limit: number): Error =>
   finding(`${name} is too large: the limit for ${what} is ${formatSize(limit)}`, {
     code: 'manifest-refused',
-    hint: 'Pass only the projects of this drill to `swarm-drill manifest`.',
+    hint: 'Make the manifest smaller: run `swarm-drill manifest` for only the projects that this drill restores.',
   });
 
 /** Yields batches of JSON texts. @throws DrillError `no-manifest` if the file begins like something else */
@@ -37,7 +37,7 @@ export async function* readElements(
   if (!(start.startsWith('[{') && start.includes(`${KEY}:`)) && !`[{${KEY}`.startsWith(start))
     throw finding(`${name} is not a swarm-drill manifest`, {
       code: NO_MANIFEST,
-      hint: 'Correct `manifest` in the drill.',
+      hint: 'Set `manifest` in the drill to the file that `swarm-drill manifest` wrote.',
     });
   let pending: Buffer[] = [];
   let [total, lineLength] = [0, 0];

@@ -1,8 +1,8 @@
 // Recovers from a lost quorum with one surviving manager (https://docs.docker.com/engine/swarm/admin_guide/#recover-from-losing-the-quorum).
 import type { SwarmInit } from '../lab/engine/api.ts';
 import { seconds } from '../support/clock.ts';
-import { DrillError, finding, usage } from '../support/errors.ts';
-import { waitUntil } from '../support/poll.ts';
+import { finding, usage } from '../support/errors.ts';
+import { isWaitTimeout, waitUntil } from '../support/poll.ts';
 import { step, operatorCommand } from '../support/trace.ts';
 import { forceInitialisation, forceRequest, SWARM_PORT } from '../swarm/membership.ts';
 import type { Node } from '../swarm/node/node.ts';
@@ -55,7 +55,7 @@ export async function forceNewCluster(swarm: Swarm, { on, settings }: ForceOptio
   await step('look for other managers', () => requireSilent(prober, others, before));
   const lead = (manager: Node) => forceAndLead(manager, info.NodeID, settings);
   const cluster = await lead(node).catch(async (error: unknown) => {
-    if (!(error instanceof DrillError && error.code === 'wait-timeout')) throw error;
+    if (!isWaitTimeout(error)) throw error;
     return lead(await restartEngine(swarm, node, 'whose manager does not lead'));
   });
   if (cluster !== before)

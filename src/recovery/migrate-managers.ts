@@ -19,7 +19,10 @@ const NEWS_LIMIT = seconds(60);
 export async function migrateManagers(swarm: Swarm, names: readonly string[]): Promise<Swarm> {
   const old = swarm.managers;
   if (names.length === 0)
-    throw usage('migrateManagers: expected names of new managers, got none', 'Name at least one.');
+    throw usage(
+      'migrateManagers: expected names of new managers, got none',
+      'Pass a name for at least one new manager.',
+    );
   const started = await step('start the new managers', () =>
     swarm.site.startNodes(names.map((name) => ({ name, role: 'manager' as const }))),
   );

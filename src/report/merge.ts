@@ -73,7 +73,7 @@ function requireOneSplit(shards: readonly Shard[]): void {
   const numbers = [...new Set(shards.map(({ of }) => of))];
   if (numbers.length > 1)
     throw usage(
-      `expected the shards of one run, got parts of ${numbers.join(' and of ')}`,
+      `the directories are not from one run: they come from runs that were split into ${numbers.join(' and into ')} shards`,
       'Merge only directories of runs that had the same number of shards.',
     );
 }

@@ -65,6 +65,10 @@ export async function waitUntil<T>(
   }
 }
 
+/** Whether a wait ended because its time was up. */
+export const isWaitTimeout = (error: unknown): error is DrillError =>
+  error instanceof DrillError && error.code === 'wait-timeout';
+
 /**
  * Repeats `attempt` while it fails with an error that ends by itself. Any other error is thrown at once.
  * @param endsByItself whether the error is such a one

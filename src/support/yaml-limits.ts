@@ -40,7 +40,10 @@ export function requireFewAliases(top: unknown, name: string): void {
       // Whoever reads the file names an unknown anchor.
       const { values } = anchors.get(node.source) ?? { values: 1 };
       if (values === undefined)
-        throw usage(`${name}: the alias *${node.source} is inside of its own anchor`, 'Remove the alias.');
+        throw usage(
+          `${name}: the alias *${node.source} is inside of its own anchor`,
+          'An alias cannot refer to a value that contains it. Remove the alias.',
+        );
       return values;
     }
     const counted: { values?: number } = {};

@@ -66,7 +66,7 @@ export async function readIntentLog(root: DataRoot): Promise<IntentLog> {
     throw new DrillError(`${root.path}/${INTENT_LOG}: invalid intent log: ${reasonOf(cause)}`, {
       code: 'intent-log-damaged',
       cause,
-      hint: `Make sure that ${root.path}/${SWARM} is the directory you want and that the engine runs, then remove the intent log file.`,
+      hint: `This file records an interrupted backup or restore. Check that ${root.path}/${SWARM} holds the swarm state that you want and that Docker runs, then remove the file.`,
     });
   }
 }

@@ -65,12 +65,12 @@ test.each([
   [
     'an option of old runs that would be ignored',
     ['clean', '--dry-run', '--keep', '1d'],
-    ['options that are only for --old-runs: --keep, --dry-run', 'Nothing was removed'],
+    ['these options do not work without --old-runs: --keep, --dry-run', 'Nothing was removed'],
   ],
   [
     'an option of the engine with --old-runs',
     ['clean', '--old-runs', '--all'],
-    ['options that are not for --old-runs: --all'],
+    ['these options do not work with --old-runs: --all'],
   ],
   [
     'the empty value of a variable that is not set',

@@ -126,7 +126,7 @@ test('refuses a context that does not verify its engine', async () => {
   await createContext('careless', { Host: 'tcp://192.0.2.1:2376', SkipTLSVerify: true });
   await expect(openEndpoint('careless')).rejects.toMatchObject({
     blame: 'usage',
-    message: 'the docker context "careless" skips the verification of its engine',
+    message: 'the docker context "careless" does not verify the TLS certificate of its engine',
   });
 });
 

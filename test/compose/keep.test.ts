@@ -115,7 +115,7 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
       stderr: expect.stringContaining('project_inner') as string,
     });
     expect((await swarmDrill('open', '--lab', lab)).stderr).toContain(
-      'several drills are kept: by-hand, project,',
+      'several drills were left running with --keep: by-hand, project,',
     );
   });
 

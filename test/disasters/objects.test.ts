@@ -100,7 +100,7 @@ test('proves nothing where a removal has no effect', async () => {
 });
 
 test.for([
-  ['no secret', () => disasters.removeSecrets(lab.swarm, []), /none is named/],
+  ['no secret', () => disasters.removeSecrets(lab.swarm, []), /the list of names is empty/],
   ['a stack that does not exist', () => disasters.removeStack(lab.swarm, 'none'), /has no stack "none"/],
 ] as const)('refuses %s', async ([, work, message]) => {
   await expect(work()).rejects.toThrow(message);

@@ -101,7 +101,7 @@ test('says where each image is from, and which one is not the one of the user', 
   const sources = Object.fromEntries(lab.images.map(({ role, source }) => [role, source]));
   expect(sources[DB]).toMatch(/^archive .*shop\.tar, which keeps no digests: not compared with sha256:0+$/);
   expect(sources[`${gone}/library/postgres:15-alpine`]).toMatch(
-    /^substitute image, because no registry answers: PostgreSQL 17 instead of 15-alpine, Debian/,
+    /^substitute image, because no registry answers: PostgreSQL 17 in place of the tag 15-alpine, Debian/,
   );
 });
 

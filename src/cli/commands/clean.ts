@@ -84,8 +84,8 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
   const flags = wrong.map(({ long }) => long).join(', ');
   throw task === 'engine'
     ? usage(
-        `options that are only for --old-runs: ${flags}`,
-        'Add --old-runs to remove the files of old runs. --reports, --evidence and --dry-run also work with --published. Nothing was removed.',
+        `these options do not work without --old-runs: ${flags}`,
+        'Add --old-runs to remove the files of old runs. To clean published reports instead, add --published, which accepts only --reports, --evidence and --dry-run. Nothing was removed.',
       )
-    : usage(`options that are not for ${task}: ${flags}`, 'Omit these options. Nothing was removed.');
+    : usage(`these options do not work with ${task}: ${flags}`, 'Omit these options. Nothing was removed.');
 }

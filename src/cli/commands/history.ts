@@ -50,7 +50,7 @@ export const historySubcommand = new Command('history')
   .action(async (drill: string | undefined, given: Options) => {
     if (given.ledgerBranch !== undefined && (given.page || given.saveBaseline))
       throw usage(
-        'the branch has only the ledger, but --page and --save-baseline also need the reports',
+        'the ledger branch has only the list of runs, but --page and --save-baseline also need the reports',
         'Collect the ledger and the reports with `swarm-drill export --format reports`, and pass that directory with --reports.',
       );
     await using place = await findLedger(given);

@@ -103,7 +103,7 @@ function chooseNode(all: readonly Kept[], { drill, lab }: KeptRequest): Kept {
   const names = [...new Set(nodes.map((one) => one.drill))].sort();
   if (drill === undefined && names.length > 1)
     throw usage(
-      `several drills are kept: ${names.join(', ')}`,
+      `several drills were left running with --keep: ${names.join(', ')}`,
       `Name one: \`swarm-drill open ${names[0]}\`.`,
     );
   const newest = nodes.find((one) => drill === undefined || one.drill === drill);

@@ -28,7 +28,7 @@ export async function cutNetwork(
   const those = from === undefined ? others.nodes : findTargets(swarm, from, 'cutNetwork');
   if (those.length === 0 || these.some((node) => those.includes(node)))
     throw usage(
-      `cutNetwork: expected two different sides, got ${namesOf(these)} and ${namesOf(those) || 'none'}`,
+      `cutNetwork: expected two different groups of nodes to separate, got ${namesOf(these)} and ${namesOf(those) || 'none'}`,
       'The nodes in `from` must differ from the nodes that are cut off.',
     );
   const chain = newChain();

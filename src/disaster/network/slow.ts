@@ -72,7 +72,7 @@ function requireValid({ delay, loss, rate }: SlowOptions, others: number): void 
     throw usage(`slowNetwork: expected ${LEAST_RATE} to ${MOST_RATE} bytes a second, got ${rate}`, hint);
   if (others === 0)
     throw usage(
-      'slowNetwork: no other node is left to measure with',
+      'slowNetwork: every node would be slowed down, so no unaffected node is left to measure the effect from',
       'Leave at least one node out of the nodes that you slow down.',
     );
 }

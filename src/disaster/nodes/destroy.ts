@@ -22,7 +22,7 @@ export async function destroyNodes(swarm: Swarm, targets: Targets): Promise<Afte
   if (others.nodes.length === 0)
     throw usage(
       `destroyNodes: expected 1 to ${swarm.nodes.length - 1} of ${swarm.nodes.length} nodes, got ${nodes.length}`,
-      'Leave at least one node out, or use destroyAllNodes to destroy all nodes.',
+      'Leave at least one node running, or use destroyAllNodes to destroy all nodes.',
     );
   return destroy(swarm, nodes, others);
 }

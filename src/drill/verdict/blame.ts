@@ -1,6 +1,7 @@
 // Who is to blame for the error that ended a drill. Whoever makes an error says what it means, and one that says nothing blames no backup: the
 // table in docs/reference/typescript.md (Errors) lists the kinds.
 import { causesOf, DrillError } from '../../support/errors.ts';
+import { isWaitTimeout } from '../../support/poll.ts';
 import type { Phase } from '../events.ts';
 import { isBrokenConnection, isOfLab, refusesData } from './error-meaning.ts';
 import { isOfLibrary, isOwnCode, linesIn, placeOf, reasonWithPlace } from './own-code.ts';
@@ -36,7 +37,7 @@ const AFTER_DISASTER: ReadonlySet<Phase> = new Set([...RESTORING, 'verify']);
  * none: `fetch` throws a TypeError when a service refuses the connection.
  */
 function mistakeOf(error: unknown): Error | undefined {
-  const thrown = error instanceof DrillError && error.code === 'wait-timeout' ? error.cause : error;
+  const thrown = isWaitTimeout(error) ? error.cause : error;
   if (thrown instanceof Error && thrown.cause !== undefined) return undefined;
   return thrown instanceof TypeError || thrown instanceof ReferenceError ? thrown : undefined;
 }

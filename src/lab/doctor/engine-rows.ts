@@ -18,6 +18,9 @@ import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 /** Images of nodes and tools, and what is unpacked from them. */
 const NEEDED_BYTES = 3e9;
 
+/** A digest as the default would rule out images from `docker load`, which have none. */
+const PINNED_BY_TAG = `The node image is selected by its tag, ${nodeRecipe.registry}; to pin it by digest, run drills with --engine-version 28.5`;
+
 /** @param found as `findEngine` returns it @param named the engine that the user named */
 export async function checkEngine(
   { host, tried }: Awaited<ReturnType<typeof findEngine>>,
@@ -60,7 +63,10 @@ async function checkImages(engine: Engine, info: EngineInfo): Promise<DoctorRow>
   const missing = answers.filter((answer) => answer.state === 'unavailable');
   const unknown = answers.filter((answer) => answer.state === 'unknown');
   if (missing.length === 0 && unknown.length === 0)
-    return ok(subject, 'the engine has the images that every drill needs, or can pull them');
+    return ok(
+      subject,
+      `the engine has the images that every drill needs, or can pull them. ${PINNED_BY_TAG}`,
+    );
   if (missing.length === 0) {
     const detail = `only a pull can tell whether the engine gets the images that every drill needs (${unknown[0]?.reason})`;
     return { subject, state: 'unproven', detail };

@@ -47,7 +47,7 @@ export function addressOfContext(name: string): string | undefined {
   if (docker?.Host === undefined) return undefined;
   if (docker.SkipTLSVerify === true)
     throw usage(
-      `the docker context "${name}" skips the verification of its engine`,
+      `the docker context "${name}" does not verify the TLS certificate of its engine`,
       'Recreate the context without skip-tls-verify, and with a CA certificate: docker context create NAME --docker host=tcp://…,ca=…,cert=…,key=….',
     );
   const certificates = join(configDirectory(), 'contexts/tls', sha256(name), 'docker');

@@ -69,10 +69,13 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
   if (image) return image.reference;
   const missing = missingEngines.find((one) => one.version === version);
   if (missing)
-    throw labFailure(`no nodes with engine ${missing.version} on this machine: ${missing.reason}`, {
-      code: 'no-image',
-      hint: 'Run this drill where the image can be pulled or built, or with another engine version.',
-    });
+    throw labFailure(
+      `the node image for Docker ${missing.version} is not available on this machine: ${missing.reason}`,
+      {
+        code: 'no-image',
+        hint: 'Run this drill where the image can be pulled or built, or with another engine version.',
+      },
+    );
   throw new DrillError(
     `the drill needs a node with Docker ${version}, but that version was not requested when the lab started`,
     {
@@ -86,9 +89,9 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
 /** @param actual as the engine reports it, e.g. `26.1.5+dfsg1` @throws DrillError `engine-version` */
 export function requireEngineVersion(node: string, expected: EngineVersion, actual: string): void {
   if (actual.startsWith(`${expected}.`)) return;
-  throw labFailure(`${node}: expected engine ${expected}, got ${actual}`, {
+  throw labFailure(`${node}: the node image is named for Docker ${expected}, but runs Docker ${actual}`, {
     code: 'engine-version',
     node,
-    hint: `Remove the node image for Docker ${expected} from the engine that runs the lab, and check which version the registry has under that image name.`,
+    hint: `Delete the node image for Docker ${expected} with \`docker image rm\`, so that the next run fetches it again. If the error remains, your registry has the wrong image under that name.`,
   });
 }

@@ -136,10 +136,13 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
       const name = parseImageName(written, platform);
       const same = wanted.get(fullName(name));
       if (same && name.digest !== undefined && name.digest !== same.name.digest)
-        throw new DrillError(`another drill of this run has ${name.local} with ${same.name.digest}`, {
-          code: 'no-image',
-          blame: 'usage',
-        });
+        throw new DrillError(
+          `another drill of this run uses the image ${name.local} with a different digest, ${same.name.digest}`,
+          {
+            code: 'no-image',
+            blame: 'usage',
+          },
+        );
       wanted.set(fullName(name), {
         name: same?.name ?? name,
         required: [...new Set([...(same?.required ?? []), ...(isOptional ? [] : [written])])],
@@ -220,7 +223,7 @@ async function pullOrReplace(name: ImageName, source: ImageSource): Promise<Imag
       ...(await builtFact(recipe)),
       role: name.local,
       reference: name.local,
-      source: `substitute image, because no registry answers: ${software} instead of ${name.tag}, ${builtOf(recipe)}`,
+      source: `substitute image, because no registry answers: ${software} in place of the tag ${name.tag}, ${builtOf(recipe)}`,
     };
     return importOf(fact, recipe, declares);
   }

@@ -58,7 +58,7 @@ export const combineWithWal = (
   async restoreInto(volume) {
     if (archive === volume.name)
       throw usage(
-        `archived WAL: would be restored into the volume of the database, ${archive}`,
+        `the archived WAL would be restored into the data volume of the database, ${archive}`,
         'Set `archive` to a volume other than the volume of the database.',
       );
     const restored: RestoredWal[] = [];

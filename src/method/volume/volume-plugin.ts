@@ -103,7 +103,7 @@ function requireDriver({ node, name }: Volume, actual: string, expected: string)
   throw finding(`volume ${name}: wrong driver on ${node.name} (expected ${wanted}, got ${actual})`, {
     code: 'other-driver',
     node: node.name,
-    hint: 'For a backup, use another backup method. For a restore, use another volume name, or remove the existing volume first.',
+    hint: 'This method works only on volumes of its own plugin. To back up this volume, choose another method. To restore, choose another volume name, or remove the existing volume first.',
   });
 }
 

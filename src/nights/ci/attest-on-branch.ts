@@ -59,7 +59,7 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   if (unknown.length > 0)
     throw usage(
       `${run}: this copy of the run has attestations that are not on the ledger branch: ${unknown.join(', ')}`,
-      'Download the run again, and sign the new copy with --ledger-branch. The current copy was signed without that option.',
+      'Download the run again, and run `attest` on that copy with --ledger-branch, which records the signature on the branch. The current copy was signed without that option.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

@@ -52,7 +52,7 @@ export async function takeFiles(
     if (taken.size + fresh.length > LIMITS.files)
       throw usage(
         `${item.path} refers to more than ${LIMITS.files} files`,
-        'Keep the compose file of this project in git, and point `compose` to it.',
+        'Commit the compose file and the files that it includes to git, and set `compose` in the drill to that copy instead of the one in the backup.',
       );
     const found = await item.lookNear(fresh.map(({ path }) => posix.relative(folder, path)));
     const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {
@@ -123,7 +123,7 @@ export async function takeFiles(
     if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
       throw usage(
         `${path} in the backup has COMPOSE_ENV_FILES, which is not supported in a backed-up .env`,
-        'List the files that COMPOSE_ENV_FILES refers to in `env` of the drill.',
+        'Copy the paths from COMPOSE_ENV_FILES into the `env` field of the drill, which then reads those files.',
       );
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
 }

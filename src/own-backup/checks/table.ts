@@ -21,7 +21,7 @@ import { needsData } from './without-data.ts';
 import { swarmCameBack } from '../restore/swarm/swarm-contents.ts';
 import { runbookWorks } from '../runbook/check.ts';
 
-const HAS_VERIFY = 'the drill has `verify` instead of expectations';
+const HAS_VERIFY = 'a TypeScript drill has no expectations; its checks are in the `verify` function';
 const HAS_BASELINE = 'the drill compares every row and file with its baseline';
 const IN_GAPS = '`all-data-restored` includes this check';
 const EMPTIES = 'the check restarts the services on empty volumes';
@@ -41,7 +41,7 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: ({ runbook }) => (runbook ? [runbookWorks(runbook)] : []),
     rule: ['runbook/check.ts', 'runbook/judge.ts'],
-    writes: 'after a failure, the check runs the runbook again',
+    writes: 'if the runbook fails, this check runs the runbook a second time, which could change data',
   },
   // Early, because what is missing is the cause of most other failures.
   {
@@ -68,9 +68,10 @@ export const CHECKS: readonly CheckRow[] = [
       'locate/undated-copy.ts',
     ],
     except: {
-      job: 'its RPA is measured with markers, and is compared with the RPO',
-      typescript: 'its RPA is at least the age of the backup, and is compared with the RPO',
-      restore: 'the plan shows the age, and the operator confirms it',
+      job: 'the drill uses markers to measure the age of the restored data, and compares that age with the RPO',
+      typescript:
+        'the drill already compares its RPA with the RPO, and the RPA is never less than the age of the backup',
+      restore: 'the restore plan shows the age of the backup, and the operator confirms the plan',
     },
   },
   {
@@ -157,7 +158,8 @@ export const CHECKS: readonly CheckRow[] = [
       '../databases/postgres/integrity/',
       '../databases/mariadb/check-integrity.ts',
     ],
-    writes: 'the checker installs an extension, or locks tables and marks them as corrupt',
+    writes:
+      'integrity checks change the database: they install an extension, or lock tables and may mark them as corrupt',
   },
   {
     kind: 'database-has-rows',
@@ -220,7 +222,8 @@ export const CHECKS: readonly CheckRow[] = [
       job: 'the drill uses test secrets, which need no backup',
       typescript:
         'the check is about the files that `restore` needs, and `restore` does not accept TypeScript drills',
-      restore: 'the restore cannot start without these files',
+      restore:
+        'the check looks for copies of files that contain secrets, and `restore` cannot start without those files anyway',
     },
   },
   // Late, because it waits for the services. Before the test suite, which may create a database.
@@ -254,7 +257,7 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'controls',
     make: servicesWork,
     rule: ['application/findings.ts', 'application/services/'],
-    writes: 'the check follows links, and a request may change data',
+    writes: 'the check follows links on the pages of the application, and such a request may change data',
     except: { job: HAS_BASELINE },
   },
   {
@@ -284,7 +287,7 @@ export const CHECKS: readonly CheckRow[] = [
     except: {
       job: HAS_BASELINE,
       typescript:
-        'the drill may restore only the data that its disaster destroyed; `checks(baseline)` compares every mount',
+        'the drill does not have to restore data that survived its disaster; `checks(baseline)` compares every mount',
       restore: IN_GAPS,
     },
   },

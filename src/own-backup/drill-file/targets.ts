@@ -141,7 +141,7 @@ function findTarget(
     if (!name.startsWith('/'))
       throw usage(
         `restore.${name}: \`project\` (copy from the project directory instead of the backup) works only for a bind mount`,
-        'Name the restore target after the source path of a bind mount in the compose file, e.g. `./conf`. For a volume, replace `project` with `files` or `empty`.',
+        'If you mean a bind mount, use its host path from the compose file as the name under `restore`, e.g. `./conf`. For a volume, replace `project` with `files` or `empty`.',
       );
     sourceOf(name, stacks);
     return { kind: 'project', name, reason: entry.project, services: usersOf(name, stacks) };
@@ -150,7 +150,7 @@ function findTarget(
   if (from && 'swarm-state' in from)
     throw usage(
       `restore.${name}: a swarm state backup contains no volumes or databases`,
-      'Set `from:` to the backup that contains the data, in this restore target or in the drill. Put the swarm state backup in `swarm:`.',
+      'Move the swarm state backup from `from:` to the field `swarm:`. Then set `from:` to the backup that contains the volumes and dumps.',
     );
   if (!from)
     throw usage(

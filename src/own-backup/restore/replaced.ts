@@ -16,12 +16,12 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
   const { software } = standInFor(name) ?? {};
   if (software === undefined || replacementOf(image, images) === undefined)
     return { replaced: undefined, unproven: undefined, explain: (error: DrillError) => error };
-  const replaced = `${software} instead of ${image}`;
+  const replaced = `a substitute image with ${software}, not the image ${image}`;
   const [written] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);
   const numbers = databaseOfKind(kindOfImage(image))?.dumps?.versionNumbers ?? 2;
   const isNewerThan = (other: string): boolean => isLater(written ?? '', other, numbers);
   return {
-    /** What runs in place of the image: `PostgreSQL 17 in place of postgres:15`; undefined if the lab has the image. */
+    /** What runs in place of the image, in words; undefined if the lab has the image. */
     replaced,
     /** Why a load without an error does not prove that the user's server takes the dump. */
     unproven: isNewerThan(name.tag)

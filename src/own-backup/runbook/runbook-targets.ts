@@ -21,7 +21,7 @@ export function findRunbookTargets(
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
         `restore.${name}: the runbook restores it, so the drill must not restore it as well`,
-        'Remove this restore target. With a `runbook`, use `restore` only to say where the runbook finds the backup on the manager: { /srv/backup: { files: … } }.',
+        'Remove this entry from `restore`. In a drill with a `runbook`, `restore` only copies backup files to the path where the runbook expects them, e.g. { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);
     const source = entry.from ?? from;

@@ -159,7 +159,7 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
     `the swarm state was restored, but other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
     {
       code: 'nodes-alive',
-      hint: `To restore the backup anyway, add --set-aside. To keep the current data instead, let the nodes take tasks again: ${resume.join('; ')}`,
+      hint: `To restore the backup anyway, add --set-aside. To keep the current data instead, make the nodes available for scheduling again: ${resume.join('; ')}`,
     },
   );
 }

@@ -81,7 +81,7 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
   const names = shared.filter((one) => own[one] && own[one] !== job.env[one]).join(', ');
   if (names === '') return [];
   const remedy = project
-    ? `Remove ${names} from \`env:\` in the drill file, so that drill and restore both read .env. Where the drill runs without that file, as in CI, write a .env with lab values.`
+    ? `Remove ${names} from \`env:\` in the drill file, so that the drill and the real restore both take the values from .env. If CI has no .env, create one there with test values.`
     : 'Set `env:` in the drill file to the path of that .env.';
   return [
     stop(

@@ -161,7 +161,10 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
     return [
       {
         ...drill,
-        mistake: usage(`${drill.name} is declared twice`, 'Give one of the two declarations a `variant`.'),
+        mistake: usage(
+          `${drill.name} is declared twice`,
+          "Set `variant` in one of the two declarations: it is added to the drill's name, so that the names differ.",
+        ),
       },
     ];
   const mistake = usage(

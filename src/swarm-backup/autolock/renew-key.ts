@@ -1,7 +1,6 @@
 // Makes a restored manager replace the private key that was on its disk unencrypted.
 import { type Seconds, seconds } from '../../support/clock.ts';
-import { DrillError } from '../../support/errors.ts';
-import { waitUntil } from '../../support/poll.ts';
+import { isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import { operatorCommand, step } from '../../support/trace.ts';
 import { changeUnlockKey } from '../../swarm/autolock.ts';
 import type { Manager } from '../engine/manager.ts';
@@ -38,7 +37,7 @@ const getsNewKey = ({ name, root }: Manager, before: string | undefined, limit: 
         (await root.read(NODE_CERTIFICATE)) === before ? { notYet: 'it has the old one' } : { done: true },
       { limit },
     ).catch((error: unknown) => {
-      if (error instanceof DrillError && error.code === 'wait-timeout') return false;
+      if (isWaitTimeout(error)) return false;
       throw error;
     }),
   );

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterInspection } from '../../lab/engine/api.ts';
 import { statusOf } from '../../lab/engine/errors.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
-import { retryWhile } from '../../support/poll.ts';
+import { isWaitTimeout, retryWhile } from '../../support/poll.ts';
 import { requireOpened } from '../autolock/opened.ts';
 import type { ReadableRoot, RunningManager } from '../engine/manager.ts';
 import { ENGINE_STATE, isKeyEncrypted, KNOWN_MANAGERS, NODE_KEY, SWARM } from '../file/node-key.ts';
@@ -46,7 +46,7 @@ export async function copyRunning(manager: RunningManager, isTrial = false): Pro
   try {
     return await retryWhile('a consistent copy', attempt, endsByItself, { limit });
   } catch (cause) {
-    if (!(cause instanceof DrillError) || cause.code !== 'wait-timeout') throw cause;
+    if (!isWaitTimeout(cause)) throw cause;
     throw new DrillError(`the swarm directory of ${name} could not be copied: ${reasonOf(cause)}`, {
       code: 'not-copied',
       cause,

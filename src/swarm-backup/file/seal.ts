@@ -120,7 +120,7 @@ export function checkRecipient(word: string, where: string): void {
     new Encrypter().addRecipient(word);
   } catch {
     throw usage(
-      `${where}: expected an age recipient (age1…), got ${word.length} other characters`,
+      `${where}: expected an age recipient (age1…), got ${word.length} characters in another format`,
       'SSH keys are not supported. Create a key pair with age-keygen.',
     );
   }
@@ -132,9 +132,9 @@ export async function checkIdentity(word: string, where: string): Promise<void> 
     await identityToRecipient(word);
   } catch {
     throw usage(
-      `${where}: expected an age identity (AGE-SECRET-KEY-1…), got ${word.length} other characters`,
+      `${where}: expected an age identity (AGE-SECRET-KEY-1…), got ${word.length} characters in another format`,
       /^AGE-PLUGIN-/i.test(word)
-        ? 'Decrypt the backup with age, encrypt it for a key from age-keygen, and restore the new file. Plugin identities are not supported, because they may ask for a PIN.'
+        ? 'swarm-drill cannot use plugin identities, such as hardware keys, because they may ask for a PIN. Decrypt the backup yourself with `age --decrypt`, encrypt the result for a key from age-keygen, and restore that file.'
         : 'Pass an identity file as age-keygen writes it. If the identity file is encrypted, decrypt it first.',
     );
   }

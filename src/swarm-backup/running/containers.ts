@@ -1,8 +1,8 @@
 // Containers that are not tasks: an engine starts only those with a restart policy again (moby, daemon/daemon.go).
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { monotonic } from '../../support/clock.ts';
-import { DrillError, finding, reasonOf, wordsOf } from '../../support/errors.ts';
-import { waitUntil } from '../../support/poll.ts';
+import { finding, reasonOf, wordsOf } from '../../support/errors.ts';
+import { isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { step } from '../../support/trace.ts';
 import { STEADY_AFTER } from '../../swarm/service/steady.ts';
@@ -156,7 +156,7 @@ export async function waitFor(
   try {
     return await step(`wait for the ${what}`, () => waitUntil(`the ${what}`, isBack, { limit }));
   } catch (error) {
-    if (error instanceof DrillError && error.code === 'wait-timeout' && missing.length > 0) return missing;
+    if (isWaitTimeout(error) && missing.length > 0) return missing;
     throw error;
   }
 }

@@ -598,7 +598,7 @@ describe('a restore', () => {
   test('fails when the restored stack has an extra service', async () => {
     await createExtraService(fresh);
     expect(await restore().then(() => 'no error', described)).toMatch(
-      /stack shop differs from the record: service shop_extra is not in the record/,
+      /stack shop differs from the definition that was recorded at the time of the backup: service shop_extra is not in the record/,
     );
   });
 

@@ -46,8 +46,14 @@ test.each([
     { tags: ['smoke' as const, 'hourly' as never] },
     'expected tags (one or several of smoke, nightly, weekly), got [smoke, hourly]',
   ],
-  [{ runsAlone: ' ' }, 'expected the reason why the drill must run without others, got " "'],
-  [{ runsAlone: true as never }, 'expected the reason why the drill must run without others, got "true"'],
+  [
+    { runsAlone: ' ' },
+    '`runsAlone` must be a text that explains why no other drill may run at the same time, got " "',
+  ],
+  [
+    { runsAlone: true as never },
+    '`runsAlone` must be a text that explains why no other drill may run at the same time, got "true"',
+  ],
 ])('refuses an invalid plan: %j', (wrong, message) => {
   expect(() => drill('wrong', { ...plan, ...wrong })).toThrow(
     expect.objectContaining({ message, blame: 'usage' }),

@@ -86,7 +86,8 @@ test('refuses parts of different splits', async () => {
   const second = await ran('two', 'b', recoveredSample(), { index: 2, of: 3, selection });
   await expect(merge(first, second)).rejects.toMatchObject({
     blame: 'usage',
-    message: 'expected the shards of one run, got parts of 2 and of 3',
+    message:
+      'the directories are not from one run: they come from runs that were split into 2 and into 3 shards',
   });
 });
 

@@ -24,16 +24,15 @@ test('lets one holder in at a time, and says that another one waits', async () =
 
 test('lets those that wait in as they came', async () => {
   const order: number[] = [];
-  const all = [];
-  for (const number of [0, 1, 2, 3, 4, 5, 6, 7]) {
-    all.push(
-      withLock('/a/queue', async () => {
-        order.push(number);
-        await sleep(number === 0 ? 400 : 10);
-      }),
-    );
-    await sleep(40);
-  }
+  const all: Promise<unknown>[] = [];
+  await withLock('/a/queue', async () => {
+    order.push(0);
+    // The next one arrives only when this one has its place in the queue.
+    for (const number of [1, 2, 3, 4, 5, 6, 7])
+      await new Promise<void>((waiting) => {
+        all.push(withLock('/a/queue', () => Promise.resolve(order.push(number)), { waiting }));
+      });
+  });
   await Promise.all(all);
   expect(order).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
 });

@@ -29,12 +29,12 @@ export function requireOneArchive(
   for (const one of wal) {
     if (one.volume !== archive || one.path !== path)
       throw usage(
-        `archived WAL: is in more than one place (expected /${path} of volume ${archive}, got /${one.path} of ${one.volume})`,
+        `the archived WAL is in more than one place (expected /${path} of volume ${archive}, got /${one.path} of ${one.volume})`,
         'Restore all WAL into the same volume, and set `archive` to the name of that volume.',
       );
     if (one.server !== base.server)
       throw finding(
-        `archived WAL: is from another server than the base backup (expected ${base.server}, got ${one.server})`,
+        `the archived WAL is from another server than the base backup (expected ${base.server}, got ${one.server})`,
         { code: 'other-server', hint: 'Pass the WAL of the server that the base backup is from.' },
       );
   }

@@ -116,7 +116,10 @@ export function withReplicasOf(
   const names = scaled.map((service) => `${stack}_${service}`);
   const wrong = scaled.find((_, at) => !modes.get(names[at] ?? '')?.Replicated);
   if (wrong !== undefined)
-    throw usage(`scaled: no replicated service ${wrong} in the compose files`, 'Correct the name.');
+    throw usage(
+      `scaled: no replicated service ${wrong} in the compose files`,
+      'Correct the service name in the option `scaled`.',
+    );
   const services = running.services.map((spec) => {
     const Mode = names.includes(spec.Name) && spec.Mode?.Replicated ? modes.get(spec.Name) : undefined;
     return Mode ? { ...spec, Mode } : spec;

@@ -94,10 +94,10 @@ export async function restoreStack(
     const found = findChanges(running, record, 'the record');
     if (found.length > 0)
       throw finding(
-        `the backup has a record of the stack's definition, and the restored stack ${stack} differs from the record: ${redactValues(files.values, found.join('; '))}`,
+        `the restored stack ${stack} differs from the definition that was recorded at the time of the backup: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
-          hint: "Check whether the docker CLI version or the manager's environment variables have changed since the backup, and what the swarm ran before this restore. The commit is the same as at the backup.",
+          hint: 'The git commit is the same, so the difference has another cause. Check for a different docker CLI version, changed environment variables on the manager, or services that were in the swarm before this restore.',
         },
       );
   });
@@ -136,7 +136,7 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   if (reasons.length > 0)
     throw finding(`cannot put the mounted files in place (nothing was created): ${reasons.join('; ')}`, {
       code: 'bind-sources',
-      hint: 'Move the conflicting files away, and restore the mounted files that are not in git.',
+      hint: 'Move away any existing file that is in the way. If a bind-mounted file is not in git, restore that file from its own backup first.',
     });
   await checkout.place();
 }

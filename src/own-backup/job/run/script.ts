@@ -53,7 +53,7 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
     if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
       throw usage(
         `${where} is part of the backup storage that the job writes to, so it can't be copied into the lab`,
-        'Remove this path from `backup.place`: the job must start with empty backup storage.',
+        'Remove this path from `backup.place`, the list of files to copy into the lab: the job must start with empty backup storage.',
       );
     if (!existsSync(resolvePath(base, placed)))
       throw usage(`${where}: no such file or directory`, 'Correct the path.');

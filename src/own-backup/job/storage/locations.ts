@@ -73,7 +73,7 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))
     throw usage(
       `${where}: ${service.name} is a service of the stack, and is destroyed with the nodes`,
-      'If the service stands for external storage, add it to `leave-out`. The lab then simulates storage at this address, which survives the nodes.',
+      'A backup stored there would be lost in the disaster. If production runs this storage on another machine, add the service to `leave-out`: the lab then provides separate storage at the same address.',
     );
   return address;
 }
@@ -122,7 +122,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   if (inContainer && !hasScript)
     throw usage(
       `${where}: ${text} is a path inside the job's container`,
-      `Use the source of the mount instead: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
+      `Write the volume or host path that is mounted there instead: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
     );
   return { kind: 'path', path };
 }

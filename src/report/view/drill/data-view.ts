@@ -67,13 +67,16 @@ function emptyRow(name: string, { stored, checks }: Report, subject = name): Dat
   };
 }
 
+const singularOf = (unit: string): string =>
+  unit === 'files and directories' ? 'file or directory' : unit.replace(/^(\w+)s$/, '$1');
+
 function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report): DataRow {
   const { restored, unit, tables, bytes, expected } = data;
   // A stored backup has the names of the compose file in `data`, and the node's path in `subject`.
   const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
   return {
     ...row,
-    restored: `${formatInteger(restored)} ${restored === 1 ? unit.replace(/^(\w+)s$/, '$1') : unit}`,
+    restored: `${formatInteger(restored)} ${restored === 1 ? singularOf(unit) : unit}`,
     size: tables === undefined ? (bytes === undefined ? '' : formatSize(bytes)) : pluralize(tables, 'table'),
     expected: expected ? formatInteger(expected.count) : '',
     expectedFrom: expected ? FROM[expected.from] : '',

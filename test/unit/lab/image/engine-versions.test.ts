@@ -35,7 +35,7 @@ test('blames the lab for an image that could not be prepared, and the plan for o
   expect(() => nodeImage(lab, '20.10')).toThrow(
     expect.objectContaining({
       blame: 'lab',
-      message: 'no nodes with engine 20.10 on this machine: no registry',
+      message: 'the node image for Docker 20.10 is not available on this machine: no registry',
     }),
   );
   expect(() => nodeImage(lab, '26.1')).toThrow(
@@ -52,7 +52,10 @@ test.each([
 ] as const)('of a node that should have %s, %s is accepted: %s', (expected, actual, accepted) => {
   const check = (): void => requireEngineVersion('manager-1', expected, actual);
   if (accepted) expect(check).not.toThrow();
-  else expect(check).toThrow(`manager-1: expected engine ${expected}, got ${actual}`);
+  else
+    expect(check).toThrow(
+      `manager-1: the node image is named for Docker ${expected}, but runs Docker ${actual}`,
+    );
 });
 
 test('has a separate image for each version, pinned by digest, and builds the default one only once', () => {

@@ -72,7 +72,7 @@ test('refuses to have two digests under one name, and gives a name without one t
   expect(missing).toEqual([
     {
       name: `web:1@${other}`,
-      reason: `another drill of this run has web:1 with ${DIGEST}`,
+      reason: `another drill of this run uses the image web:1 with a different digest, ${DIGEST}`,
       blame: 'usage',
     },
   ]);
