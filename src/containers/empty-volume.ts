@@ -79,7 +79,7 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
     throw finding(`volume ${name}: not empty on ${node.name}, left unchanged`, {
       code: 'volume-not-empty',
       node: node.name,
-      hint: 'Restore the volume before any service writes to it: add the node label that lets the service start only afterwards. Or remove the volume first.',
+      hint: 'Restore the volume before any service writes to it. To keep a service from starting too early, add the node label that its placement constraint requires only after the restore. Or remove the volume before the restore.',
     });
 }
 

@@ -41,7 +41,7 @@ export async function recordServices(
     if (!progress)
       throw finding(`service ${service}: does not exist`, {
         code: 'no-service',
-        hint: 'Pass the full name: stacks prefix the names of their services.',
+        hint: "In the drill, use the service's full name, which begins with the name of its stack, e.g. shop_web.",
       });
     const { ID: id, Spec } = progress.service;
     const { Name: name, Mode: mode = {} } = Spec;

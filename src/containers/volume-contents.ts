@@ -103,7 +103,7 @@ export async function compareContents(
       {
         code: 'restore-incomplete',
         node: volume.node.name,
-        hint: 'Restore another backup before you start the service: the incompletely restored files were removed from the volume.',
+        hint: 'The incompletely restored files were removed from the volume. Restore another backup before you start the service.',
         output: named.join('\n'),
       },
     );

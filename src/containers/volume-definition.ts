@@ -39,7 +39,7 @@ function requireOnDisk(
   throw finding(`volume ${name}: is in the memory of ${node.name} (type tmpfs)`, {
     code: 'volume-in-memory',
     node: node.name,
-    hint: 'Exclude this volume. A tmpfs volume is emptied when no container mounts it, so it cannot be restored before its service starts.',
+    hint: "Leave this volume out of the drill's `backup` function. A tmpfs volume is emptied when no container mounts it, so it cannot be restored before its service starts.",
   });
 }
 

@@ -55,7 +55,7 @@ export function parseCounts(
   if (text.trim() === '')
     throw usage(
       `${file} is empty: the counting commands of the backup job failed`,
-      'Run the counting commands of the backup job by hand to see the error.',
+      'Run the counting commands of the backup job by hand to see the error. These are the commands that `swarm-drill init --counts` prints.',
     );
   const lines = text
     .split(/\r?\n/)

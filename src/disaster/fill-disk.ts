@@ -44,7 +44,7 @@ export async function fillDisk(
   if (leave >= TRIED_BYTES)
     throw usage(
       `fillDisk: expected less than ${TRIED_BYTES} bytes to stay free, got ${leave}`,
-      'Leave fewer bytes free, or writes will not fail.',
+      'Pass a smaller `leave` to fillDisk. With this much free space, writes would still succeed.',
     );
   return causeFailure({
     name: `fill ${PLACES[part]} of ${namesOf(nodes)}`,

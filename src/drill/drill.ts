@@ -69,7 +69,7 @@ function validate(name: string, plan: Conditions): void {
   if (typeof topology !== 'object')
     throw usage(
       `drill ${name}: \`topology\` is missing`,
-      'Set `topology` and `images`. They have defaults only if the drill file itself calls `stack` or `composeProject` exactly once.',
+      'Set `topology` and `images` in the object that you pass to `drill()`. You can omit them only if the drill file calls `stack` or `composeProject` exactly once. Calls in imported files do not count.',
     );
   if (typeof objectives !== 'object') throw usage(`drill ${name}: \`objectives\` is missing`, hint);
   const { managers, workers } = topology;

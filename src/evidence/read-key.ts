@@ -18,7 +18,10 @@ export async function readSigningKey(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ) {
   if (file !== undefined && descriptor !== undefined)
-    throw usage('expected one signing key, got both a file and a file descriptor', 'Pass one of the two.');
+    throw usage(
+      'expected one signing key, got both a file and a file descriptor',
+      'Pass either --signing-key or --signing-key-fd, not both.',
+    );
   const source = descriptor ?? file ?? environment[KEY_FILE_VARIABLE] ?? '';
   if (source === '') return undefined;
   const from = typeof source === 'number' ? `descriptor ${source}` : source;

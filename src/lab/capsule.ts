@@ -83,7 +83,7 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
     throw new DrillError('the embedded engine did not start', {
       code: 'no-engine',
       output,
-      hint: 'See its output, or start a Docker engine and name it with --engine.',
+      hint: 'Look for the cause in the output of the embedded engine. Or start a Docker engine yourself, and name it with --engine.',
       cause,
     });
   }

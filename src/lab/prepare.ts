@@ -166,7 +166,7 @@ export function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
     if (recipes.has(role) && !isDeepStrictEqual(recipes.get(role), recipe))
       throw usage(
         `two different images have the role "${role}"`,
-        'Each image recipe of a run needs its own `role`. Rename the role of one of the two.',
+        '`role` is the name by which drills refer to an image, so it must be unique across all the drills of a run. Look at `images` in your drill files, and change the `role` of one of the two image recipes.',
       );
     recipes.set(role, recipe);
   }

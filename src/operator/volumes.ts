@@ -30,7 +30,7 @@ export async function volumeMountedAt(swarm: Swarm, service: string, path: strin
     throw finding(`${service}: no volume is mounted at ${path}`, {
       code: 'no-volume',
       node: node.name,
-      hint: `Mount a volume there; what the service writes to ${path} is lost with its task.`,
+      hint: `Mount a volume at ${path} in the definition of the service. Without a volume, the data that the service writes there is lost when its container is replaced.`,
     });
   return { swarm, node, name };
 }

@@ -23,7 +23,10 @@ const LIMIT = seconds(120);
  */
 export async function switchVolume(swarm: Swarm, service: string, { from, to }: VolumeSwitch): Promise<void> {
   if (from === to)
-    throw usage(`switchVolume: expected two volumes, got ${from} twice`, 'Name another volume.');
+    throw usage(
+      `switchVolume: expected two volumes, got ${from} twice`,
+      'Set `from` to the volume that the service mounts now, and `to` to the volume that replaces it.',
+    );
   const manager = await swarm.manager();
   const { engine } = manager;
   const { Spec } = await engine.services.inspect(service);

@@ -32,7 +32,10 @@ export async function readDrillReport(dir: string): Promise<Report> {
     text = await readFile(journal, 'utf8');
   } catch (error) {
     if (isMissing(error))
-      throw usage(`${dir}: contains no ${JOURNAL_FILE}`, 'Pass the directory of a drill or of a run.');
+      throw usage(
+        `${dir}: contains no ${JOURNAL_FILE}`,
+        'Pass the report directory of a run, e.g. reports/latest, or of one drill in that run.',
+      );
     return reportUnreadable(`${JOURNAL_FILE} can't be read: ${reasonOf(error)}`, { name });
   }
   const { events, damagedLines } = parseJournal(text);

@@ -20,7 +20,7 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
   if (other)
     throw usage(
       `--at: ${other.name} restores no stored backup`,
-      'Name only drills that restore an existing backup.',
+      '--at selects one of the existing backups that a drill restores. Omit --at, or leave this drill out of the command.',
     );
   const mistakes = await Promise.all(
     drills.map(async ({ name, plan, file, mistake }) => {

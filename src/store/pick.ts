@@ -95,7 +95,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (others.length > 0)
     throw usage(
       `${pattern}: ${name} has backups of this path from several hosts: ${describeHosts([first, ...others].map((one) => [one.match.point]))}`,
-      `Name one of them in \`from\`: \`host: ${match.point.host}\`.`,
+      `Choose one host in the drill file. For example, add \`host: ${match.point.host}\` under \`from\`.`,
     );
   if (at === undefined && own[0] && isYoung(own[0]) && !isYoung(match.point))
     throw missing(

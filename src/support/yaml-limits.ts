@@ -10,7 +10,7 @@ export function requireWithinLimits(text: string, name: string): void {
   if (text.length > LIMITS.size)
     throw usage(
       `${name}: larger than ${LIMITS.size / 1e6} MB, the limit for a YAML file`,
-      'Split it, or name the right file.',
+      'Check that this is the file you meant. If it is, split it into smaller files.',
     );
   let brackets = 0;
   const mayBeDeep =
@@ -55,7 +55,7 @@ export function requireFewAliases(top: unknown, name: string): void {
   if (count(top) > LIMITS.values)
     throw usage(
       `${name}: its aliases expand to more than ${LIMITS.values / 1e6} million values, the limit for a YAML file`,
-      'Use fewer aliases inside of anchors.',
+      'Use fewer aliases (*name) inside values that have an anchor (&name). Nested aliases multiply the number of values.',
     );
 }
 

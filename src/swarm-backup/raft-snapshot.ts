@@ -98,7 +98,7 @@ async function waitForSnapshot({ engine, root, name, limit }: Manager): Promise<
     throw new DrillError(`${name} took no raft snapshot: ${reasonOf(cause)}`, {
       code: 'no-raft-snapshot',
       cause,
-      hint: "Look for raft errors in its engine's log. --no-raft-snapshot skips the snapshot, but a restore then takes up to 20 s longer.",
+      hint: "Look for raft errors in the log of this manager's Docker engine. To back up without a new snapshot, pass --no-raft-snapshot. Restoring such a backup takes up to 20 s longer.",
     });
   }
 }

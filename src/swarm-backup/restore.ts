@@ -223,7 +223,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     return new DrillError(`the file was not restored: ${reason}`, {
       ...detail,
       hint: [
-        `The previous swarm state was put back${locked ? ', and locked: run docker swarm unlock' : ''}.`,
+        `The previous swarm state was put back${locked ? '. The swarm is now locked: run docker swarm unlock' : ''}.`,
         ...notes.map((note) => `Also, ${note}.`),
         ...(known?.hint === undefined ? [] : [known.hint]),
       ].join(' '),
@@ -247,7 +247,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
         ...detail,
         code: 'not-rolled-back',
         blame: 'harness',
-        hint: `Fix the cause of the second error, then run this command again: it begins by putting ${manager.root.path}/${SWARM}.previous-… back.`,
+        hint: `Fix the error that kept the old state from being put back, then run this command again. The command first moves ${manager.root.path}/${SWARM}.previous-… back into place.`,
       },
     );
   }

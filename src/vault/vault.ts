@@ -254,7 +254,7 @@ export class Vault {
     if (this.objectStore) return this.objectStore;
     throw new DrillError('vault: has no object store', {
       code: 'no-object-store',
-      hint: "Set `vault: { objectStore: true }` in the drill's plan.",
+      hint: 'In the drill file, add `vault: { objectStore: true }` to the object that you pass to `drill()`.',
     });
   }
 }

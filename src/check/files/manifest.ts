@@ -48,7 +48,7 @@ export async function readManifest(
       node: node.name,
       output: isHidden ? undefined : printed,
       ...(changed && {
-        hint: 'Stop the service that writes to the volume, or exclude that path.',
+        hint: "Stop the service that writes to the volume. Or skip the changing path in your TypeScript drill, e.g. with `app.contents({ uploads: ['tmp'] })`.",
       }),
     });
   });

@@ -68,7 +68,7 @@ export const acceptSubcommand = new Command('accept')
       const nearest = nearestName(thing, names);
       throw usage(
         `${name}: ${thing} is not missing according to the recorded results, so there is no loss to accept`,
-        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}Missing: ${names.join(', ')}.`,
+        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}You can accept the loss of these items: ${names.join(', ')}.`,
       );
     });
     const added = accepted.map((one) => ({ ...one, because: options.because, by, at: utcNow() }));

@@ -39,6 +39,6 @@ function named({ targets, directory }: Recipients, name: string | undefined): Re
     targets.length === 0
       ? 'no target is configured'
       : `no target is called ${name} (there are ${targets.map(targetName).join(', ')})`,
-    'List targets under `notify` in evidence.yml, or in a file named with --notify; docs/nights.md describes them.',
+    'A target is a destination for notifications. List targets under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for the kinds of target.',
   );
 }

@@ -47,7 +47,7 @@ export async function findPorts(nodes: readonly Engine[], asked: readonly string
   throw usage(
     names.length === 0 ? 'no service runs in the lab' : 'no service publishes a port',
     names.length === 0
-      ? 'See the report of the drill.'
+      ? "Read the drill's report to see why no service is running."
       : `Pass a port as service:port. Running services: ${names.join(', ')}.`,
   );
 }

@@ -29,7 +29,10 @@ export async function selectToRestore(
   const mistake = drills.find((drill) => drill.mistake)?.mistake;
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
-    throw usage(`${names.join(' or ')} matches several drills`, 'Name one of them.');
+    throw usage(
+      `${names.join(' or ')} matches several drills`,
+      'Pass the full name of one drill. `swarm-drill list` shows the names.',
+    );
   const job = drills.find(({ plan }) => isJobPlan(plan));
   if (!all && job)
     throw usage(

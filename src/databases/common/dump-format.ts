@@ -131,7 +131,7 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
   if (code === 'command-missing')
     return usage(
       `${name}: ${message}, which decompresses it`,
-      'Install the missing program on this machine.',
+      'The dump is compressed. Install the missing program on this machine, so that swarm-drill can decompress the dump.',
     );
   if (code !== 'filter-failed' && !code.startsWith('Z_')) return cause;
   return hasTerminalLines ? throughTerminal(name) : damagedDump(name, cause);
@@ -143,12 +143,12 @@ const isFromTerminal = (bytes: string): boolean => bytes.includes('\r\n') && !/(
 const throughTerminal = (name: string): DrillError =>
   finding(`${name}: was piped through a terminal, which turned every LF into CRLF`, {
     code: 'damaged-dump',
-    hint: 'Remove -t from `docker exec` and `ssh` of the backup job, or add -T to `docker compose exec`, and make a new backup: the earlier ones are damaged, too.',
+    hint: 'In the backup job, remove -t from `docker exec` and `ssh`, or add -T to `docker compose exec`. Then make a new backup: the earlier ones are damaged, too.',
   });
 
 export const damagedDump = (name: string, cause: unknown): DrillError =>
   finding(`${name}: is damaged or truncated (${reasonOf(cause)})`, {
     code: 'damaged-dump',
-    hint: 'Restore another dump. Make the backup job fail when the disk is full, and rename the file only when it is complete.',
+    hint: 'Restore another dump. Make the backup job fail when the disk is full. Have the job write each dump under a temporary name, and rename the file only when it is complete.',
     cause,
   });

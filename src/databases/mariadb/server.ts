@@ -71,7 +71,7 @@ export async function findServer(service: MariadbService): Promise<MariadbServer
     {
       code: 'no-access',
       node: task.node.name,
-      hint: 'Set `user` to a user with all privileges, and `passwordFile` to the path of its password file in the container.',
+      hint: "Where the drill passes this service to the backup method, set `user` to a user with all privileges. Set `passwordFile` to the path of that user's password file in the container.",
     },
   );
 }

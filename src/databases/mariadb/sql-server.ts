@@ -90,7 +90,7 @@ async function findAccount({ name, ...service }: NamedService): Promise<SqlAccou
   if (database !== undefined) return { ...service, user, database };
   throw usage(
     `${name}: its image creates no database`,
-    'Set MARIADB_DATABASE or MYSQL_DATABASE to the database that the application uses.',
+    'In the compose file, set MARIADB_DATABASE or MYSQL_DATABASE for this service to the database that the application uses.',
   );
 }
 

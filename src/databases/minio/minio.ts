@@ -44,7 +44,7 @@ const MC_MIRROR: Tool = {
         `${path}: the mirror was interrupted, and has only a part of ${count(length, 'object')}`,
         {
           code: 'damaged-dump',
-          hint: 'Check the log of the backup job, and mirror again. Then remove the files that end with .part.minio.',
+          hint: 'Check the log of the backup job, and run `mc mirror` again. Then remove the files that end with .part.minio from the backup.',
         },
       );
     await copy();

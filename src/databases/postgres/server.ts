@@ -134,7 +134,7 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
     code: 'no-access',
     node: task.node.name,
     output: answer.output ?? '',
-    hint: 'Set `user` to a superuser, and `passwordFile` to the path of its password file in the container.',
+    hint: "Where the drill passes this service to the backup method, set `user` to a superuser. Set `passwordFile` to the path of that user's password file in the container.",
     cause: answer,
   });
 }

@@ -68,7 +68,7 @@ export async function requireSupported(client: ServiceClient): Promise<string[]>
       {
         code: 'modules-loaded',
         node: node.name,
-        hint: 'Add the modules to the image: their data cannot be loaded without them. Or back up the volume while the server is stopped.',
+        hint: 'Add the modules to the image, because a server without the modules cannot load the data that they store. Or back up the volume while the server is stopped.',
       },
     );
   if ((await client.info('cluster'))['cluster_enabled'] === '1')

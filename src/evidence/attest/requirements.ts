@@ -75,7 +75,7 @@ function requireFinding(finding: string, { statement }: SealedRun): void {
   if (failed.includes(finding)) return;
   throw usage(
     `expected a drill of this run that did not recover (${failed.join(', ') || 'there is none'}), got "${finding}"`,
-    'Name the drill with --finding.',
+    'Set --finding to the name of a drill that did not recover in this run.',
   );
 }
 

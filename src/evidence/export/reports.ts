@@ -39,7 +39,7 @@ export async function gatherReports(
   if ((await listUnshared(output, stored.directory)).some(({ event }) => event !== 'end'))
     throw usage(
       `${output}: its ledger has runs that the branch ${where.branch} does not have`,
-      'Name a new directory with --output.',
+      'The output directory already contains a different ledger (list of runs). Name a new directory with --output.',
     );
   for (const name of filesIn(stored.directory)) await cp(join(stored.directory, name), join(output, name));
   const { entries } = await readLedger(output);

@@ -131,7 +131,7 @@ export async function startProcess(
             code: NOT_STARTED,
             command: argv.join(' ').slice(0, 500),
             node: container,
-            hint: "See the log of the lab's engine in the report's directory.",
+            hint: "Check the log of the Docker engine that runs the drill. For the embedded lab, this is logs/lab-engine.log, next to the drill's report.html.",
           },
         );
       return ExitCode;

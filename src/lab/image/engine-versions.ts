@@ -81,7 +81,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
     {
       code: 'no-image',
       blame: 'usage',
-      hint: "Name the version in the drill's plan (`engineVersion` or `otherEngineVersions`), or with --engine-version.",
+      hint: 'In the drill file, add the version to `engineVersion` or `otherEngineVersions` in the object that you pass to `drill()`. Or pass the version with --engine-version.',
     },
   );
 }

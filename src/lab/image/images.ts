@@ -214,7 +214,7 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `Add the recipe of "${role}" to the images of the drill's plan.`,
+      hint: `In the drill file, add the image recipe whose \`role\` is "${role}" to \`images\`. A recipe, such as \`postgresImage\`, says how to pull or build an image.`,
     },
   );
 }

@@ -28,7 +28,7 @@ export function parseImageName(name: string, platform?: string): ImageName {
   if (path === undefined)
     throw usage(
       `expected the name of an image like postgres:15-alpine, got "${name}"`,
-      'Image names are lower-case. An unset variable can leave the name incomplete.',
+      'Correct the image name in the compose file or the drill file. Image names must be lower-case. If the name contains a variable, check that the variable is set.',
     );
   const [first = '', ...rest] = path.split('/');
   const hasRegistry = rest.length > 0 && (/[.:A-Z]/.test(first) || first === 'localhost');

@@ -18,7 +18,10 @@ export function readLimit(): number {
   const written = process.env[VARIABLE] || USUAL_LIMIT;
   const bytes = parseSize(written);
   if (bytes !== undefined) return bytes;
-  throw usage(`${VARIABLE}: expected a size like ${USUAL_LIMIT}, got "${written}"`, 'Correct the variable.');
+  throw usage(
+    `${VARIABLE}: expected a size like ${USUAL_LIMIT}, got "${written}"`,
+    `Set the environment variable ${VARIABLE} to a size with a unit, or unset it to use the default of ${USUAL_LIMIT}.`,
+  );
 }
 
 interface Entry {

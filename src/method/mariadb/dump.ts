@@ -117,7 +117,7 @@ function databaseOf({ database, task }: MariadbServer): string {
   throw finding(`service ${task.service}: no database is named`, {
     code: 'no-database',
     node: task.node.name,
-    hint: 'Set `database` to the database to dump, or set MARIADB_DATABASE or MYSQL_DATABASE in the service.',
+    hint: 'In the drill file, set `database` next to `service` in the options for the dump. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.',
   });
 }
 
@@ -133,6 +133,6 @@ async function describeDatabase(server: MariadbServer, database: string): Promis
   throw finding(`database ${database}: does not exist or has no table, so there is nothing to dump`, {
     code: 'empty-database',
     node: server.task.node.name,
-    hint: 'Name the database that the application uses; "SHOW DATABASES" lists all of them.',
+    hint: 'In the drill file, set `database` to the database that the application uses. "SHOW DATABASES" lists all databases.',
   });
 }

@@ -24,7 +24,7 @@ export type BaseBackupMetadata = Awaited<ReturnType<typeof takeBaseBackup>>;
 export const BASE_BACKUP_LIMITS: readonly Limit[] = [
   {
     sentence:
-      'unlogged tables (they are restored empty), replication slots, and tablespaces outside of the data directory (refused)',
+      'unlogged tables (they are restored empty), replication slots, and tablespaces outside of the data directory (the backup fails if the server has any)',
   },
   { sentence: 'another major version of Postgres or another processor architecture' },
 ];

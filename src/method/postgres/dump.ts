@@ -119,6 +119,6 @@ async function readEncoding(server: PostgresServer): Promise<string> {
   throw finding(`database ${database}: has no table, view or sequence, so there is nothing to dump`, {
     code: 'empty-database',
     node: server.task.node.name,
-    hint: 'Name the database that the application uses; "psql --list" shows all of them.',
+    hint: 'In the drill file, set `database` to the database that the application uses. "psql --list" shows all databases.',
   });
 }

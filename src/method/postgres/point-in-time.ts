@@ -59,7 +59,7 @@ export const combineWithWal = (
     if (archive === volume.name)
       throw usage(
         `the archived WAL would be restored into the data volume of the database, ${archive}`,
-        'Set `archive` to a volume other than the volume of the database.',
+        "In the call to `combineWithWal`, set `archive` to a volume other than the database's data volume.",
       );
     const restored: RestoredWal[] = [];
     for (const kept of wal) restored.push(await kept.restoreInto({ ...volume, name: archive }));

@@ -58,7 +58,10 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
   defineMethod({
     name: 'postgres wal archive',
     limits: [
-      { sentence: 'a database without a base backup: archived WAL only continues one' },
+      {
+        sentence:
+          'a database without a base backup: archived WAL can be replayed only on top of a base backup',
+      },
       { sentence: 'anything written after the WAL archive was backed up' },
     ],
 
@@ -77,7 +80,7 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
           {
             code: 'not-archived',
             node: task.node.name,
-            hint: 'Make archive_command copy each WAL file into that directory, and fail if the copy fails.',
+            hint: 'Make the `archive_command` of the Postgres server copy each WAL file into the directory in the option `archive`. The command must fail if the copy fails.',
           },
         );
       await packFiles(volume, directory.path, files, (tar) => put(WAL, tar));
@@ -140,7 +143,7 @@ async function closeSegment(server: PostgresServer) {
   if (mode === 'off')
     throw finding(`${server.service.service}: the server archives no WAL (archive_mode is off)`, {
       code: 'archiving-off',
-      hint: 'Start it with archive_mode=on and an archive_command that copies into a separate volume.',
+      hint: 'Start the Postgres server with archive_mode=on, and with an archive_command that copies each WAL file into a volume other than the data volume.',
     });
   const { until } = await selectRow(server, { until: SERVER_TIME, transaction: 'txid_current()' });
   const { walFile, lsn } = await selectRow(

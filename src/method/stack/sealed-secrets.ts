@@ -59,7 +59,7 @@ function createDecrypter(identity: string): Decrypter {
   } catch {
     throw finding('sealed secrets: invalid identity', {
       code: 'no-identity',
-      hint: 'Pass the whole file that age-keygen wrote: one of its lines starts with AGE-SECRET-KEY-.',
+      hint: 'Make `secrets.identity` in `restoreInto` return the whole private key file that age-keygen wrote. One of its lines starts with AGE-SECRET-KEY-.',
     });
   }
   return decrypter;

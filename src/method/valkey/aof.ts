@@ -36,7 +36,7 @@ export const valkeyAof = (): Method<KeyValueService, Volume, LoadedKeys> =>
       if (appendonly !== 'yes')
         throw finding(`${task.service}: the server keeps no AOF (appendonly is ${appendonly})`, {
           code: 'aof-off',
-          hint: 'Start it with appendonly yes, or back it up as an RDB snapshot.',
+          hint: 'Start the server with `appendonly yes`, or back up an RDB snapshot with `methods.valkeyRdb()` instead.',
         });
       const manifest = `${appenddirname}/${appendfilename}.manifest`;
       const readManifest = async (): Promise<string> =>

@@ -36,7 +36,7 @@ interface KeyValueMethodDefinition {
 /** Of every copy of a server's data files. */
 export const DATA_ONLY: Limit = {
   sentence:
-    'settings and users of the server that are not in files of its data directory: they are in its command, its secrets and its image',
+    'settings and users of the server that are not in files of its data directory: they come from the command line, the secrets and the image of the service',
 };
 
 const SETTINGS = 'settings.tar';

@@ -23,7 +23,7 @@ export const valkeyRdb = (): Method<KeyValueService, Volume, LoadedKeys> =>
     limits: [
       { sentence: 'anything written after the snapshot began' },
       DATA_ONLY,
-      { sentence: 'data on a server version older than the one that wrote the snapshot' },
+      { sentence: 'anything, if the server is older than the server that wrote the snapshot' },
     ],
     stores: 'no',
 

@@ -50,7 +50,10 @@ export const volumeCompanion = (): VolumeMethod =>
       { sentence: 'fractions of a second in file times: they are rounded', loses: ['mtime below a second'] },
       NO_SOCKETS,
       NO_FLAGS,
-      { sentence: 'consistency between files, if a service that writes to the volume lacks the stop label' },
+      {
+        sentence:
+          'consistency between files, if a service that writes to the volume lacks the label that stops it during the backup',
+      },
     ],
 
     async backup(volume, artifact, { copying }) {
@@ -96,7 +99,7 @@ async function findLabelledServices(volume: Volume): Promise<ServiceInspection[]
     {
       code: 'companion-not-on-manager',
       node: node.name,
-      hint: `Place the volume on a manager. Or remove the label ${LABEL_NAME} from the service, to back up without stopping it.`,
+      hint: `Run the service and its volume on a manager node. Or remove the label ${LABEL_NAME} from the service, so that the volume is backed up while the service keeps running.`,
     },
   );
 }

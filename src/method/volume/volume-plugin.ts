@@ -114,7 +114,7 @@ async function takeSnapshot({ node, name }: Volume, snapshot: string, driver: st
       throw finding(`volume ${name}: the plugin could not take a snapshot`, {
         code: 'snapshot-failed',
         node: node.name,
-        hint: 'Free enough disk space for a copy. If copying takes longer than the two-minute timeout of the engine, use a copy-on-write file system (btrfs, XFS).',
+        hint: 'Free enough disk space on the node for a copy of the volume. Docker waits only two minutes for the plugin. If the copy takes longer, keep the volume on a copy-on-write file system (btrfs, XFS).',
         cause,
       });
     });

@@ -96,7 +96,7 @@ export async function readExisting(where: BranchOfOrigin) {
   if (stored.parent === undefined)
     throw usage(
       `origin has no branch ${where.branch}`,
-      'Pass the branch that holds the ledger, e.g. swarm-drill-ledger.',
+      'Set --ledger-branch to the git branch that holds the ledger (the list of all runs), e.g. swarm-drill-ledger.',
     );
   held.move();
   return stored;

@@ -37,7 +37,10 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     mayBeLink: true,
   });
   if (item.kind !== 'file')
-    throw usage(`${item.path} of the backup is a directory`, 'Name a file inside that directory.');
+    throw usage(
+      `${item.path} of the backup is a directory`,
+      'In the drill, change the path after `backup:` so that it names a file inside that directory.',
+    );
   return item;
 }
 

@@ -33,7 +33,7 @@ export async function readBackedUp(
   if (![files].flat().every(isInBackup))
     throw usage(
       'some compose files are in the backup, and some are not',
-      'Take all compose files from the backup, or all from this machine.',
+      'In `compose` or `stack` of the drill, put `backup:` before every path, or before none of them.',
     );
   const patterns = [files].flat().map((one) => posix.resolve('/', patternOf(one)));
   const [first = ''] = patterns;
@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup sets ${names.join(', ')}, but a backup may not set variables that control Docker or other programs on this machine`,
-      'Write the values that the project needs into `env` of the drill.',
+      `${file} in the backup uses ${names.join(', ')}, but a backup may not set variables that control Docker or other programs on this machine`,
+      'A secret or config in this compose file takes its value from such a variable. Rename the variable in production, and make a new backup. Or set `compose` in the drill to a copy of the compose file on this machine.',
     );
 }

@@ -49,13 +49,13 @@ export function referencesIn(
     if (unset.length > 0)
       throw usage(
         `${file} in the backup has a file path that uses ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
-        'Set each of these variables in `env` of the drill. Or include the file that sets them in the backup.',
+        'Set each of these variables in `env` of the drill. Or change your backup job so that it also backs up the `.env` file that sets them.',
       );
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
     if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)
       throw usage(
         `${file} of the backup refers to a file by a URL, a nested variable, or a path above /`,
-        'Write plain paths in `include`, `extends`, `env_file`, `secrets` and `configs`, or keep the compose file in git.',
+        'In the compose file in production, write plain paths in `include`, `extends`, `env_file`, `secrets` and `configs`, and make a new backup. Or keep the compose file in git, and name that copy in the drill instead of the one in the backup.',
       );
     return { written, path: posix.resolve(base, text), kind };
   };

@@ -56,7 +56,7 @@ export function findTestService(
   if (!leftOut.has(service.fullName)) return service;
   throw usage(
     `tests.in: ${tests.in} is in \`leave-out\``,
-    'Run the tests in a service that the drill starts.',
+    'Set `tests.in` to a service that the drill starts, or remove this service from `leave-out`.',
   );
 }
 

@@ -58,7 +58,7 @@ export async function readExternalValues(
       `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: external, and no backup has ${others.length === 0 ? 'its value' : 'their values'} (an external secret or config exists only in the production swarm)`,
       {
         code: 'no-value',
-        hint: `Keep the value outside the swarm, and tell the drill where to get it: ${first.kind}s: { ${first.name}: { command: … } }, or { file: … }.`,
+        hint: `Keep a copy of the value outside the swarm. Then add \`${first.kind}s: { ${first.name}: { file: … } }\` to the drill file, or use \`command\` instead of \`file\` for a command that prints the value.`,
       },
     );
   return Promise.all(
@@ -99,7 +99,11 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
   });
   // As in a shell, without the last line break.
   const value = printed.at(-1) === 10 ? printed.subarray(0, -1) : printed;
-  if (value.length === 0) throw usage(`${where}: its command printed nothing`, 'Correct the command.');
+  if (value.length === 0)
+    throw usage(
+      `${where}: its command printed nothing`,
+      'Correct the command in the drill file: it must print the value to standard output.',
+    );
   return value;
 }
 

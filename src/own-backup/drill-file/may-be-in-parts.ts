@@ -26,7 +26,7 @@ export function requirePartsFit(
     if (entry.part === undefined)
       throw usage(
         `restore.${name}: \`always\` has no effect without \`part\``,
-        'Add `part`, or remove `always`.',
+        '`always` lists the paths to restore every time when `part` limits the drill to a part of the files. Add `part` to this entry, or remove `always`.',
       );
     if (runbook)
       throw usage(

@@ -160,7 +160,7 @@ function findTarget(
   if ('repository' in entry)
     throw usage(
       `restore.${name}: \`repository\` can be used only with a runbook`,
-      `Write { files: ${entry.repository} }, or add a \`runbook\` to the drill.`,
+      `Replace this entry with { files: ${entry.repository} }, or add a \`runbook\` to the drill file.`,
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);

@@ -23,7 +23,7 @@ export async function findAbsent(
     throw usage(
       `the runbook starts ${name} as ${other}, and the drill looks for ${fullName}`,
       inProject
-        ? `Use the project name of the runbook in the drill: \`compose: { ${stack}: <its file> }\`.`
+        ? `In the drill file, use the same Compose project name as the runbook: \`compose: { ${stack}: <compose file> }\`.`
         : `Rename the stack to ${stack} in the \`stack\` field of the drill, or remove that field.`,
     );
   }

@@ -64,6 +64,6 @@ function requireOneLine(where: string, value: string): string {
   if (wrong === undefined) return value;
   throw usage(
     `${where}: its value has ${'\r\n'.includes(wrong) ? 'a line break' : 'a control character'} inside`,
-    'A header value must be a single line. Remove everything but the value.',
+    'A header value must be a single line. Remove the extra lines or control characters where the value is defined: in the drill file, or in the variable, file or command that the header refers to.',
   );
 }

@@ -109,7 +109,7 @@ function onlyDatabase(session: Session, asked: string): ServiceFacts {
   if (found[0] && found.length === 1) return found[0];
   throw usage(
     `expect: ${asked}: ${found.length === 0 ? 'no service is a database' : 'there are several databases'}`,
-    `Name the service: \`in: ${found[0]?.name ?? '<service>'}\`. SQLite has no server: query it with \`command\`.`,
+    `Add \`in: ${found[0]?.name ?? '<service>'}\` to this expectation to name the database service. For SQLite, which has no server, use \`command\` instead of \`sql\`.`,
   );
 }
 

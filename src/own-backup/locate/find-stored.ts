@@ -131,7 +131,7 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, not a dump`,
-      'Name a dump file from mariadb-dump, mysqldump, sqlite3 or valkey-cli. Dumps from mydumper need myloader.',
+      'In the drill file, set the path of this entry under `restore` to a dump file from mariadb-dump, mysqldump, sqlite3 or valkey-cli. A directory from mydumper does not work here, because only myloader can load it.',
     );
   if (target.kind !== 'files') await requireWhole(target.name, item);
   const pattern = target.kind === 'dump' ? target.roles : undefined;

@@ -36,7 +36,10 @@ export function findNamed<T extends { readonly name: string; readonly fullName: 
   const found = all.filter((one) => one.name === name || one.fullName === name);
   const names = [...new Set(found.map(({ fullName }) => fullName))];
   if (names.length > 1)
-    throw usage(`${where}: several stacks have a ${what} ${name}`, `Write one of ${names.join(', ')}.`);
+    throw usage(
+      `${where}: several stacks have a ${what} ${name}`,
+      `In the drill, use the full name instead, one of: ${names.join(', ')}.`,
+    );
   if (found[0]) return found[0];
   const known = all.flatMap((one) => [one.name, one.fullName]);
   throw unknown(where, what, name, known);

@@ -34,7 +34,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
             code: error.code,
             output: error.output ?? '',
             isOwnOutput: error.isOwnOutput,
-            hint: 'Use the image of your production version: save it with `docker save`, and list the file under `images:`.',
+            hint: 'Give the lab the database image that production runs: write it to a file with `docker save`, and list the file under `images:` in the drill.',
           })
         : error,
   };

@@ -55,7 +55,7 @@ export function readRunbook(name: string, text: string, { section, values = {} }
   if (text.length > LONGEST)
     throw usage(
       `${name}: larger than ${LONGEST / 1e6} MB, the limit for a runbook`,
-      'Name the right file, or split it.',
+      'Check that `runbook` in the drill names the right file. If it does, split the file.',
     );
   const digest = sha256(text);
   if (!isPage(name) && section !== undefined)
@@ -174,7 +174,10 @@ function fillIn(name: string, script: string, values: Readonly<Record<string, st
         'Spell the placeholder exactly as in the runbook, or remove it from `runbook.values`.',
       );
     if (values[one]?.includes('\n'))
-      throw usage(`runbook.values: the value of ${one} has several lines`, 'Write one line.');
+      throw usage(
+        `runbook.values: the value of ${one} has several lines`,
+        'In the drill, write this value on a single line, without a line break at its end.',
+      );
   }
   if (placeholders.length === 0) return script;
   const any = new RegExp(placeholders.map(escapeRegExp).join('|'), 'g');

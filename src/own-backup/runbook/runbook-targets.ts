@@ -30,7 +30,7 @@ export function findRunbookTargets(
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
         `restore.${name}: \`from\` is not a restic or borg repository`,
-        'Set `from` to the repository. If the backup contains a copy of the repository as a directory, use `files` instead of `repository`.',
+        'In the drill, set `from` to a restic or borg repository. If the backup contains a copy of the repository as a directory, replace `repository` with `files` in this `restore` entry instead.',
       );
     const path = isRepository ? entry.repository : entry.files;
     const forRunbook = { address, isRepository };
@@ -43,7 +43,7 @@ function requireAddress(name: string): Address {
   if (address && !isLoopback(address)) return address;
   throw usage(
     `restore.${redactPasswords(name)}: the lab cannot simulate backup storage at this address`,
-    'Use an address that the lab can simulate: a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password and not on localhost. If the runbook uses another kind of address, replace that address with `runbook.values`, or copy in a different settings file with `runbook.place`.',
+    'Use an address that the lab can simulate: a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password and not on localhost. If the runbook contains another kind of address, replace that address with `runbook.values`. If the runbook reads the address from a settings file, use `runbook.place` to copy in a version of that file with a supported address.',
   );
 }
 

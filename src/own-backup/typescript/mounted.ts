@@ -50,7 +50,7 @@ export async function findMounted(
   const entries = Object.fromEntries(names.map((name) => [name, { project: 'settings' }]));
   throw usage(
     `a fresh clone lacks ${names.join(', ')}, which the stack mounts`,
-    `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: ${JSON.stringify(entries)}\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. For what is not needed, write { empty: <why> }.`,
+    `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: ${JSON.stringify(entries)}\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. If the services do not need the contents of a path, set that path to { empty: <why> } instead.`,
   );
 }
 

@@ -44,7 +44,7 @@ export async function openMachine(named: string | undefined, subject: string): P
   if (isEmbedded(address))
     throw usage(
       'cannot restore into the embedded lab: it is deleted with all its data when the command ends',
-      'Pass a real engine with --engine.',
+      'Pass the address of the Docker engine that you want to restore to, e.g. `--engine ssh://user@host`.',
     );
   const endpoint = await openEndpoint(address);
   const engine = withLabel(connect(endpoint.host), subject);

@@ -98,7 +98,11 @@ async function readTagsOf({ file }: DrillFile): Promise<readonly Tag[] | undefin
 function fileAt(name: string): DrillFile | undefined {
   const file = resolve(name);
   if (!DRILL_SUFFIX.test(name)) return undefined;
-  if (!existsSync(file)) throw usage(`${name}: no such file`, 'Correct the path, or name a drill.');
+  if (!existsSync(file))
+    throw usage(
+      `${name}: no such file`,
+      'Correct the path, or pass the name of a drill instead. `swarm-drill list` lists the names.',
+    );
   if (relative(PROJECT, file).startsWith('..'))
     throw usage(`expected a drill below ${PROJECT}, got "${name}"`, 'Move the file to drills/.');
   return toDrillFile(file);

@@ -73,6 +73,6 @@ function noneFailed(drills: readonly Drill[], history: LastResults, reports: str
     ran.length === 0
       ? `none of the ${drills.length} selected drills has a result in ${reports}`
       : `all ${ran.length} selected drills that have a result in ${reports} recovered`,
-    'Omit --last-failed to run the drills anyway, or pass another reports directory with --reports.',
+    '--last-failed found no failed drill to repeat. Omit --last-failed to run the drills anyway, or pass another reports directory with --reports.',
   );
 }

@@ -52,7 +52,7 @@ function explain(error: unknown, password: string | undefined): unknown {
   return /Unsupported|volume/i.test(reason)
     ? usage(
         `7-Zip can't read it: ${reason.toLowerCase()}`,
-        'Add a `fetch` command to `from` that unpacks the archive.',
+        'In the drill file, add a `fetch` command under `from` that unpacks the archive, and set `directory` under `from` to the unpacked files.',
       )
     : finding(`is damaged or truncated (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {
         code: 'archive-damaged',

@@ -64,7 +64,7 @@ async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
   if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
   throw usage(
     'has two files that 7-Zip lists under one name',
-    'Add a `fetch` command to `from` that unpacks the archive.',
+    'In the drill file, add a `fetch` command under `from` that unpacks the archive, and set `directory` under `from` to the unpacked files.',
   );
 }
 

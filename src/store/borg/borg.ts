@@ -131,7 +131,7 @@ async function blameVersion(tool: Tool, error: unknown): Promise<never> {
   if (Number(major) >= 2)
     throw usage(
       `expected borg 1 on this machine, got ${version}`,
-      'Put borg 1.2 or 1.4 first on the PATH. For a repository of borg 2, extract the backup with `fetch`.',
+      'Put borg 1.2 or 1.4 first on the PATH. If borg 2 created the repository, add a `fetch` command under `from` in the drill file that extracts the backup, and set `directory` under `from` to the extracted files.',
     );
   throw error;
 }

@@ -23,7 +23,7 @@ export function parseKeyFile(text: string): KeyFile {
   if (label === undefined || body === undefined)
     throw finding('the node key is not a PEM file with a private key', {
       code: 'key-damaged',
-      hint: 'Use another backup.',
+      hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
     });
   const headers = head
     .split('\n')

@@ -33,10 +33,10 @@ export function openRaftKey(name: string, value: string, key: Uint8Array): Uint8
     );
   if (raftKey?.length !== RAFT_KEY_BYTES)
     throw finding(
-      `the header ${name} of the node key is damaged: the unlock key opens the key, but not this header`,
+      `the header ${name} of the node key is damaged: the unlock key decrypts the private key in swarm-node.key, but not this header`,
       {
         code: 'raft-key-damaged',
-        hint: 'Use another backup.',
+        hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
       },
     );
   return raftKey;

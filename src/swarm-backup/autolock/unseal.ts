@@ -44,7 +44,7 @@ function requireKnownHeaders(headers: ReadonlyMap<string, string>): void {
   if (!headers.has('raft-dek'))
     throw finding('the node key has no header raft-dek, without which no engine can read the raft log', {
       code: 'key-damaged',
-      hint: 'Use another backup.',
+      hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
     });
 }
 

@@ -92,7 +92,7 @@ async function inspect(outer: Engine, node: string): Promise<ContainerInspection
     const names = (await outer.containers.list({ all: true })).map(({ Names }) => Names[0]?.slice(1));
     throw usage(
       `there is no container "${node}" on that engine`,
-      `Use one of ${names.join(', ') || 'its containers (it has none)'}, or another --engine.`,
+      `Pass one of this engine's containers with --node (${names.join(', ') || 'it has none'}), or choose another Docker engine with --engine.`,
     );
   }
 }

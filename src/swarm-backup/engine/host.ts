@@ -41,7 +41,7 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
   if (!address.startsWith('unix://'))
     throw usage(
       `expected the engine of this host (unix://…), got "${address}"`,
-      'Run swarm-drill on the manager itself, with --engine unix:///var/run/docker.sock if DOCKER_HOST or a docker context names another engine. --node is for containers that act as a manager.',
+      'Run swarm-drill on the manager itself. If DOCKER_HOST or a docker context points to another engine, add --engine unix:///var/run/docker.sock. If the manager is a container on that other engine, pass the name of the container with --node instead.',
     );
   const engine = connect(address).withLimit(ANSWER_LIMIT);
   const path = await dataRootOf(options);

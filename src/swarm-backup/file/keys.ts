@@ -75,7 +75,10 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
       'Use file descriptor 0 (standard input), or 4 or higher.',
     );
   if (typeof source === 'number' && isatty(source))
-    throw usage(`${where} is a terminal, and this command does not prompt`, 'Give a pipe or a file.');
+    throw usage(
+      `${where} is a terminal, and this command does not prompt`,
+      'Redirect that file descriptor from a pipe or a file, or use --passphrase-file.',
+    );
   const passphrase = readText(source, where).replace(/\r?\n$/, '');
   if (passphrase === '')
     throw usage(

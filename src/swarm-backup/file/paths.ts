@@ -13,7 +13,10 @@ export async function resolveOutput(
 ): Promise<string> {
   const path = resolve(output);
   const directory = await realpath(dirname(path)).catch((cause: unknown) => {
-    throw usage(`${dirname(path)}: expected a directory: ${reasonOf(cause)}`, 'Create it first.');
+    throw usage(
+      `${dirname(path)}: expected a directory: ${reasonOf(cause)}`,
+      'Create that directory, then run the command again.',
+    );
   });
   const link = await readlink(path).catch(() => undefined);
   if (link !== undefined && !existsSync(path))
@@ -31,12 +34,16 @@ export async function resolveOutput(
   if (forbidden !== undefined && `${file}${sep}`.startsWith(`${forbidden}${sep}`))
     throw usage(
       `${file} is inside the swarm directory, which the engine may wipe`,
-      'Pass another path with --output, preferably on another machine.',
+      'Choose a path outside the swarm directory, preferably on another machine.',
     );
   if (!existsSync(file)) return file;
-  if (!(await stat(file)).isFile()) throw usage(`${file} is not a file`, 'Give the path of a file.');
+  if (!(await stat(file)).isFile())
+    throw usage(`${file} is not a file`, 'Pass the path of the file to write, including its file name.');
   if (!overwrite)
-    throw usage(`${file} already exists`, 'Pass another name with --output, or add --overwrite.');
+    throw usage(
+      `${file} already exists`,
+      'Choose another file name. If you passed this name with --output, you can add --overwrite instead.',
+    );
   return file;
 }
 

@@ -35,12 +35,15 @@ export const pluginRecipient = (recipient: string, program: string): Recipient =
       if (command === 'error')
         throw usage(
           `${program} can't encrypt for ${recipient}: ${body.toString('utf8')}`,
-          'Check the recipient, or give another one.',
+          'Check this recipient (public key) in --recipient or --recipient-file, or pass a different one.',
         );
       if (command === 'recipient-stanza') stanzas.push(new Stanza(args, body));
     }
     if (stanzas.length === 0)
-      throw usage(`${program} did not encrypt for ${recipient}`, 'Give another recipient.');
+      throw usage(
+        `${program} did not encrypt for ${recipient}`,
+        'Pass a different recipient (public key) with --recipient or --recipient-file.',
+      );
     return stanzas;
   },
 });

@@ -106,7 +106,7 @@ export function checkRecipient(word: string, where: string): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
       `${where}: expected a recipient, got an identity, which is secret`,
-      'Create a new identity, because this private key may have been exposed. Then pass its public key (age1…), which `age-keygen -y` prints.',
+      'This private key may have been exposed, so create a new key pair with `age-keygen`. Then pass the new public key (age1…), which `age-keygen -y` prints.',
     );
   const plugin = pluginOf(word);
   if (plugin !== undefined) {

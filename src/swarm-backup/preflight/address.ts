@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (${twin.hardware}) has the same address as ${name}, ${address}: if ${backedUp} runs there, a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `Remove the address from this machine (\`${twin.release}\`), and run the restore again: only then can it reach the other machine, and check whether the old manager runs there. If your network answers on behalf of absent machines (proxy ARP), pass --address-is-free.`,
+      hint: `While this machine has the address, the restore cannot reach the other machine to check whether the old manager runs there. Remove the address from this machine (\`${twin.release}\`), and run the restore again. If your network answers on behalf of absent machines (proxy ARP), pass --address-is-free instead.`,
     },
   );
 }

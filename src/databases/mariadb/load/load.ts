@@ -25,7 +25,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
     stream.destroy();
     throw usage(
       `expected a dump as SQL, got ${kind === 'tar' ? 'a directory' : kind} (service ${server.task.service})`,
-      'Use a dump from mariadb-dump or mysqldump. Dumps from mydumper need myloader.',
+      'Use a dump from mariadb-dump or mysqldump. For a dump from mydumper, use a `load` restore target that runs myloader, under `restore` in the drill file.',
     );
   }
   const notes = new DumpNotes(head);
@@ -38,7 +38,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
   if (database === undefined && problem?.message.includes('ERROR 1046 '))
     throw usage(
       'the dump does not say which database it belongs to',
-      'Set `database` where the drill restores this dump, or set MARIADB_DATABASE or MYSQL_DATABASE in the service.',
+      "Add `database: <name>` to this dump's entry under `restore` in the drill file, or to the options of `dump()` in a TypeScript drill. Or set MARIADB_DATABASE or MYSQL_DATABASE for the service in the compose file.",
     );
   const stops = `${server.client} stops before the end of the dump, unless it has --force: ${harmless}`;
   return {
@@ -58,7 +58,7 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
       {
         node,
         code: 'dump-has-message',
-        hint: 'Redirect standard error of the dump program to another file. No client can load this dump.',
+        hint: 'No client can load this dump. In the backup job, redirect standard error of the dump program to a separate file, and make a new backup.',
       },
     );
   if (!notes.isCutOff) return undefined;

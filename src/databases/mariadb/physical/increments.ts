@@ -40,7 +40,7 @@ export function chainOf(parts: readonly Part[]): Part[] {
   if (!newest)
     throw finding('the directory contains no completed mariadb-backup backup', {
       code: 'not-loaded',
-      hint: 'Name the directory with the full backup and its incremental backups, and check the log of the backup job.',
+      hint: 'In the drill file, set `mariadb-backup` to the directory that contains the full backup and its incremental backups. If that path is already correct, check the log of the backup job.',
     });
   if (newest.isFull) return [newest];
   const before = older.findIndex(({ to }) => to === newest.from);

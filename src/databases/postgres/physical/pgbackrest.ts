@@ -39,7 +39,7 @@ export const PGBACKREST: Tool = {
     if (stanza === undefined || !stanzas.includes(stanza))
       throw usage(
         `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}`}`,
-        'Set `pgbackrest` to the directory that contains `archive` and `backup`, and `stanza` to the stanza to restore.',
+        'In the drill file, set `pgbackrest` to the directory that contains `archive` and `backup`. If the repository has several stanzas, set `stanza` to the one to restore.',
       );
     const env = { STANZA: stanza, DATA: folder.path, OWNER: folder.owner };
     await run({ command: RESTORE, env, image: IMAGE.role });

@@ -35,7 +35,10 @@ export function requireOneArchive(
     if (one.server !== base.server)
       throw finding(
         `the archived WAL is from another server than the base backup (expected ${base.server}, got ${one.server})`,
-        { code: 'other-server', hint: 'Pass the WAL of the server that the base backup is from.' },
+        {
+          code: 'other-server',
+          hint: 'In the restore, use only WAL backups that come from the same Postgres server as the base backup.',
+        },
       );
   }
   return path;

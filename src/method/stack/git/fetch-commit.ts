@@ -61,7 +61,7 @@ export async function fetchCommit(
       `commit ${commit.slice(0, 12)} is neither at the remote nor in the bundle: ${because}; bundle: ${reasonOf(cause)}`,
       {
         code: 'commit-gone',
-        hint: 'Find another clone that has this commit. A different commit would deploy a different stack.',
+        hint: 'Find another clone that has this commit, and pass its address to `restoreInto` as `remoteAddress`. The restore needs exactly this commit, because a different commit would deploy a different stack.',
         output: cause instanceof DrillError ? cause.output : undefined,
         cause,
       },

@@ -35,7 +35,7 @@ export function swarmBuilder(
       code: 'rebuild-stopped',
       output: `created before: ${created.join(', ') || 'nothing'}`,
       isOwnOutput: true,
-      hint: 'Fix the cause. Then restore to a fresh swarm, or first remove the objects that the output lists: the restore refuses secrets that already exist.',
+      hint: 'Fix the cause, then restore to a fresh swarm. To use this swarm again, first remove the objects that are listed after "created before", because the restore refuses secrets that already exist.',
       cause,
     });
   const refuseDifferences = (what: string, found: readonly string[]): void => {

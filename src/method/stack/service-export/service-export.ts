@@ -201,6 +201,6 @@ function refuse(reasons: readonly string[]): void {
   const all = [...new Set(reasons)].join('; ');
   throw finding(`cannot recreate the exported services in this swarm (nothing was created): ${all}`, {
     code: 'not-rebuildable',
-    hint: 'Fix each listed problem. To skip a service, list it in `leaveOut`. To replace a host, map it to the new host in `hosts`.',
+    hint: 'Fix each listed problem. To skip a service, list it in the option `leaveOut` of `restoreInto`. If a node has a new host name, map the old name to the new name in the option `hosts`.',
   });
 }

@@ -63,7 +63,7 @@ export async function findProjectFiles(
   if (isFolder && !COMPOSE_FILE && firstOf(USUAL).length === 0)
     throw usage(
       `${folder}: this directory has no compose file`,
-      `Name the file, or a directory with ${USUAL.join(', ')}.`,
+      `Give the path of the compose file itself, or of a directory that contains one of these files: ${USUAL.join(', ')}.`,
     );
   const isFound = COMPOSE_FILE ? found.includes(first) : firstOf(USUAL)[0] === basename(first);
   const areNamed = typeof named !== 'string' || !(isFolder || isFound);

@@ -88,7 +88,7 @@ async function findAll(source: StoreSource, open: FindOptions['open']): Promise<
   if (found.length > 0) return found;
   throw usage(
     `the newest backup in ${(await open(source)).name} has no compose file`,
-    'Pass a compose file from this machine, or add the project directories to the backup.',
+    'Pass `init` the path of a compose file on this machine, or change your backup job to include the directories that contain your compose files.',
   );
 }
 

@@ -25,7 +25,10 @@ export function planFiles(
   sourceOf(mount, stacks, where);
   const destination = posix.join('/volume', directory);
   if (!isWithin(destination, '/volume'))
-    throw usage(`${where}: ${into} is outside of ${mount}`, 'Name a directory in a volume or bind mount.');
+    throw usage(
+      `${where}: ${into} is outside of ${mount}`,
+      'Set `into` in this `seed` step to a directory inside a volume or bind mount.',
+    );
   return async (session) => {
     const volume = await volumeInUse(session, mount);
     const input = tarOfFiles(await listFixtures(source));

@@ -22,7 +22,7 @@ export function planSql(
   if (!runsSql(service))
     throw usage(
       `seed: ${service.name} is not a Postgres, MariaDB or MySQL server`,
-      'Load its fixtures with its own client: { in: <service>, command: … }.',
+      'An `sql` step works only with those servers. Replace it with a step that loads the test data with a client program in the service: { in: <service>, command: … }.',
     );
   return async ({ swarm }) => {
     const account = await databaseTarget(swarm, service);

@@ -50,5 +50,8 @@ function findFixture(name: string, where: string, base: string): string {
 function findRunning(name: string, where: string, { stacks, leftOut }: Stacks): ServiceFacts {
   const service = findService(name, stacks, where);
   if (!leftOut.has(service.fullName)) return service;
-  throw usage(`${where}: ${name} does not run in this drill`, 'Remove it from `leave-out`.');
+  throw usage(
+    `${where}: ${name} does not run in this drill`,
+    'Remove the service from `leave-out` in the drill file.',
+  );
 }

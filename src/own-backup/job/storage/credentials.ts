@@ -57,7 +57,7 @@ export async function readPassword(
   const missing = (variable: string): Error =>
     usage(
       `${where}.env: expected a file with ${variable}`,
-      "Set this variable to the job's test password, in the file that `env` names. A drill with `backup` runs no password command, and reads no password file outside the project.",
+      "Set this variable to the job's test password, in the file that `env` names. A backup job drill does not run password commands, and does not read password files outside the project.",
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;

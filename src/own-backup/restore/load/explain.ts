@@ -40,7 +40,7 @@ export function explainTool(error: DrillError, { name, service, by }: LoadTarget
   if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all)))
     return usage(
       `restore.${name}: a program that ${by.name} needs is missing: ${message}`,
-      `Write { load: <its path>, with: <a command that the image ${service.image} has> }.`,
+      `Give your own load command under \`restore.${name}\` in the drill: { load: <path in the backup>, with: <a command that the image ${service.image} has> }.`,
     );
   if (NO_SHELL.test(all))
     return usage(
@@ -50,7 +50,7 @@ export function explainTool(error: DrillError, { name, service, by }: LoadTarget
   if (NO_PROGRAM.test(all))
     return usage(
       `restore.${name}: the image ${service.image} does not have the program that \`with\` names`,
-      'Correct the name, or use the tool that this image has.',
+      'In the drill, correct the name of the program in `with`, or use a program that the image has.',
     );
   if (!isTyped(by) && NOT_LET_IN.test(all))
     return cannotAsk(
