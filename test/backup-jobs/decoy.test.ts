@@ -135,7 +135,11 @@ describe('beside a decoy repository', needs('restic'), () => {
       { from: { ...DRILL.from, restic: `s3:${server}/shop` } },
       "can't simulate",
     ],
-    ['`fetch`', { from: { ...DRILL.from, fetch: `touch ${decoy}/fetched` } }, 'fetches nothing'],
+    [
+      '`fetch`',
+      { from: { ...DRILL.from, fetch: `touch ${decoy}/fetched` } },
+      'not allowed in a drill that runs a backup job',
+    ],
     ['a compose file in the backup', { compose: 'backup:/compose.yml' }, 'no backup exists'],
   ] as const)('refuses %s', async ([, fields, expected]) => {
     const file = await write('drills/refused.drill.yml', { ...DRILL, ...fields });

@@ -16,6 +16,7 @@ import {
   withRadio,
 } from '../restore/support/forecast-projects.ts';
 import { MAIN } from '../support/program.ts';
+import { skipWithout } from '../support/needs.ts';
 
 const KEYS = { 'radio/.keys': 'keys' };
 const CONFLICT = withPassword('PW: tulip-of-production\n');
@@ -116,7 +117,7 @@ describe('validate', () => {
     expect(JSON.stringify(results)).not.toContain('tulip');
   });
 
-  test.each([
+  test.for([
     ['left-out', 'radio', false, 'radio: { files: /radio }'],
     ['elsewhere', 'radio', false, '/host/volumes/elsewhere_radio/_data'],
     ['large', 'radio', false, '/host/volumes/large_radio/_data'],
@@ -124,9 +125,15 @@ describe('validate', () => {
     ['declared', 'radio', true, '/var/lib/docker/volumes/declared_radio/_data'],
     ['no-entry', 'notes', false, 'notes: { files:'],
     ['dump', 'db', false, 'remove db from `leave-out`'],
-  ] as const)('%s: names %s as not restored, with the remedy', (name, subject, isDeclared, fix) => {
-    expect(rowsOf(name, 'gaps')).toMatchObject([{ subject, isDeclared, fix: expect.stringContaining(fix) }]);
-  });
+  ] as const)(
+    '%s: names %s as not restored, with the remedy',
+    ([name, subject, isDeclared, fix], context) => {
+      if (name === 'packed') skipWithout(context, 'GNU tar');
+      expect(rowsOf(name, 'gaps')).toMatchObject([
+        { subject, isDeclared, fix: expect.stringContaining(fix) },
+      ]);
+    },
+  );
 
   test.each(['no-data', 'restored', 'bound'] as const)('%s: finds no gap', (name) => {
     expect(rowsOf(name, 'gaps')).toEqual([]);

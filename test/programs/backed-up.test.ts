@@ -164,7 +164,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       'compose.yml': { services: { web: { ...web, ...fields } }, ...top },
     });
     const lacks = /the project needs/;
-    const noPath = /refers to a file by a URL, a nested variable, or a path above/;
+    const noPath = /refers to a file that the drill cannot locate/;
     const WAYS: Record<string, () => readonly [Record<string, string | object>, RegExp]> = {
       env_file: () => [withWeb({ env_file: `${home}/private.env` }), lacks],
       'env_file with ../': () => [withWeb({ env_file: up('private.env') }), noPath],

@@ -143,7 +143,7 @@ describe('the backup', () => {
     ).toContain(LOST);
   });
 
-  test('has it in the tar that is restored', async () => {
+  test('has it in the tar that is restored', needs('GNU tar'), async () => {
     await sh('tar czf bk/all.tgz notes -C bk/2026-01-02 pages');
     expect(await check({ restore: { pages: { files: '/all.tgz/pages' } } })).toContain(
       '.env is in the backup as /all.tgz/notes/.env',

@@ -14,6 +14,7 @@ import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { daysAgo } from '../own-backup/support/shop.ts';
 import { manifestBytes } from '../support/manifest-bytes.ts';
 import { adviseOnDraft } from '../../src/own-backup/init/manifest-advice.ts';
+import { needs } from '../support/needs.ts';
 
 let project: string;
 beforeEach(async () => {
@@ -275,32 +276,36 @@ describe('a file that is no dump', () => {
   });
 });
 
-test('a chain of tars is unpacked as the advice says, and named if its beginning is gone', async () => {
-  await compose({ db: web });
-  await mkdir(at('bk'));
-  for (const ago of [3, 2, 1, 0]) {
-    await write(`uploads/${ago}.jpg`);
-    if (ago === 1) await rm(at('uploads/3.jpg'));
-    await execa('tar', [
-      '-C',
-      project,
-      '-g',
-      at('state'),
-      '-czf',
-      at(`bk/uploads-${day(ago)}.tar.gz`),
-      'uploads',
-    ]);
-    // tar compares the times of files with that of its own start.
-    await execa('sleep', ['0.05']);
-  }
-  const restore = { uploads: { files: '/uploads' } };
-  const said = await validate(restore, { from: { archives: '../bk' } });
-  expect(said).toContain(`the last of 4 archives in a chain that begins with uploads-${day(3)}.tar.gz`);
-  await execa('sh', ['-c', /`(\(mkdir .*?)`/.exec(said)?.[1] ?? 'false'], { cwd: at('drills') });
-  expect((await readdir(at('drills/unpacked/uploads'))).sort()).toEqual(['0.jpg', '1.jpg', '2.jpg']);
-  expect(await validate(restore, { from: { directory: 'unpacked' } })).toBe('');
-  await rm(at(`bk/uploads-${day(3)}.tar.gz`));
-  expect(await validate(restore, { from: { archives: '../bk' } })).toContain(
-    'no full archive before it is left',
-  );
-});
+test(
+  'a chain of tars is unpacked as the advice says, and named if its beginning is gone',
+  needs('GNU tar'),
+  async () => {
+    await compose({ db: web });
+    await mkdir(at('bk'));
+    for (const ago of [3, 2, 1, 0]) {
+      await write(`uploads/${ago}.jpg`);
+      if (ago === 1) await rm(at('uploads/3.jpg'));
+      await execa('tar', [
+        '-C',
+        project,
+        '-g',
+        at('state'),
+        '-czf',
+        at(`bk/uploads-${day(ago)}.tar.gz`),
+        'uploads',
+      ]);
+      // tar compares the times of files with that of its own start.
+      await execa('sleep', ['0.05']);
+    }
+    const restore = { uploads: { files: '/uploads' } };
+    const said = await validate(restore, { from: { archives: '../bk' } });
+    expect(said).toContain(`the last of 4 archives in a chain that begins with uploads-${day(3)}.tar.gz`);
+    await execa('sh', ['-c', /`(\(mkdir .*?)`/.exec(said)?.[1] ?? 'false'], { cwd: at('drills') });
+    expect((await readdir(at('drills/unpacked/uploads'))).sort()).toEqual(['0.jpg', '1.jpg', '2.jpg']);
+    expect(await validate(restore, { from: { directory: 'unpacked' } })).toBe('');
+    await rm(at(`bk/uploads-${day(3)}.tar.gz`));
+    expect(await validate(restore, { from: { archives: '../bk' } })).toContain(
+      'no full archive before it is left',
+    );
+  },
+);

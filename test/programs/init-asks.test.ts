@@ -12,6 +12,7 @@ import { countLinesOfDrill } from '../../src/own-backup/init/of-drill.ts';
 import { commandLine } from '../../src/support/program/shell.ts';
 import { MAIN } from '../support/program.ts';
 import type { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
+import { needs } from '../support/needs.ts';
 
 let home: string;
 const at = (path: string): string => join(home, path);
@@ -83,7 +84,7 @@ describe('a folder in a folder of the same name', () => {
     expect(await init()).toMatchObject({ restore: { './gitea': { files: '/gitea/gitea' } }, todos: '' });
   });
 
-  test('is asked for in a tar that is called like it', async () => {
+  test('is asked for in a tar that is called like it', needs('GNU tar'), async () => {
     await write(gitea('store/gitea'));
     await execa('tar', ['--remove-files', '-cf', 'gitea-2026-12-20.tar', 'gitea', 'gitea.sql'], {
       cwd: at('store'),

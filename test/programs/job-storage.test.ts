@@ -107,31 +107,35 @@ const inDirectory =
     await read?.(Readable.from([Buffer.from(stdout)], { objectMode: false }));
   };
 
-test('keeps owners and modes without root, also behind an absolute symlink', needs('root'), async () => {
-  const file = await write('node/monday/order', 'teapot');
-  await execa('chown', ['33:34', file]);
-  await chmod(file, 0o440);
-  await symlink('/nas/monday', join(home, 'node/latest'));
-  const storage = await plan({ directory: '/mnt/nas' });
-  const copy = join(home, 'copy');
+test(
+  'keeps owners and modes without root, also behind an absolute symlink',
+  needs('GNU tar', 'root'),
+  async () => {
+    const file = await write('node/monday/order', 'teapot');
+    await execa('chown', ['33:34', file]);
+    await chmod(file, 0o440);
+    await symlink('/nas/monday', join(home, 'node/latest'));
+    const storage = await plan({ directory: '/mnt/nas' });
+    const copy = join(home, 'copy');
 
-  await collectStore(storage.stores[0] as PlannedStore, copy, {
-    from: [inDirectory('node')],
-    seenAs: ['/nas'],
-    isRoot: false,
-  });
+    await collectStore(storage.stores[0] as PlannedStore, copy, {
+      from: [inDirectory('node')],
+      seenAs: ['/nas'],
+      isRoot: false,
+    });
 
-  const store = await openStore(storage.localDrill(copy).from as StoreSource, { base });
-  const point = (await store.points())[0] as RecoveryPoint;
-  const [directory, order] = await point.list(['/mnt/nas/latest']);
-  expect(order).toMatchObject({ uid: 33, gid: 34, mode: 0o440 });
-  const { stdout } = await execa('tar', ['-tv', '--numeric-owner'], {
-    input: await point.open(directory as StoredFile),
-  });
-  expect(stdout).toMatch(/-r--r----- 33\/34 .* order/);
-});
+    const store = await openStore(storage.localDrill(copy).from as StoreSource, { base });
+    const point = (await store.points())[0] as RecoveryPoint;
+    const [directory, order] = await point.list(['/mnt/nas/latest']);
+    expect(order).toMatchObject({ uid: 33, gid: 34, mode: 0o440 });
+    const { stdout } = await execa('tar', ['-tv', '--numeric-owner'], {
+      input: await point.open(directory as StoredFile),
+    });
+    expect(stdout).toMatch(/-r--r----- 33\/34 .* order/);
+  },
+);
 
-test('drops a symlink that would lead borg to files of this machine', async () => {
+test('drops a symlink that would lead borg to files of this machine', needs('GNU tar'), async () => {
   await write('linked/config', '');
   await symlink(base, join(home, 'linked/data'));
   const { stores } = await plan({ borg: '/mnt/nas' });
@@ -139,7 +143,7 @@ test('drops a symlink that would lead borg to files of this machine', async () =
   expect(await readdir(join(home, '1-borg'))).toEqual(['config']);
 });
 
-test('empty storage is a finding', async () => {
+test('empty storage is a finding', needs('GNU tar'), async () => {
   const { stores } = await plan({ directory: '/mnt/nas' });
   await expect(
     collectStore(stores[0] as PlannedStore, home, { from: [inDirectory('drills')], seenAs: [] }),

@@ -78,7 +78,7 @@ describe('the store shows that', needs('restic'), () => {
     );
   });
 
-  test('the newest archive is empty, although the one before it is not', async () => {
+  test('the newest archive is empty, although the one before it is not', needs('GNU tar'), async () => {
     await execa('mkdir', ['-p', join(shop.path, 'archives')]);
     const archive = (date: Date): string =>
       join(shop.path, `archives/shop-${date.toISOString().slice(0, 10)}.tar.gz`);

@@ -91,7 +91,7 @@ describe('a newer sibling', needs('root'), () => {
       expect(await machine.validate('shop')).toEqual([]);
   });
 
-  test('is also an archive that the pattern in `from` misses', async () => {
+  test('is also an archive that the pattern in `from` misses', needs('GNU tar'), async () => {
     const machine = await machineWith({});
     await machine.write({ 'data/a': 'a' }, 'night', daysAgo(2));
     await mkdir(machine.at('bk'));

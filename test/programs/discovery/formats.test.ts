@@ -44,7 +44,7 @@ describe('init for one project', needs('root'), () => {
     });
   });
 
-  test('reads the one archive that --from names, and those of later nights', async () => {
+  test('reads the one archive that --from names, and those of later nights', needs('GNU tar'), async () => {
     const machine = await machineWith({ 'uploads/a': 'a' });
     await execa('tar', ['-czf', '../backup-2026-01-02.tar.gz', 'uploads'], { cwd: machine.at('bk') });
     expect(await init(machine, app(['./uploads:/data']), 'backup-2026-01-02.tar.gz')).toMatchObject({
@@ -53,7 +53,7 @@ describe('init for one project', needs('root'), () => {
     });
   });
 
-  test("leaves the volume of a server's socket empty", async () => {
+  test("leaves the volume of a server's socket empty", needs('GNU tar'), async () => {
     const machine = await machineWith({ 'backup_mariadb/ibdata1': 'x' });
     await execa('tar', ['--remove-files', '-czf', 'backup_mariadb.tar.gz', 'backup_mariadb'], {
       cwd: machine.at('bk'),
@@ -83,7 +83,7 @@ test.for([
   ['macOS', "unicodedata.normalize('NFD', name).encode()", 3, ['Mo\u0308ller.txt', 'Mu\u0308ller.txt']],
 ] as const)(
   'a zip from %s keeps names that differ only in an umlaut',
-  needs('python3', '7-Zip'),
+  needs('GNU tar', 'python3', '7-Zip'),
   async ([, encode, system, names]) => {
     const machine = await machineWith({ README: '' });
     const script = `import unicodedata, zipfile
@@ -104,7 +104,7 @@ with zipfile.ZipFile('bk/night.zip', 'w') as out:
 
 test(
   'each file of a zip has its own contents if the central directory has another order',
-  needs('python3', '7-Zip'),
+  needs('GNU tar', 'python3', '7-Zip'),
   async () => {
     const machine = await machineWith({ README: '' });
     const script =

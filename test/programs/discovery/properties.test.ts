@@ -131,7 +131,7 @@ const fileNames = fc.uniqueArray(
 test.for([
   ['zip', "python3 -c \"import shutil; shutil.make_archive('bk/night', 'zip', '.', 'data')\""],
   ['tar', 'tar -czf bk/night.tar.gz data'],
-] as const)('any file name survives %s', needs('python3', '7-Zip'), ([, pack]) =>
+] as const)('any file name survives %s', needs('GNU tar', 'python3', '7-Zip'), ([, pack]) =>
   fc.assert(
     fc.asyncProperty(fileNames, async (names) => {
       const cwd = await mkdtemp(join(home, 'case-'));

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { followHere } from '../../support/follow-here.ts';
+import { skipWithout } from '../../support/needs.ts';
 
 const home = await mkdtemp(join(tmpdir(), 'swarm-drill-blame-'));
 afterAll(() => rm(home, { recursive: true }));
@@ -78,7 +79,8 @@ test.for([
     '#!/usr/bin/env python3\nimport subprocess\nsubprocess.run(["ls"])\nsubprocess.run(["cat", "/tmp/none.sql"], check=True)',
     /^line 4: .*: cat: \/tmp\/none\.sql: No such/,
   ],
-] as const)('%s', async ([, script, reason]) => {
+] as const)('%s', async ([, script, reason], context) => {
+  if (/\btar /.test(script)) skipWithout(context, 'GNU tar');
   const { trouble } = await follow(script);
   expect(trouble.map(({ text }) => text)).toEqual([expect.stringMatching(reason)]);
   expect(trouble[0]?.isOfLab).toBe(false);

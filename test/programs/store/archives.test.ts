@@ -4,14 +4,16 @@ import { readdir, readFile, truncate, utimes, writeFile } from 'node:fs/promises
 import { join } from 'node:path';
 import { armor, Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { pickItem } from '../../../src/store/pick.ts';
 import { everyPlace } from '../../../src/support/private-places.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { WITH_SOURCES } from '../../support/program.ts';
 import { createStage, listRestored, readText, type Stage } from './tools.ts';
 import { hashQuickly } from '../../support/gpg-key.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const now = new Date('2024-12-20T12:00:00Z');
 const PASSPHRASE = 'Ring #7 "Träger"';

@@ -60,7 +60,7 @@ const STORES: Readonly<Record<string, () => Promise<StoreSource>>> = {
 
 test.for(Object.entries(STORES))(
   'reads one with the key of the drill: %s',
-  needs('restic', 'borg', 'gpg'),
+  needs('GNU tar', 'restic', 'borg', 'gpg'),
   async ([, make]) => {
     const source = await make();
     const item = await pick({ ...source, key: 'own' });

@@ -16,9 +16,11 @@ import {
 } from '../../../src/own-backup/locate/find-stored.ts';
 import { DAY, NEWEST_FILE } from '../../../src/store/age.ts';
 import type { StoreSource } from '../../../src/store/kinds.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
 import { initRestic } from '../../support/restic.ts';
 import { createStage, readText, type Stage } from './tools.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 let stage: Stage;
 beforeEach(async () => {

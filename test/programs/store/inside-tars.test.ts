@@ -2,13 +2,15 @@
 import { readFile, truncate, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openStore } from '../../../src/store/open.ts';
 import { pickItem } from '../../../src/store/pick.ts';
 import type { StoreSource } from '../../../src/store/kinds.ts';
 import { initRestic } from '../../support/restic.ts';
 import { createStage, listRestored, readText, type Stage } from './tools.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const now = new Date();
 const ago = (days: number): Date => new Date(Number(now) - days * 24 * 3_600_000);

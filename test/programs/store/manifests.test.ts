@@ -12,8 +12,10 @@ import type { StoreSource } from '../../../src/store/kinds.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { pickItem } from '../../../src/store/pick.ts';
 import { manifestBytes } from '../../support/manifest-bytes.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
 import { initRestic } from '../../support/restic.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const NOW = Math.floor(Date.now() / 1000) * 1000;
 const ago = (hours: number): Date => new Date(NOW - hours * 3_600_000);

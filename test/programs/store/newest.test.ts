@@ -8,7 +8,9 @@ import { openStore } from '../../../src/store/open.ts';
 import { pickItem } from '../../../src/store/pick.ts';
 import type { StoreSource } from '../../../src/store/kinds.ts';
 import { createStage, type Stage } from './tools.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const now = new Date('2026-12-21T06:00:00Z');
 const ago = (days: number): Date => new Date(Number(now) - days * 24 * 3_600_000);

@@ -3,10 +3,12 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { armor, Encrypter } from 'age-encryption';
 import { execa } from 'execa';
-import { describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { openStore } from '../../../src/store/open.ts';
 import { createStage } from './tools.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const pathOf = async (program: string): Promise<string> => (await execa('which', [program])).stdout;
 

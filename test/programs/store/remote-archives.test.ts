@@ -1,7 +1,7 @@
 // What a drill gets from archives on other machines: an object store and an ssh server on the loopback interface.
 import { writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { pickItem } from '../../../src/store/pick.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { describeError } from '../../../src/support/errors.ts';
@@ -9,7 +9,9 @@ import { SshServer } from '../../support/ssh-server.ts';
 import { SecretListener } from '../../support/secret-listener.ts';
 import { serveBuckets } from './s3-server.ts';
 import { createStage, hashOf, listRestored, readText, type Stage } from './tools.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const now = new Date();
 

@@ -10,6 +10,9 @@ import { tarOfStaged } from '../../../src/store/staged.ts';
 import type { RecoveryPoint, StoredFile } from '../../../src/store/store.ts';
 import { describeError } from '../../../src/support/errors.ts';
 import { createStage, listRestored, readText, restoreItem, type Stage } from './tools.ts';
+import { skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 let stage: Stage;
 const at = (path: string): string => join(stage.path, path);

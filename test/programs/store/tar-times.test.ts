@@ -1,9 +1,12 @@
 // Each file of a tar is listed, however many digits its time has.
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { listTar } from '../../../src/store/archives/tar.ts';
 import { createStage } from './tools.ts';
+import { skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const TIMES = { long: '00.123456789', short: '00.12', whole: '00' };
 

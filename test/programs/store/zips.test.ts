@@ -14,7 +14,9 @@ import type { StoreSource } from '../../../src/store/kinds.ts';
 import { openStore } from '../../../src/store/open.ts';
 import { pickItem } from '../../../src/store/pick.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
+
+beforeEach((context) => skipWithout(context, 'GNU tar'));
 
 const PASSWORD = 'tulip and lily';
 const SEVEN = '$(command -v 7zz || command -v 7z) a -snl';

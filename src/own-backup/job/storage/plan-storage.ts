@@ -88,7 +88,7 @@ function requireInLab(drill: BackupDrill): void {
   const fetched = sources.find(({ source }) => 'fetch' in source);
   if (fetched)
     throw usage(
-      `${fetched.where}.fetch: a backup job drill fetches nothing from outside the lab`,
+      `${fetched.where}.fetch: not allowed in a drill that runs a backup job, which restores only what that job writes in the lab`,
       'Remove `fetch`, and set `from` to the address that the job writes to.',
     );
 }

@@ -14,6 +14,7 @@ import { proposeRestore } from '../../../../../src/own-backup/init/restore-entri
 import { lookInto } from '../../../../../src/own-backup/locate/search/look-into.ts';
 import { readFiles, withFiles } from '../../compose/files.ts';
 import { Choices } from '../../../../../src/own-backup/init/choices.ts';
+import { needs } from '../../../../support/needs.ts';
 
 const DUMP = '--\n-- PostgreSQL database dump\n--\nCOPY public.orders (id) FROM stdin;\n1\n\\.\n';
 
@@ -91,7 +92,7 @@ test.for([
   else expect(pattern).toBe(expected);
 });
 
-test('leaves out archives with other names, which others may put there', async () => {
+test('leaves out archives with other names, which others may put there', needs('GNU tar'), async () => {
   const stack = await readFiles({ 'shop.yml': 'services: { db: { image: postgres } }' });
   await withFiles({ 'shop.sql': DUMP }, async (directory) => {
     const pack = (name: string) =>
@@ -173,7 +174,7 @@ volumes: { slots: { name: "slots-{{.Task.Slot}}" } }`,
   });
 });
 
-describe('a tar of a volume is proposed', () => {
+describe('a tar of a volume is proposed', needs('GNU tar'), () => {
   const propose = async (tar: string, ...args: readonly string[]) => {
     const stack = await readFiles({
       'shop.yml':
