@@ -76,10 +76,10 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
     });
   });
   if (found !== '')
-    throw finding(`volume ${name}: not empty on ${node.name}, left unchanged`, {
+    throw finding(`volume ${name}: not empty on ${node.name}, so nothing was restored into it`, {
       code: 'volume-not-empty',
       node: node.name,
-      hint: 'Restore the volume before any service writes to it. To keep a service from starting too early, add the node label that its placement constraint requires only after the restore. Or remove the volume before the restore.',
+      hint: 'Remove the volume before the restore, or restore it before any service writes to it. To delay a service, give it a placement constraint that requires a node label, and add that label only after the restore.',
     });
 }
 

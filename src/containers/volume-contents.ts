@@ -110,7 +110,7 @@ export async function compareContents(
   const [first, ...others] = named.filter((line) => line.startsWith('was '));
   if (first !== undefined)
     throw finding(
-      `volume ${volume.name}: ${count(rights, 'entry', 'entries')} were restored with another owner or mode: ${first}`,
+      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}: ${first}`,
       {
         code: 'owners-lost',
         node: volume.node.name,

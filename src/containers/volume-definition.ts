@@ -36,7 +36,7 @@ function requireOnDisk(
   { driver = 'local', options = {} }: Partial<VolumeDefinition>,
 ): void {
   if (driver !== 'local' || options['type'] !== 'tmpfs') return;
-  throw finding(`volume ${name}: is in the memory of ${node.name} (type tmpfs)`, {
+  throw finding(`volume ${name}: is a tmpfs volume, so its data exists only in the memory of ${node.name}`, {
     code: 'volume-in-memory',
     node: node.name,
     hint: "Leave this volume out of the drill's `backup` function. A tmpfs volume is emptied when no container mounts it, so it cannot be restored before its service starts.",
@@ -86,7 +86,7 @@ export async function createDefined(
     .catch((cause: unknown) => {
       if (!(cause instanceof EngineError)) throw cause;
       throw finding(
-        `volume ${name}: ${node.name} can't create it as it was (${describeKind({ driver, options })})`,
+        `volume ${name}: can't be created on ${node.name} with its original driver and options (${describeKind({ driver, options })})`,
         {
           code: 'volume-not-created',
           node: node.name,

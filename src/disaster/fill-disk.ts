@@ -43,7 +43,7 @@ export async function fillDisk(
   const nodes = findTargets(swarm, targets, 'fillDisk');
   if (leave >= TRIED_BYTES)
     throw usage(
-      `fillDisk: expected less than ${TRIED_BYTES} bytes to stay free, got ${leave}`,
+      `fillDisk: \`leave\` (the number of bytes that stay free) must be less than ${TRIED_BYTES}, got ${leave}`,
       'Pass a smaller `leave` to fillDisk. With this much free space, writes would still succeed.',
     );
   return causeFailure({

@@ -61,7 +61,7 @@ async function removeObjects(swarm: Swarm, kind: Kind, names: Names): Promise<Af
           const users = await servicesThatUse(engine, kind, one);
           throw usage(
             `docker ${kind} rm ${one}: ${users.length > 0 ? `it is in use by ${users.join(', ')}` : reasonOf(cause)}`,
-            'Remove the services that use it first, with removeServices or removeStack.',
+            'In the drill, first call removeServices or removeStack to remove the services that use this object.',
           );
         });
     },

@@ -23,7 +23,10 @@ export async function removeVolumes(
   const node = findTarget(swarm, target);
   const volumes = [names].flat();
   if (volumes.length === 0)
-    throw usage('removeVolumes: no volume is named', 'Pass the name of at least one volume to remove.');
+    throw usage(
+      'removeVolumes: the list of volume names is empty',
+      'Pass the name of at least one volume to remove.',
+    );
   return causeFailure({
     name: `remove ${volumes.join(', ')} from ${node.name}`,
     survivors: swarm,
@@ -43,7 +46,7 @@ export async function pruneVolumes(swarm: Swarm, target: Node | string): Promise
   if (unused.length === 0)
     throw usage(
       `pruneVolumes: ${node.name} has no volume without a container`,
-      'First scale a service that uses a volume on this node to 0: only unused volumes can be pruned.',
+      'Only unused volumes can be pruned. Before you call pruneVolumes, choose a service that uses a volume on this node, and scale it to 0 replicas.',
     );
   return causeFailure({
     name: `prune the volumes of ${node.name}`,

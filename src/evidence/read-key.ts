@@ -38,7 +38,7 @@ function read(source: string | number, from: string): Buffer {
     throw usage(
       `${from}: the signing key can't be read: ${systemReason(error)}`,
       typeof source === 'number'
-        ? `Open the key file on that file descriptor, e.g. \`swarm-drill run --signing-key-fd ${source} ${source}<key.pem\``
+        ? `Redirect the key file to file descriptor ${source} in your shell, e.g. \`swarm-drill run --signing-key-fd ${source} ${source}<key.pem\`.`
         : 'Name the file of a private key, or make one with `swarm-drill keys init`.',
     );
   }

@@ -34,7 +34,7 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
       throw usage(`${directory}: not a run: it has neither ${PLAN_FILE} nor ${RUN_FILE}`, hint);
     throw usage(
       `${directory}: the run is not sealed: it has neither ${BUNDLE_FILE} nor ${STATEMENT_FILE}`,
-      `${hint} If this run was killed, run \`swarm-drill report ${directory}\` to write the missing file.`,
+      `${hint} If this run was killed, run \`swarm-drill report ${directory}\` to seal it, which completes its evidence.`,
     );
   }
   const file = join(directory, RUN_FILE);

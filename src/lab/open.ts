@@ -70,7 +70,7 @@ async function openEngine(
       `the engine that was found, ${address}, is part of a swarm, and may be a production engine`,
       {
         code: 'engine-in-swarm',
-        hint: 'Drills start privileged containers. If this engine may be used for them, name it with --engine or DOCKER_HOST.',
+        hint: 'Drills start privileged containers, so they do not use this engine unless you select it. If it is safe to run drills there, select the engine with --engine or DOCKER_HOST.',
       },
     );
   const info = await engine.info();

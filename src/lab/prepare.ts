@@ -137,7 +137,7 @@ async function requireContainers(engine: Engine, node: string): Promise<void> {
   await execInContainer(engine, node, ['docker', 'run', ...nothing]).catch((cause: unknown) => {
     throw labFailure(`no node can start a container on this engine: ${reasonOf(cause)}`, {
       code: 'unfit-engine',
-      hint: 'Drills need an engine that runs as root, with cgroups. Name another one with --engine.',
+      hint: 'Drills need a Docker engine that runs as root and can use cgroups. Select such an engine with --engine.',
       cause,
     });
   });

@@ -47,7 +47,7 @@ export async function readManifest(
 const damaged = (name: string, reason: string): Error =>
   finding(`${name} is truncated or damaged: ${reason}`, {
     code: 'manifest-damaged',
-    hint: 'Check the log of the backup job, and let `swarm-drill manifest` finish before the backup starts.',
+    hint: 'Look for a warning from `swarm-drill manifest` in the log of the backup job. In the job, make sure that this command finishes before the backup starts.',
   });
 
 function parseHeader(text: string, name: string): Header {

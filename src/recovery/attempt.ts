@@ -40,7 +40,7 @@ export async function attemptInVain(
         if (reason === undefined)
           throw finding(`${what}: expected this to fail, but it worked`, {
             code: 'worked-anyway',
-            hint: 'The operation no longer fails, so update the drill.',
+            hint: 'The drill passes this operation to `recoveries.attemptInVain`, which requires it to fail. If the operation is now meant to work, remove that call from the drill.',
           });
         return { what, reason };
       }),

@@ -19,7 +19,7 @@ export async function fenceNodes(nodes: readonly Node[]): Promise<StoppedNode[]>
   const reasons = await Promise.all(nodes.map(({ engine }) => unreachableReason(engine)));
   const alive = nodes.filter((_, index) => reasons[index] === undefined).map(({ name }) => name);
   if (alive.length > 0)
-    throw finding(`${alive.join(', ')}: still answers after it was stopped`, {
+    throw finding(`${alive.join(', ')}: the Docker engine still answers after the node was stopped`, {
       code: 'not-fenced',
       hint: 'Power the node off, or disconnect it from the network, before you restore.',
     });

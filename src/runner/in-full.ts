@@ -17,7 +17,11 @@ export function writeInFull(file: string, reports: string): void {
       `--in-full ${file}: is inside the reports directory, which is meant to be shared`,
       'Choose a file outside the reports directory.',
     );
-  if (!isOwnFile(path, file)) throw usage(`--in-full ${file}: is not a regular file`, 'Name a new file.');
+  if (!isOwnFile(path, file))
+    throw usage(
+      `--in-full ${file}: is not a regular file`,
+      'Give --in-full the path of a regular file, or of a file that does not exist yet. Pipes and devices are not allowed.',
+    );
   process.env[IN_FULL] = path;
 }
 

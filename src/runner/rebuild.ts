@@ -103,7 +103,7 @@ const namesIn = (plans: readonly PlanRecord[]): string[] =>
 export async function requireUnsealed(directory: string): Promise<void> {
   if (![BUNDLE_FILE, STATEMENT_FILE].some((file) => existsSync(join(directory, file)))) return;
   throw usage(
-    `${directory}: the run is sealed: its evidence statement has the hash of every file, so no file may change`,
+    `${directory}: cannot rebuild the reports in place, because the run is sealed: its evidence statement records the hash of every file, so no file may change`,
     `Run \`swarm-drill report --merge ${directory}\` to build the reports in a new directory.`,
   );
 }

@@ -78,7 +78,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (young.length === 0 && ofEarlierNight) throw missing(`${ofEarlierNight.missing} (${name})`);
   const [first, ...others] = young.length > 0 ? young : found;
   if (!first && at !== undefined)
-    throw new DrillError(`${pattern}: ${name} has no matching backup for ${at}`, {
+    throw new DrillError(`${name} has no backup that contains ${pattern} and matches --at ${at}`, {
       code: 'no-backup-then',
       blame: 'usage',
       hint: 'Pass another day, or the name of a snapshot, with --at.',

@@ -145,7 +145,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (isGone && doing === 'reading')
     return new DrillError(`the backup repository became unreachable: ${text}`, {
       ...detail,
-      hint: 'Check its disk, mount or network. This says nothing about the backup.',
+      hint: 'Check the disk, mount or network connection of the repository. This error does not mean that the backup is damaged.',
     });
   if (LOCKED.test(reason))
     return finding(text, {

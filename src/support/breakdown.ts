@@ -5,7 +5,7 @@ import { fullDiskIn } from './program/machine-failure.ts';
 export const engineStopped = (): DrillError =>
   labFailure('the Docker engine stopped, or can no longer be reached', {
     code: 'engine-stopped',
-    hint: 'Start it, and run the drill again. This says nothing about the backup.',
+    hint: 'Start the Docker engine, and run the drill again. This error says nothing about the backup.',
   });
 
 const MAKE_ROOM =

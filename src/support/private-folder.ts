@@ -32,10 +32,13 @@ export async function createPrivateFolder({ at }: { readonly at?: string } = {})
   ended.catch(() => undefined); // awaited when the folder is removed
   const complaint = await text(keeper.stdout);
   if (!existsSync(path))
-    throw labFailure(`${place}: cannot create a directory there: ${complaint.trim() || 'its shell ended'}`, {
-      code: 'no-private-folder',
-      hint: 'Free disk space there, and check that this user may write to it.',
-    });
+    throw labFailure(
+      `${place}: cannot create a directory there: ${complaint.trim() || 'the helper process that runs mkdir ended without a message'}`,
+      {
+        code: 'no-private-folder',
+        hint: 'Check that this directory has free disk space, and that the user who runs swarm-drill may write to it.',
+      },
+    );
   // A folder that nobody disposes must not keep this process alive.
   keeper.unref();
   (keeper.stdin as Socket).unref();

@@ -172,11 +172,14 @@ async function compareServices(
       failure: failed.length > 0 ? notBack(`${done} ${manager.name}`, failed) : undefined,
     };
   } catch (cause) {
-    throw new DrillError(`${done} its services were not compared: ${reasonOf(cause)}`, {
-      code: cause instanceof DrillError ? cause.code : 'not-compared',
-      cause,
-      hint: 'Check the services with `docker service ls`.',
-    });
+    throw new DrillError(
+      `${done} swarm-drill could not check whether the services are running again: ${reasonOf(cause)}`,
+      {
+        code: cause instanceof DrillError ? cause.code : 'not-compared',
+        cause,
+        hint: 'Check the services with `docker service ls`.',
+      },
+    );
   }
 }
 
@@ -233,7 +236,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     const isBack = operation?.what === 'restore' && !(await manager.root.has(operation.previous));
     if (isBack)
       return new DrillError(
-        `the file was not restored: ${reason}; the old swarm directory is back in its place, but its engine does not work: ${reasonOf(second)}`,
+        `the file was not restored: ${reason}; the old swarm directory is back in its place, but the Docker engine does not work: ${reasonOf(second)}`,
         {
           ...detail,
           code: 'not-rolled-back',
@@ -242,12 +245,12 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
         },
       );
     return new DrillError(
-      `the file was not restored: ${reason}; and the old state could not be put back: ${reasonOf(second)}`,
+      `the file was not restored: ${reason}; putting the previous swarm state back also failed: ${reasonOf(second)}`,
       {
         ...detail,
         code: 'not-rolled-back',
         blame: 'harness',
-        hint: `Fix the error that kept the old state from being put back, then run this command again. The command first moves ${manager.root.path}/${SWARM}.previous-… back into place.`,
+        hint: `Fix the cause of the second failure, then run this command again. The command first moves the previous swarm state (${manager.root.path}/${SWARM}.previous-…) back into place.`,
       },
     );
   }

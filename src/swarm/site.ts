@@ -259,7 +259,9 @@ async function blameLab<T>({ name }: NodeIdentity, work: () => Promise<T>): Prom
       node: name,
       cause,
       output,
-      hint: hint ?? "See the log of the lab's engine in the report's directory.",
+      hint:
+        hint ??
+        "Check the log of the Docker engine that runs the drill. For the embedded lab, this is logs/lab-engine.log, next to the drill's report.html.",
     });
   }
 }

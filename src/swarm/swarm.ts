@@ -416,6 +416,6 @@ function requireNames({ limitedDisks = {} }: Topology, nodes: readonly NodeIdent
   if (unknown.length > 0)
     throw usage(
       `limitedDisks: expected names of nodes (${names.join(', ')}), got ${unknown.join(', ')}`,
-      'In the drill file, use only the listed node names as keys of `topology.limitedDisks`.',
+      'In the TypeScript drill, use only the listed node names as keys of `topology.limitedDisks`.',
     );
 }

@@ -57,7 +57,7 @@ export const acceptSubcommand = new Command('accept')
       throw usage(
         `${name}: no loss is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
-          ? '`accept` handles only data that is missing compared with earlier backups. If a check that you wrote failed, change that check under `expect` in the drill file.'
+          ? 'The last drill recorded no finding that `accept` can handle, such as missing data. `accept` does not apply to checks that you wrote. If one of those failed, change it under `expect` in the drill file.'
           : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());

@@ -42,7 +42,10 @@ in a new run. A run that was killed is not sealed yet; rebuilding its reports se
     if (merge) return mergeInto(directories, reports, options);
     const [directory = '', ...others] = directories;
     if (others.length > 0)
-      throw usage(`expected one directory, got ${directories.length}`, 'Use --merge to join several runs.');
+      throw usage(
+        `expected one directory, got ${directories.length}`,
+        'Pass only one directory. To combine the reports of several runs, add --merge.',
+      );
     if (!existsSync(join(directory, JOURNAL_FILE))) {
       const tools = await loadEvidenceTools(options, console.error);
       const run = await rebuildRun(directory, tools, console.error);

@@ -97,7 +97,10 @@ const isPort = (number: number): boolean => Number.isInteger(number) && number >
 function findAsked(asked: string, names: readonly string[]): LabPort {
   const [, name = '', port = ''] = /^([^:]+):(\d+)$/.exec(asked) ?? [];
   if (!isPort(Number(port)))
-    throw usage(`expected service:port, got "${asked}"`, 'Use the container port, e.g. web:8080.');
+    throw usage(
+      `expected service:port, got "${asked}"`,
+      'Write the service name, a colon and the port inside the container, such as web:8080.',
+    );
   const meant = names.includes(name) ? [name] : names.filter((one) => one.endsWith(`_${name}`));
   const [service, ...others] = meant;
   if (service !== undefined && others.length === 0) return { service, target: Number(port) };

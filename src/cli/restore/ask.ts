@@ -22,5 +22,8 @@ export async function requireYes(plans: readonly Plan[]): Promise<void> {
   ]);
   terminal.close();
   if (!/^y(?:es)?$/i.test(answer.trim()))
-    throw usage('the plan was not confirmed', 'Nothing of this plan was carried out.');
+    throw usage(
+      'the plan was not confirmed',
+      'No step of this restore plan was carried out. To restore, run the command again and type yes at the prompt.',
+    );
 }

@@ -44,7 +44,7 @@ export async function selectToRestore(
   const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
   if (restorable.length === 0)
     throw usage(
-      'no drill restores an existing backup (drills with a runbook or custom code do not count)',
+      'no drill restores an existing backup without a runbook or custom code, and this command can use only such a drill',
       'Run `swarm-drill init` to write a drill that restores your stored backup.',
     );
   for (const drill of drills.filter((one) => !restorable.includes(one)))

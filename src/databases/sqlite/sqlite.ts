@@ -37,7 +37,7 @@ async function put(file: ServiceVolume & { readonly path: string }, stored: Dump
       `${stored.path}: the backup has the -shm file but not the -wal file, which holds the latest changes`,
       {
         code: 'damaged-dump',
-        hint: 'Back up the -wal file, too, or the output of `sqlite3 <file> .backup`.',
+        hint: 'Change your backup job so that it also backs up the -wal file. Or make it back up the copy that `sqlite3 <file> .backup` creates.',
       },
     );
   }

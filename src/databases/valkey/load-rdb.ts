@@ -114,7 +114,7 @@ async function loadFiles(
   if (keys > 0) return { keys, counted: { amounts: { objects }, flaws: {} } };
   throw finding(`volume ${volume.name}: the snapshot has no keys`, {
     code: 'empty-dump',
-    hint: 'Check that the backup is from the server that the application writes to.',
+    hint: 'Check that your backup job takes the snapshot from the Valkey or Redis server that the application writes to.',
   });
 }
 

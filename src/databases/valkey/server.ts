@@ -75,7 +75,7 @@ export async function requireSupported(client: ServiceClient): Promise<string[]>
     throw finding(`${service}: the server is a member of a cluster, and holds only some of its keys`, {
       code: 'cluster-mode',
       node: node.name,
-      hint: 'Back up the volume of each member while it is stopped: the volume also holds the cluster configuration.',
+      hint: 'Stop each member of the cluster, and back up its volume while the member is stopped. The volume holds the cluster configuration as well as the data.',
     });
   const { contents } = await countContents(client);
   if (holdsNothing(contents))

@@ -81,5 +81,8 @@ async function damage(
 function belowDataRoot(path: string): string {
   if (path.startsWith(`${DATA_ROOT}/`) && !path.split('/').includes('..'))
     return path.slice(DATA_ROOT.length);
-  throw usage(`expected a path below ${DATA_ROOT}, got "${path}"`, `Name files below ${DATA_ROOT}.`);
+  throw usage(
+    `expected a path below ${DATA_ROOT}, got "${path}"`,
+    `Give an absolute path inside ${DATA_ROOT}, without ".." in it.`,
+  );
 }

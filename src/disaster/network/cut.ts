@@ -29,7 +29,7 @@ export async function cutNetwork(
   if (those.length === 0 || these.some((node) => those.includes(node)))
     throw usage(
       `cutNetwork: expected two different groups of nodes to separate, got ${namesOf(these)} and ${namesOf(those) || 'none'}`,
-      'The nodes in `from` must differ from the nodes that are cut off.',
+      'Set the option `from` of cutNetwork to at least one node that is not among the nodes that you cut off. The two groups must not share a node.',
     );
   const chain = newChain();
   const rules = those.flatMap(({ address }) => [

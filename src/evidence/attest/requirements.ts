@@ -42,8 +42,8 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
   if (role === 'reviewer') requireIndependence(request, sealed);
   if (allowed && !allowed.includes(key.id))
     throw usage(
-      `attest --as ${role}: evidence.yml does not list the key ${key.id} of ${name} under people.${list} today`,
-      'Add the key to that list in evidence.yml, or sign with a key that is listed.',
+      `attest --as ${role}: evidence.yml does not list the key ${key.id} of ${name} as valid today under people.${list}`,
+      'Add the key to that list in evidence.yml. If the key is already there, check its `from` and `until` dates. Alternatively, sign with a listed key that is valid today.',
     );
   if (finding !== undefined) requireFinding(finding, sealed);
 }
@@ -66,7 +66,7 @@ function requireIndependence({ key, name }: AttestRequest, { statement }: Sealed
   if (!isOperator && name !== operator?.name) return;
   throw usage(
     `attest --as reviewer: ${isOperator ? `the owner of the key ${key.id}` : name} ran these drills`,
-    'Another person must review the run, with a key that is not used to run drills. `swarm-drill keys init` creates one.',
+    'Another person must review the run, and sign with a key that is not used to run drills. To create such a key, run `swarm-drill keys init`.',
   );
 }
 

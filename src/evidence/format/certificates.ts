@@ -73,7 +73,7 @@ export function readChain(file: string): Buffer[] {
   } catch (error) {
     throw usage(
       `${file}: expected certificates as PEM: ${error instanceof Error ? error.message : ''}`,
-      'Pass the certificates that the time-stamp authority publishes, up to its root.',
+      "Pass --tsa-chain a PEM file with the time-stamp authority's whole certificate chain, including the root certificate.",
     );
   }
 }

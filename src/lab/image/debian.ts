@@ -84,10 +84,13 @@ async function installBuilder(): Promise<void> {
   try {
     await installMmdebstrap(runProgram);
   } catch (cause) {
-    throw new DrillError('mmdebstrap could not be installed; the embedded lab builds its images with it', {
-      code: 'no-debian-tools',
-      hint: 'Install mmdebstrap (Debian, Ubuntu), or start a Docker engine and name it with --engine.',
-      cause,
-    });
+    throw new DrillError(
+      "mmdebstrap could not be installed, and the embedded lab (swarm-drill's own Docker engine) needs it to build its images",
+      {
+        code: 'no-debian-tools',
+        hint: 'Install mmdebstrap (Debian, Ubuntu), or start a Docker engine and name it with --engine.',
+        cause,
+      },
+    );
   }
 }

@@ -29,5 +29,5 @@ export async function requireEmulationHere(platform: string): Promise<void> {
 const otherProcessor = (platform: string, machine: string): Error =>
   labFailure(`the image is for ${platform}, and ${machine} can't run that`, {
     code: 'other-processor',
-    hint: 'Publish the image for this architecture, too, or enable emulation: `docker run --privileged --rm tonistiigi/binfmt --install all`, or the Debian package qemu-user-static.',
+    hint: 'Publish the image for the architecture of the machine that has to run it, too. Or enable emulation on that machine: run `docker run --privileged --rm tonistiigi/binfmt --install all`, or install the Debian package qemu-user-static.',
   });

@@ -73,7 +73,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
       `the node image for Docker ${missing.version} is not available on this machine: ${missing.reason}`,
       {
         code: 'no-image',
-        hint: 'Run this drill where the image can be pulled or built, or with another engine version.',
+        hint: 'Run this drill on a machine that can pull or build the image. Or choose another Docker version, in the drill or with --engine-version.',
       },
     );
   throw new DrillError(

@@ -33,8 +33,10 @@ export const mariadbDump = (): Method<MariadbService, MariadbService, void> =>
         sentence:
           'a consistent state of tables without transactions (MyISAM, Aria, MEMORY): their rows are read one table after the other',
       },
-      { sentence: 'other databases of the same server: back each one up with a dump' },
-      { sentence: 'views whose tables or functions no longer exist: the backup names them' },
+      { sentence: 'other databases of the same server: each database needs its own dump' },
+      {
+        sentence: 'views whose tables or functions no longer exist: the backup reports which views these are',
+      },
       {
         sentence:
           "passwords of root and of the image's own accounts: the new server keeps the passwords that it was initialised with",
@@ -114,11 +116,14 @@ async function countTables(server: MariadbServer, database: string): Promise<Num
 
 function databaseOf({ database, task }: MariadbServer): string {
   if (database !== undefined) return database;
-  throw finding(`service ${task.service}: no database is named`, {
-    code: 'no-database',
-    node: task.node.name,
-    hint: 'In the drill file, set `database` next to `service` in the options for the dump. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.',
-  });
+  throw finding(
+    `service ${task.service}: neither the drill nor the environment of the service names the database to use`,
+    {
+      code: 'no-database',
+      node: task.node.name,
+      hint: 'In the drill file, set `database` next to `service` in the options for the dump. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.',
+    },
+  );
 }
 
 /** Returns character set and collation. @throws DrillError `empty-database`: almost certainly it is the wrong one */
@@ -133,6 +138,6 @@ async function describeDatabase(server: MariadbServer, database: string): Promis
   throw finding(`database ${database}: does not exist or has no table, so there is nothing to dump`, {
     code: 'empty-database',
     node: server.task.node.name,
-    hint: 'In the drill file, set `database` to the database that the application uses. "SHOW DATABASES" lists all databases.',
+    hint: 'In the TypeScript drill, set `database` to the database that the application uses, in the object that names the service for `methods.mariadbDump()`. "SHOW DATABASES" lists all databases.',
   });
 }

@@ -33,7 +33,7 @@ export const postgresDump = (): Method<PostgresService, PostgresService, void> =
     name: 'postgres dump',
     limits: [
       { sentence: 'anything written after the dump began' },
-      { sentence: 'other databases of the same server: back each one up with a dump' },
+      { sentence: 'other databases of the same server: each database needs its own dump' },
       { sentence: 'tablespaces: their tables and indexes are restored into the default one' },
       { sentence: 'whether a subscription is active: it is restored as disabled' },
       { sentence: 'disabled triggers of foreign keys: they are restored as enabled' },
@@ -119,6 +119,6 @@ async function readEncoding(server: PostgresServer): Promise<string> {
   throw finding(`database ${database}: has no table, view or sequence, so there is nothing to dump`, {
     code: 'empty-database',
     node: server.task.node.name,
-    hint: 'In the drill file, set `database` to the database that the application uses. "psql --list" shows all databases.',
+    hint: 'In the TypeScript drill, set `database` to the database that the application uses, in the object that names the service for `methods.postgresDump()`. "psql --list" shows all databases.',
   });
 }

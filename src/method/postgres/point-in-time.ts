@@ -21,7 +21,10 @@ export const postgresPointInTime = (): Method<PostgresService, PointInTimeTarget
     name: 'postgres point in time',
     limits: [
       { sentence: 'a time before the base backup ended, or after the last WAL that was backed up' },
-      { sentence: 'changes made after the server was promoted: a new timeline needs a new base backup' },
+      {
+        sentence:
+          'changes made after a recovery or a failover has started a new timeline: the new timeline needs a new base backup',
+      },
       ...BASE_BACKUP_LIMITS,
     ],
     backup: takeBaseBackup,

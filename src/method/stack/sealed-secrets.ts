@@ -59,7 +59,7 @@ function createDecrypter(identity: string): Decrypter {
   } catch {
     throw finding('sealed secrets: invalid identity', {
       code: 'no-identity',
-      hint: 'Make `secrets.identity` in `restoreInto` return the whole private key file that age-keygen wrote. One of its lines starts with AGE-SECRET-KEY-.',
+      hint: 'In the call to `restoreInto`, make `secrets.identity` return the whole contents of the private key file that age-keygen wrote. That file has a line that starts with AGE-SECRET-KEY-.',
     });
   }
   return decrypter;

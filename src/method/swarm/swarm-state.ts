@@ -35,7 +35,7 @@ type Metadata = Readonly<Record<'node' | 'address', string>>;
 const NOT_IN_RAFT: readonly Limit[] = [
   {
     sentence:
-      'the data of volumes, images, plugins, daemon configuration and registry logins: they are not in raft',
+      'volume contents, images, plugins, daemon configuration and registry logins: they are not in the raft log',
   },
   {
     sentence:

@@ -54,7 +54,7 @@ export const valkeyAof = (): Method<KeyValueService, Volume, LoadedKeys> =>
           if ((await readManifest()) !== before)
             throw finding(`${task.service}: the AOF was rewritten while it was copied`, {
               code: MOVED,
-              hint: 'Find out which client sends BGREWRITEAOF, and repeat the backup.',
+              hint: 'The BGREWRITEAOF command rewrites the append-only file (AOF). Find the client that sends this command, and repeat the backup while that client is not sending it.',
             });
         }
         const store = (tar: Readable): Promise<void> =>

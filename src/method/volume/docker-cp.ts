@@ -31,7 +31,7 @@ export const dockerCp = ({ whileStopped = false }: DockerCpOptions = {}): Volume
       { sentence: 'holes in sparse files: they are restored as zeros', loses: ['sparse files'] },
       { sentence: 'fractions of a second in file times', loses: ['mtime below a second'] },
       {
-        sentence: 'times before 1970 and after 2262: they are restored as 1970',
+        sentence: 'file times before 1970 or after 2262: they are restored as 1970',
         loses: ['mtime before 1970', 'mtime after 2262'],
       },
       NO_SOCKETS,

@@ -46,13 +46,18 @@ const PRESERVE: Readonly<
     flags: ['-a'],
     limits: [
       ...PLAIN_FILES,
-      { sentence: 'a change to a file that keeps its size and its modification time, to the second' },
+      {
+        sentence:
+          'a change to a file, if its size and its modification time (in whole seconds) stay the same',
+      },
     ],
   },
   all: {
     flags: ['-aHAXS', '--numeric-ids', '--modify-window=-1'],
     limits: [
-      { sentence: 'a change to a file that keeps its size and its modification time, to the nanosecond' },
+      {
+        sentence: 'a change to a file, if its size and its modification time (in nanoseconds) stay the same',
+      },
       ZEROS_AS_HOLES,
     ],
   },

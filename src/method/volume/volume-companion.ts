@@ -111,7 +111,7 @@ function refuseEnded(labelled: readonly ServiceInspection[], running: readonly R
   );
   if (ended)
     throw finding(
-      `service ${ended.Spec.Name}: has already ended, but the backup sidecar would start it again after the backup`,
+      `service ${ended.Spec.Name}: its tasks have already ended, but the backup sidecar would run them again when it restarts the service after the backup`,
       {
         code: 'not-pausable',
         hint: `Remove the label ${STOP_LABEL} from the service.`,

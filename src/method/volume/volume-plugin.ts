@@ -114,7 +114,7 @@ async function takeSnapshot({ node, name }: Volume, snapshot: string, driver: st
       throw finding(`volume ${name}: the plugin could not take a snapshot`, {
         code: 'snapshot-failed',
         node: node.name,
-        hint: 'Free enough disk space on the node for a copy of the volume. Docker waits only two minutes for the plugin. If the copy takes longer, keep the volume on a copy-on-write file system (btrfs, XFS).',
+        hint: 'Check that the node has enough free disk space for a copy of the volume. If the copy takes longer than two minutes, Docker stops waiting for the plugin. In that case, move the volume to a copy-on-write file system (btrfs, XFS), where a copy is faster.',
         cause,
       });
     });

@@ -59,7 +59,7 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   if (unknown.length > 0)
     throw usage(
       `${run}: this copy of the run has attestations that are not on the ledger branch: ${unknown.join(', ')}`,
-      'Download the run again, and run `attest` on that copy with --ledger-branch, which records the signature on the branch. The current copy was signed without that option.',
+      'This copy was signed without --ledger-branch, so the branch has no record of the signature. Download a fresh copy of the run, and run `attest` on the fresh copy with --ledger-branch.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

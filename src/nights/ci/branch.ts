@@ -85,7 +85,7 @@ const git = ({ repository }: BranchOfOrigin, args: readonly string[]): Promise<s
 const unreachable = ({ branch }: BranchOfOrigin, what: string, cause: unknown): DrillError =>
   labFailure(`the ledger's branch ${branch} can't be ${what}: ${reasonOf(cause)}`, {
     code: 'ledger-branch',
-    hint: 'Check the remote `origin`, and that the token of the CI job may fetch and push this branch.',
+    hint: 'Check the URL of the Git remote `origin`. Also check that the token of the CI job has permission to fetch and push this branch.',
     cause,
   });
 

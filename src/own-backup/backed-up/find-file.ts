@@ -25,8 +25,8 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     );
   if (from.fetch !== undefined)
     throw usage(
-      `${pattern} comes from \`fetch\`, but the drill has to read it before \`fetch\` runs`,
-      'Run the `fetch` command yourself before you start swarm-drill, and remove `fetch` from the drill.',
+      `${pattern} can't be read from a backup that \`fetch\` downloads: swarm-drill needs this file before it runs \`fetch\``,
+      'Remove `fetch` from the drill file. Instead, run that download command yourself before you start swarm-drill.',
     );
   const item = await findItem(from, pattern, {
     base,

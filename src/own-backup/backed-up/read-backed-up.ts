@@ -80,6 +80,6 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   if (names.length > 0)
     throw usage(
       `${file} in the backup uses ${names.join(', ')}, but a backup may not set variables that control Docker or other programs on this machine`,
-      'A secret or config in this compose file takes its value from such a variable. Rename the variable in production, and make a new backup. Or set `compose` in the drill to a copy of the compose file on this machine.',
+      'A secret or config in this compose file takes its value from a variable that the error names. Rename that variable in production, and make a new backup. Or set `compose` in the drill file to a copy of the compose file on this machine.',
     );
 }

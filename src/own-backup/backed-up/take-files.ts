@@ -52,7 +52,7 @@ export async function takeFiles(
     if (taken.size + fresh.length > LIMITS.files)
       throw usage(
         `${item.path} refers to more than ${LIMITS.files} files`,
-        'Commit the compose file and the files that it includes to git, and set `compose` in the drill to that copy instead of the one in the backup.',
+        'Commit the compose file and the files that it includes to git. Then set `compose` in the drill file to the committed compose file instead of the one in the backup.',
       );
     const found = await item.lookNear(fresh.map(({ path }) => posix.relative(folder, path)));
     const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {
@@ -62,7 +62,7 @@ export async function takeFiles(
       const { uid, gid, mode, bytes } = followed.file;
       if (bytes > LIMITS.bytes)
         throw usage(
-          `${path} of the backup is larger than ${LIMITS.bytes / 2 ** 20} MiB`,
+          `${path} in the backup is larger than the limit of ${LIMITS.bytes / 2 ** 20} MiB`,
           'Mount this file as a volume in the compose file, instead of using it as a secret or config.',
         );
       const content = await buffer(await followed.open());

@@ -109,8 +109,8 @@ async function lookAtNamed(
   const item = await findItem(from, named.backup, { ...options, rpo: undefined });
   if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
     throw usage(
-      `${item.path} is a directory, or is larger than ${LARGEST_COPY / 2 ** 20} MiB`,
-      'Set `backup` of this entry in `copies` to the path of a single, smaller file.',
+      `${item.path} must be a file of at most ${LARGEST_COPY / 2 ** 20} MiB, but is ${item.kind === 'file' ? 'larger' : 'a directory'}`,
+      'In the drill, under `copies`, change the `backup` field of this entry to the path of a single file within that size limit.',
     );
   return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);
 }

@@ -82,7 +82,10 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
   if ('env' in source) {
     const value = process.env[source.env];
     if (value) return Buffer.from(value);
-    throw usage(`${where}: the variable ${source.env} is not set`, `Set ${source.env} where the drill runs.`);
+    throw usage(
+      `${where}: the variable ${source.env} is not set`,
+      `Set the environment variable ${source.env} in the shell or CI job that runs swarm-drill.`,
+    );
   }
   if ('file' in source)
     return readFile(resolvePath(base, source.file)).catch((error: unknown) => {
@@ -94,7 +97,7 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
     const { exitCode } = (error as { cause?: { exitCode?: number } }).cause ?? {};
     throw usage(
       `${where}: its command failed (exit code ${exitCode})`,
-      'Run the command by hand in the directory of the drill file.',
+      'To see why the command fails, run it by hand in the directory of the drill file. swarm-drill does not show its output, which may contain a secret.',
     );
   });
   // As in a shell, without the last line break.

@@ -73,7 +73,7 @@ function readLoad(name: string, entry: Of<'load'>, service: ServiceFacts): Field
   const manual = store?.manual?.(service, path);
   throw usage(
     `restore.${name}: swarm-drill has no built-in restore command for ${service.image}`,
-    `In the drill file, add \`with\` to this entry and set it to the command that loads the backup.${manual ? ` This untested example is based on the documentation of the software in the image: ${yamlLine({ [name]: { load: path, ...manual } })}` : ''}`,
+    `In the drill file, add \`with\` to this entry and set it to the command that loads the backup.${manual ? ` The following example comes from the software's documentation and has not been tested: ${yamlLine({ [name]: { load: path, ...manual } })}` : ''}`,
   );
 }
 

@@ -51,7 +51,7 @@ async function readHeader(where: string, written: HeaderValue, base: string): Pr
   if (value === '')
     throw usage(
       `${where}: its value is empty`,
-      'Give a value to the variable or file that the header refers to.',
+      'In the drill, this header takes its value from an environment variable, a file or a command. Make sure that this source provides a value that is not blank.',
     );
   knowSecrets([value]);
   const { prefix = '' } = written;

@@ -69,7 +69,7 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
   if (service.database !== undefined && !runsSql(service))
     throw usage(
       `expect: ${asked}: ${service.name} is ${service.database}, which does not support SQL`,
-      'Set `in` to an SQL database service.',
+      'In the drill file, set the `in` field of this expectation to a service that runs an SQL database.',
     );
   const target = {
     // A custom image may not show which database it is.
@@ -314,7 +314,7 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
   if (!isCountable(service))
     throw usage(
       `expect: count ${pattern}: swarm-drill has no built-in way to count the data of ${service.image}`,
-      'Query the service with `command` instead.',
+      'In the drill file, replace this `count` expectation with a `command` expectation that queries the service.',
     );
   const { unit = 'rows', kind = 'tables' } = databaseOf(service)?.count ?? {};
   const expected = Object.keys(bounds).length === 0 ? { 'at-least': 1 } : bounds;

@@ -110,11 +110,11 @@ function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNul
   if (kind === 'file')
     throw usage(
       `restore.${name}: ${path} is one file, but \`part\` needs a directory`,
-      'Remove `part`. Or, if the file is a tar archive, end the path with a slash, or name a directory inside the archive.',
+      'Remove `part` from this entry under `restore` in the drill file. If the file is a tar archive, you can keep `part`: add a slash to the path to restore the whole archive, or add the name of a directory inside the archive.',
     );
   throw usage(
-    `restore.${name}: \`part\` can't be used, because the backup has files below a symbolic link`,
-    'Remove `part`, or name the directory that the symlink points to.',
+    `restore.${name}: \`part\` can't be used, because the backup job saved some files of this directory through a symlink`,
+    'In the drill file, remove `part` from this restore target, or set its `files` to the directory that the symlink points to.',
   );
 }
 

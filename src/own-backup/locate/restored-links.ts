@@ -69,7 +69,7 @@ async function resolve(
   const refusal = (): Error =>
     usage(
       `${path}: the symlink ${followed[0]} of the backup does not resolve inside the restored directory`,
-      'Run `realpath` on this path in production, and use the result in both the compose file and the drill. Or replace the symlink with its target, and back up again.',
+      'Run `realpath` on this path in production, and use the result in both the compose file and the drill file. Or replace the symlink in production with the file or directory that it points to, and make a new backup.',
     );
   const rest = partsOf(path);
   let current = path.startsWith('/') ? '/' : '.';

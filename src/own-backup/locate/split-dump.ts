@@ -18,7 +18,7 @@ export async function requireWhole(name: string, item: StoredItem): Promise<void
   );
   if (!first || parts.length < 2) return;
   throw usage(
-    `${name}: ${item.path} is one of ${parts.length} parts of a dump, which begin with ${posix.basename(first.path)}`,
-    'Add a `fetch` command that joins the parts with `cat`, in the order of their names. Then point this restore target to the joined file.',
+    `${name}: ${item.path} is only one of ${parts.length} parts of a dump (the first part is ${posix.basename(first.path)})`,
+    'In the drill, add a `fetch` command that joins the parts with `cat`, in the order of their names. Then change the path of this restore target (its entry under `restore`) to the joined file.',
   );
 }

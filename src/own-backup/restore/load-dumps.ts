@@ -62,7 +62,7 @@ async function explainOnlyRows(error: unknown, item: StoredItem): Promise<never>
     blame: error.blame,
     output: error.output ?? '',
     isOwnOutput: error.isOwnOutput,
-    hint: 'Make the job dump the schema, too: remove --data-only or --no-create-info. If the application has to create the tables before the load, write those steps in a `runbook`.',
+    hint: 'In your backup job, remove --data-only or --no-create-info from the dump command, so that the dump includes the schema. If the application has to create the tables before the dump is loaded, write those steps in a script, and name it under `runbook` in the drill file.',
   });
 }
 

@@ -156,10 +156,10 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
       dockerOn(machine, 'node', 'update', '--availability', 'active', '--label-rm', PAUSED, ID),
     );
   return labFailure(
-    `the swarm state was restored, but other nodes still run ${services.join(', ')}: their data may be newer than the backup`,
+    `the swarm state was restored, but other nodes still run ${services.join(', ')}: the data on those nodes may be newer than the backup`,
     {
       code: 'nodes-alive',
-      hint: `To restore the backup anyway, add --set-aside. To keep the current data instead, make the nodes available for scheduling again: ${resume.join('; ')}`,
+      hint: `To restore the backup anyway, run the restore command again with --set-aside. To keep the current data instead, make the nodes available for scheduling again: ${resume.join('; ')}`,
     },
   );
 }

@@ -114,7 +114,7 @@ export async function requireAlone(machine: Machine): Promise<string | undefined
 }
 
 const busy = (machine: Machine): Error =>
-  labFailure(`another restore of ${machine.subject} runs on ${machine.name}`, {
+  labFailure(`another restore of ${machine.subject} is already running on ${machine.name}`, {
     code: 'busy',
     hint: `Wait until that restore ends. If the machine that started that restore is down, run \`${dockerOn(machine, 'rm', '--force', helperName(machine))}\`.`,
   });

@@ -50,11 +50,11 @@ export function requireRestorable(name: string, read: ReadDrill | undefined): Re
   if (!read)
     throw usage(
       `${name} restores with custom code, which works only in a lab`,
-      'Name a drill that is defined in a *.drill.yml file or with `backupDrill`.',
+      'Pass the name of a drill that is defined in a *.drill.yml file, or with `backupDrill` in TypeScript. Only these drills can restore to a real machine.',
     );
   if (read.runbook)
     throw usage(
-      `${name} rehearses your runbook, and swarm-drill does not run that on a real machine`,
+      `${name} tests your runbook, and swarm-drill runs a runbook only in a lab, never on a real machine`,
       `Follow ${read.runbook.file} yourself. The last report of the drill shows how long each line of the runbook took.`,
     );
   if (!namesStacks(read.drill))

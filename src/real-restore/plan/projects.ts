@@ -52,7 +52,7 @@ export function inDependencyOrder<T extends Project>(projects: readonly T[]): T[
       if (other)
         throw usage(
           `${one.name} and ${other.name} both restore ${name}`,
-          'Two drills cannot restore the same data. Name the drills on the command line, and omit one of these two.',
+          'Two drills cannot restore the same data. On the command line, list the drills that you want to restore, and include only one of these two.',
         );
     }
   const visited = new Set<T>();

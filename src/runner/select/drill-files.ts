@@ -104,7 +104,10 @@ function fileAt(name: string): DrillFile | undefined {
       'Correct the path, or pass the name of a drill instead. `swarm-drill list` lists the names.',
     );
   if (relative(PROJECT, file).startsWith('..'))
-    throw usage(`expected a drill below ${PROJECT}, got "${name}"`, 'Move the file to drills/.');
+    throw usage(
+      `expected a drill below ${PROJECT}, got "${name}"`,
+      'Move the drill file to the drills/ directory of this project.',
+    );
   return toDrillFile(file);
 }
 
@@ -128,7 +131,7 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
   if (drills.length === 0)
     throw usage(
       `${relative(process.cwd(), file)} declares no drill`,
-      'Export `drill(title, plan)` from it; docs/writing-drills.md is a tutorial.',
+      'Export the result of `drill(title, plan)` from that file. For a tutorial, see docs/writing-drills.md.',
     );
   return drills;
 }
@@ -173,7 +176,7 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
     ];
   const mistake = usage(
     `two files declare a drill named ${drill.name}: ${[drill, other].map(({ file }) => relative(process.cwd(), file)).join(' and ')}`,
-    'Rename one of the files, or run them one after the other.',
+    'Rename one of the two files, or pass only one of their paths to each command.',
   );
   return [{ ...drill, mistake }];
 }

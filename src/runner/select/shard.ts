@@ -30,7 +30,7 @@ export function splitForShard(drills: readonly Drill[], { index, of }: Shard, hi
   if (mine.length === 0)
     throw usage(
       `expected at most as many shards as drills (${drills.length}), got ${of}: shard ${index} has nothing to run`,
-      `Use --shard with at most ${drills.length} parts, or select more drills.`,
+      `Lower the number after the slash in --shard to ${drills.length} or less, or select more drills.`,
     );
   return { drills: mine, shard: { index, of, selection: drills.map(({ name }) => name) } };
 }

@@ -51,7 +51,7 @@ function explain(error: unknown, password: string | undefined): unknown {
   if (reason === undefined) return error;
   return /Unsupported|volume/i.test(reason)
     ? usage(
-        `7-Zip can't read it: ${reason.toLowerCase()}`,
+        `7-Zip can't read the archive: ${reason.toLowerCase()}`,
         'In the drill file, add a `fetch` command under `from` that unpacks the archive, and set `directory` under `from` to the unpacked files.',
       )
     : finding(`is damaged or truncated (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {

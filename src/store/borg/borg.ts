@@ -131,7 +131,7 @@ async function blameVersion(tool: Tool, error: unknown): Promise<never> {
   if (Number(major) >= 2)
     throw usage(
       `expected borg 1 on this machine, got ${version}`,
-      'Put borg 1.2 or 1.4 first on the PATH. If borg 2 created the repository, add a `fetch` command under `from` in the drill file that extracts the backup, and set `directory` under `from` to the extracted files.',
+      'Put borg 1.2 or 1.4 first on the PATH. If borg 2 created the repository, set `from.fetch` in the drill file to a command that extracts the backup. Then set `from.directory` to the directory with the extracted files.',
     );
   throw error;
 }

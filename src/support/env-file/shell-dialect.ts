@@ -23,7 +23,10 @@ export function parseForShell(text: string, name: string, outer: NodeJS.ProcessE
     if (!read) throw usage(`${place}: expected NAME=value`, 'Write one variable per line.');
     for (const { name: variable, value, append } of read.assignments) {
       if (value.type !== 'Word')
-        throw usage(`${place}: ${variable} is an array`, 'Write one value, in quotes.');
+        throw usage(
+          `${place}: ${variable} is an array`,
+          `Give ${variable} a single value, in quotes and without parentheses.`,
+        );
       const expanded = expandWord(value, { lookUp, otherwise: keepOrRefuse(`${place}: ${variable}`, value) });
       values.set(variable, (append ? (lookUp(variable) ?? '') : '') + expanded);
     }

@@ -62,7 +62,7 @@ export function openPrivateKey(file: KeyFile, unlockKey: string): KeyObject {
     // The cause is left out: it may quote what it could not read.
     throw finding('the unlock key does not match the key that this manager is locked with', {
       code: 'wrong-unlock-key',
-      hint: 'Use the current unlock key to make a backup. To restore, use the unlock key from the time of the backup: the key may have been rotated since.',
+      hint: 'If you are making a backup, use the current unlock key. If you are restoring, use the unlock key from the time of the backup: the key may have been rotated since.',
     });
   }
 }

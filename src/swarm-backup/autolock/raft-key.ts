@@ -28,15 +28,15 @@ export function openRaftKey(name: string, value: string, key: Uint8Array): Uint8
   }
   if (record && !OPENERS.has(record.algorithm))
     throw finding(
-      `the header ${name} of the node key is encrypted with the algorithm ${record.algorithm}, which is unknown (known: 1 NaCl secretbox, 2 Fernet)`,
+      `the header ${name} in swarm-node.key is encrypted with the algorithm ${record.algorithm}, but swarm-drill supports only the algorithms 1 (NaCl secretbox) and 2 (Fernet)`,
       { code: 'raft-key-unknown', hint: 'Use a newer swarm-drill.' },
     );
   if (raftKey?.length !== RAFT_KEY_BYTES)
     throw finding(
-      `the header ${name} of the node key is damaged: the unlock key decrypts the private key in swarm-node.key, but not this header`,
+      `the header ${name} in swarm-node.key is damaged: the unlock key decrypts the private key in that file, but not the raft key in this header`,
       {
         code: 'raft-key-damaged',
-        hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
+        hint: 'Use another backup. The damaged file is swarm/certificates/swarm-node.key, which holds the private key of the manager and the key that decrypts its raft log.',
       },
     );
   return raftKey;

@@ -37,15 +37,21 @@ function requireKnownHeaders(headers: ReadonlyMap<string, string>): void {
     (name) => ![...RAFT_KEYS, NEEDS_ROTATION, VERSION].includes(name),
   );
   if (unknown.length > 0)
-    throw finding(`the node key has headers that swarm-drill does not know: ${unknown.join(', ')}`, {
-      code: 'key-header-unknown',
-      hint: 'Use a newer swarm-drill.',
-    });
+    throw finding(
+      `the manager's private key file (swarm-node.key) in the backup has headers that swarm-drill does not know: ${unknown.join(', ')}`,
+      {
+        code: 'key-header-unknown',
+        hint: 'A newer Docker engine may have written these headers. Run the restore with a newer version of swarm-drill.',
+      },
+    );
   if (!headers.has('raft-dek'))
-    throw finding('the node key has no header raft-dek, without which no engine can read the raft log', {
-      code: 'key-damaged',
-      hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
-    });
+    throw finding(
+      'the node key has no raft-dek header, which holds the key that an engine needs to decrypt the raft log',
+      {
+        code: 'key-damaged',
+        hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
+      },
+    );
 }
 
 /** What `DataRoot.write` writes before it renames it. */

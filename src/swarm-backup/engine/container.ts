@@ -76,7 +76,7 @@ export async function openContainerManager(options: ContainerOptions): Promise<M
   if (!mount)
     throw usage(
       `${name} has no volume at ${dataRoot}, so its engine's data would be removed with the container`,
-      'Pass --data-root with the path of the Docker data directory inside the container.',
+      'If the Docker engine inside the container keeps its data in a volume at another path, pass that path with --data-root.',
     );
   const helper = await startHelper(outer, found, scope);
   const paths = { path: dataRoot, localPath: mount.Source };
@@ -91,7 +91,7 @@ async function inspect(outer: Engine, node: string): Promise<ContainerInspection
     if (!isNotFound(cause)) throw cause;
     const names = (await outer.containers.list({ all: true })).map(({ Names }) => Names[0]?.slice(1));
     throw usage(
-      `there is no container "${node}" on that engine`,
+      `the Docker engine has no container named "${node}"`,
       `Pass one of this engine's containers with --node (${names.join(', ') || 'it has none'}), or choose another Docker engine with --engine.`,
     );
   }

@@ -29,7 +29,7 @@ export function readSealingKey({ recipient = [], recipientFile, ...words }: Seal
   if ((passphrase === undefined) === (recipients.length === 0))
     throw usage(
       `expected either recipients or a passphrase to encrypt the file with, got ${passphrase === undefined ? 'neither' : 'both'}`,
-      `${ONE_OF}: --recipient age1…, --recipient-file, --passphrase-file, --passphrase-fd`,
+      'To encrypt with public keys, pass --recipient age1… or --recipient-file. To encrypt with a passphrase instead, pass --passphrase-file or --passphrase-fd.',
     );
   for (const { word, where } of recipients) checkRecipient(word, where);
   return passphrase === undefined ? { recipients: recipients.map(({ word }) => word) } : { passphrase };
@@ -71,7 +71,7 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
   // The launcher (start.mjs) communicates with this process on that descriptor: reading it would never end.
   if (source === 3 && process.channel)
     throw usage(
-      '--passphrase-fd 3: that descriptor is in use',
+      '--passphrase-fd 3: swarm-drill uses file descriptor 3 internally',
       'Use file descriptor 0 (standard input), or 4 or higher.',
     );
   if (typeof source === 'number' && isatty(source))

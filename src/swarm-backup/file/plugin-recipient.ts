@@ -41,7 +41,7 @@ export const pluginRecipient = (recipient: string, program: string): Recipient =
     }
     if (stanzas.length === 0)
       throw usage(
-        `${program} did not encrypt for ${recipient}`,
+        `the age plugin ${program} returned no encrypted key for the recipient ${recipient}`,
         'Pass a different recipient (public key) with --recipient or --recipient-file.',
       );
     return stanzas;

@@ -105,7 +105,7 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
 export function checkRecipient(word: string, where: string): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
-      `${where}: expected a recipient, got an identity, which is secret`,
+      `${where}: expected a recipient (a public key), got an identity, which is secret (a private key)`,
       'This private key may have been exposed, so create a new key pair with `age-keygen`. Then pass the new public key (age1…), which `age-keygen -y` prints.',
     );
   const plugin = pluginOf(word);

@@ -27,7 +27,7 @@ export async function requireConsent(
   if (!exists) return undefined;
   const own = await compareWithFile(manager, probe, manifest);
   if (!yes)
-    throw finding(`there is a swarm on ${manager.name} already, and it ${own.standing}`, {
+    throw finding(`${manager.name} already has a swarm, and that swarm ${own.standing}`, {
       code: 'swarm-exists',
       hint: own.mayBeNewer
         ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes (the old directory is preserved).`

@@ -133,7 +133,7 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
   const self = probe.members.find(({ ID }) => ID === probe.nodeId)?.Description.Hostname ?? probe.nodeId;
   throw probe.clusterId === backedUp
     ? finding(
-        `${name} belongs to a swarm whose other managers run (${names.join(', ')}): a restore would make two swarms with one identity`,
+        `${name} belongs to a swarm whose other managers still run (${names.join(', ')}): a restore would make two swarms with one identity`,
         {
           code: 'others-alive',
           hint: 'Do not restore: this swarm works, and is newer than the backup. To roll back to the backup anyway, first shut down the other managers permanently.',

@@ -186,7 +186,9 @@ describe('beside dated dumps', () => {
     await record(MANIFEST, 2);
     await drill();
     await put(MANIFEST, 2, (await manifestBytes(ago(2))).subarray(0, 80));
-    expect((await drill()).problems).toMatch(/^the manifest .* is truncated or damaged.*Check the log.*$/);
+    expect((await drill()).problems).toMatch(
+      /^the manifest .* is truncated or damaged.*log of the backup job.*$/,
+    );
   });
 
   test('a manifest stays absent until it is turned off', async () => {

@@ -73,7 +73,7 @@ export const exportSubcommand = new Command('export')
     if (others.length > 0)
       throw usage(
         `expected one directory, got ${directories.length}`,
-        'Only --format reports accepts several directories.',
+        'Pass only one directory. Several directories are allowed only with --format reports.',
       );
     const text = await render(directory, options);
     if (options.output === undefined) process.stdout.write(text);

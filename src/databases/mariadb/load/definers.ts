@@ -33,6 +33,6 @@ export async function findMissingDefiners(
     node: server.task.node.name,
     output: [first, ...others].map((line) => line.toReversed().join(' is defined by ')).join('\n'),
     isOwnOutput: true,
-    hint: 'A view, routine, trigger or event has this user as its DEFINER. Include the user accounts in the dump, with --all-databases, or with `mariadb-dump --system=users --insert-ignore`. Or create the user when the stack starts.',
+    hint: 'The views, routines, triggers or events named here have a missing user as their DEFINER. Make the backup job dump the user accounts too, with --all-databases or with `mariadb-dump --system=users --insert-ignore`. Or create the user when the stack starts.',
   });
 }

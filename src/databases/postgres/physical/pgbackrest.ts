@@ -38,7 +38,7 @@ export const PGBACKREST: Tool = {
     const stanza = into ?? (stanzas.length === 1 ? stanzas[0] : undefined);
     if (stanza === undefined || !stanzas.includes(stanza))
       throw usage(
-        `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}`}`,
+        `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}, but the drill file selects none of them`}`,
         'In the drill file, set `pgbackrest` to the directory that contains `archive` and `backup`. If the repository has several stanzas, set `stanza` to the one to restore.',
       );
     const env = { STANZA: stanza, DATA: folder.path, OWNER: folder.owner };

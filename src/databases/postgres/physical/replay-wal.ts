@@ -94,5 +94,5 @@ export function requireReplayed(printed: string): void {
 const incomplete = (reason: string, newest: string): Error =>
   finding(`${reason}: the restore does not reach the newest WAL file, ${newest}`, {
     code: 'wal-incomplete',
-    hint: 'Take a new full backup now: changes after the missing or damaged WAL file cannot be restored. Then check the log of `archive_command`.',
+    hint: 'Changes after the missing or damaged WAL file cannot be restored, so take a new full backup now. Then look for errors from `archive_command` in the Postgres log in production.',
   });

@@ -70,7 +70,7 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
     );
   if (wanted.timeline !== base.end.timeline)
     throw finding(
-      `archived WAL: ends on timeline ${wanted.timeline}, which began after the base backup on timeline ${base.end.timeline}`,
+      `archived WAL: ends on timeline ${wanted.timeline}, but the base backup was made earlier, on timeline ${base.end.timeline}`,
       {
         code: 'other-timeline',
         hint: 'Restore a base backup from the newer timeline, or set `to` to a time before that timeline began.',
@@ -103,6 +103,6 @@ function endsEarly(
     });
   return finding(`archived WAL: ends with segment ${contiguous.at(-1) ?? base.lastSegment} ${gap}`, {
     code: 'wal-ends',
-    hint: `Set \`to\` to ${possible}, or to "latest". Or restore WAL that was backed up later.`,
+    hint: `Set \`to\` to ${possible}, or to "latest". To recover to a later time, restore a newer backup of the WAL.`,
   });
 }

@@ -44,7 +44,7 @@ export async function readWorkTree({ directory, compose, env }: StackFilesInGit)
   if (untracked.length > 0)
     throw finding(`not in any commit: ${untracked.join(', ')}`, {
       code: 'untracked-file',
-      hint: `Run \`${commandLine(['git', 'add', '--force', '--', ...untracked])}\`, then commit and push: git status does not show these files if .gitignore matches them.`,
+      hint: `Run \`${commandLine(['git', 'add', '--force', '--', ...untracked])}\`, then commit and push. If .gitignore matches these files, git status does not show that they are untracked.`,
     });
   return {
     commit,

@@ -111,7 +111,7 @@ function refusal({ files: [file] }: ProjectFiles, output: string): DrillError {
   return new DrillError(`${file}: docker compose refuses the project: ${composeReason(output)}`, {
     code: 'compose-refuses',
     blame: 'usage',
-    hint: `\`docker compose config\` in the project directory reports the same error.${cause}`,
+    hint: `Correct the compose files or their variables. To reproduce the error, run \`docker compose config\` in the project directory.${cause}`,
   });
 }
 

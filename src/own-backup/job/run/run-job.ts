@@ -60,7 +60,7 @@ export async function planJob(
       const command = fields.command === undefined ? undefined : typedCommand(fields.command);
       if (!command && !isOneShot(service))
         throw usage(
-          `backup.command: expected a command, because ${service.name} is not a one-shot service`,
+          `backup.command: expected a command, because ${service.name} is not a one-shot service (such as a swarm job, or a service with 0 replicas)`,
           'Set `backup.command` to the command that starts the backup in production, e.g. the command in the crontab.',
         );
       steps.push({

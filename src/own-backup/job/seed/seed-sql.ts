@@ -18,7 +18,10 @@ export function planSql(
 ): (session: Session) => Promise<unknown> {
   const name = basename(file);
   if (statSync(file).isDirectory())
-    throw usage(`seed: ${name} is a directory`, 'Add one `sql` step for each file.');
+    throw usage(
+      `seed: ${name} is a directory`,
+      'An `sql` step loads a single file. Under `seed` in the drill file, add one `sql` step for each file in the directory.',
+    );
   if (!runsSql(service))
     throw usage(
       `seed: ${service.name} is not a Postgres, MariaDB or MySQL server`,

@@ -57,7 +57,7 @@ export async function readPassword(
   const missing = (variable: string): Error =>
     usage(
       `${where}.env: expected a file with ${variable}`,
-      "Set this variable to the job's test password, in the file that `env` names. A backup job drill does not run password commands, and does not read password files outside the project.",
+      'In the drill file, set this `env` field to an env file, and in that env file, set the variable to the test password of the backup repository. A drill of a backup job does not run password commands, and does not read password files outside the project.',
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;

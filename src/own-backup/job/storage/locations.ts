@@ -101,7 +101,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   if (isOfHost(path))
     throw usage(
       `${where}: ${path} is a system path, and can't be used as backup storage`,
-      'Set this field to the directory that the backup job writes to, instead of a system directory.',
+      'In the drill file, set this field to the directory that the backup job writes to. That directory must not be a system directory.',
     );
   if (isMounted(path)) return { kind: 'path', path };
 
@@ -122,7 +122,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   if (inContainer && !hasScript)
     throw usage(
       `${where}: ${text} is a path inside the job's container`,
-      `Write the volume or host path that is mounted there instead: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
+      `In the drill, replace this path with the volume or host path that is mounted there: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
     );
   return { kind: 'path', path };
 }

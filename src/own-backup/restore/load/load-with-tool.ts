@@ -64,7 +64,7 @@ export async function loadWithTool(
   if (item.kind === 'directory' && !target.copy)
     throw usage(
       `restore.${target.name}: ${item.path} is a directory, so it cannot be piped to the command`,
-      'Pass the directory to the command in `with` as $BACKUP.',
+      'In the drill file, write $BACKUP in the `with` command where the command expects the directory. The drill sets this variable to the path of a copy of the directory.',
     );
   const tool = toolOf(target);
   try {
