@@ -42,6 +42,6 @@ function unknown(name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
     `mustDiffer: no check is called "${name}"`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}There are: ${known.join(', ') || 'none'}.`,
+    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'The list of checks is empty.' : `The checks are called ${known.map((one) => `"${one}"`).join(', ')}.`}`,
   );
 }

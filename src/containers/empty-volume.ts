@@ -68,10 +68,10 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
   const reading = runInVolume(volume, '/volume', FIRST_ENTRY, 'volume-unreadable');
   const found = await reading.catch((cause: unknown) => {
     if (!(cause instanceof EngineError)) throw cause;
-    throw finding(`volume ${name}: ${node.name} can't mount it`, {
+    throw finding(`volume ${name}: the node ${node.name} can't mount this volume`, {
       code: 'volume-not-mounted',
       node: node.name,
-      hint: `Make the device of the volume available on that node first${options['device'] === undefined ? '' : `: ${options['device']}`}.`,
+      hint: `Make the volume's disk or network share${options['device'] === undefined ? '' : ` ("${options['device']}")`} available on ${node.name}. Then restore again.`,
       cause,
     });
   });
@@ -79,7 +79,7 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
     throw finding(`volume ${name}: not empty on ${node.name}, so nothing was restored into it`, {
       code: 'volume-not-empty',
       node: node.name,
-      hint: 'Remove the volume before the restore, or restore it before any service writes to it. To delay a service, give it a placement constraint that requires a node label, and add that label only after the restore.',
+      hint: 'Remove the volume before the restore, or restore it before any service writes to it. To delay a service, give it a constraint such as `node.labels.restored == true`, and set that node label after the restore.',
     });
 }
 

@@ -110,7 +110,7 @@ export async function compareContents(
   const [first, ...others] = named.filter((line) => line.startsWith('was '));
   if (first !== undefined)
     throw finding(
-      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}: ${first}`,
+      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}; first difference (as uid:gid,mode): ${first}`,
       {
         code: 'owners-lost',
         node: volume.node.name,

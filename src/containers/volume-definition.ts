@@ -61,11 +61,11 @@ export function requireSameKind(
   if (isPlain({ driver, options }) || !isPlain(definitionOf(existing))) return;
   const { node, name } = volume;
   throw finding(
-    `volume ${name}: exists on ${node.name} as a plain local volume (expected ${describeKind({ driver, options })})`,
+    `volume ${name}: exists on ${node.name} as a plain local volume, but the original had ${describeKind({ driver, options })}`,
     {
       code: 'other-volume',
       node: node.name,
-      hint: `A volume of that name but of another kind is in the way. Remove it with \`docker volume rm ${name}\`, so that the restore recreates it with its original options. Or create it yourself with the options that you need.`,
+      hint: `Remove the existing volume with \`docker volume rm ${name}\`, so that the restore recreates it like the original. Or recreate it yourself with the options that you need.`,
     },
   );
 }
@@ -86,7 +86,7 @@ export async function createDefined(
     .catch((cause: unknown) => {
       if (!(cause instanceof EngineError)) throw cause;
       throw finding(
-        `volume ${name}: can't be created on ${node.name} with its original driver and options (${describeKind({ driver, options })})`,
+        `volume ${name}: can't be created on ${node.name} like the original, which had ${describeKind({ driver, options })}`,
         {
           code: 'volume-not-created',
           node: node.name,
@@ -98,5 +98,8 @@ export async function createDefined(
 }
 
 /** Names the options alone: the value of any may be a password. */
-const describeKind = ({ driver, options }: Pick<VolumeDefinition, 'driver' | 'options'>): string =>
-  [`driver ${driver}`, ...Object.keys(options)].join(', ');
+function describeKind({ driver, options }: Pick<VolumeDefinition, 'driver' | 'options'>): string {
+  const names = Object.keys(options).map((name) => `"${name}"`);
+  if (names.length === 0) return `the driver "${driver}"`;
+  return `the driver "${driver}" and the ${names.length === 1 ? 'option' : 'options'} ${names.join(', ')}`;
+}

@@ -47,7 +47,7 @@ export async function requireFilledVolume(volume: Volume): Promise<VolumeInspect
       code: 'no-volume',
       node: volume.node.name,
       hint: isBindMount(volume)
-        ? 'The path of this bind mount is missing on the node, or is not a directory. Pass an existing directory to the backup method. Volume methods cannot back up a single file.'
+        ? 'Pass the path of a directory that exists on that node. This backup method takes a volume or a directory, and cannot back up a single file.'
         : 'Pass the full name: stacks prefix the names of their volumes. `docker volume ls` on that node lists them.',
     });
   requireRestorable(volume, inspection);

@@ -68,8 +68,8 @@ function run(node: Node, part: keyof typeof PLACES, script: string, bytes = 0): 
   return node.execInHelper({ argv, shares: 'processes' }).catch((cause: unknown) => {
     if (!(cause instanceof DrillError && cause.output?.includes('NOT-LIMITED'))) throw cause;
     throw usage(
-      `fillDisk: ${PLACES[part]} of ${node.name} is not a disk of limited size`,
-      `Add limitedDisks: { '${node.name}': { part: '${part}', bytes: 200e6 } } to the topology of the drill.`,
+      `fillDisk: ${PLACES[part]} of ${node.name} is not a disk of limited size, so filling it would fill the disk of your machine`,
+      `Give the node a small disk of its own: add \`limitedDisks: { '${node.name}': { part: '${part}', bytes: 200e6 } }\` to the drill's \`topology\`.`,
     );
   });
 }

@@ -49,7 +49,10 @@ async function removeObjects(swarm: Swarm, kind: Kind, names: Names): Promise<Af
   const all = [names].flat();
   const name = `remove the ${kind}${all.length === 1 ? '' : 's'} ${all.join(', ')}`;
   if (all.length === 0)
-    throw usage(`${name}: the list of names is empty`, 'Pass the name of at least one object to remove.');
+    throw usage(
+      `cannot remove ${kind}s: the list of names is empty`,
+      `Pass the name of at least one ${kind} to remove.`,
+    );
   return causeFailure({
     name,
     survivors: swarm,

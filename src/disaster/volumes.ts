@@ -45,7 +45,7 @@ export async function pruneVolumes(swarm: Swarm, target: Node | string): Promise
   const unused = await node.engine.volumes.list({ dangling: ['true'] });
   if (unused.length === 0)
     throw usage(
-      `pruneVolumes: ${node.name} has no volume without a container`,
+      `pruneVolumes: the node ${node.name} has no unused volume`,
       'Only unused volumes can be pruned. Before you call pruneVolumes, choose a service that uses a volume on this node, and scale it to 0 replicas.',
     );
   return causeFailure({

@@ -24,7 +24,7 @@ export async function readSigningKey(
     );
   const source = descriptor ?? file ?? environment[KEY_FILE_VARIABLE] ?? '';
   if (source === '') return undefined;
-  const from = typeof source === 'number' ? `descriptor ${source}` : source;
+  const from = typeof source === 'number' ? `file descriptor ${source}` : source;
   const key = parseSigningKey(decodeText(read(source, from), from), from);
   return { key, warnings: typeof source === 'number' ? [] : exposureWarnings(source) };
 }
@@ -36,7 +36,7 @@ function read(source: string | number, from: string): Buffer {
     return bytes;
   } catch (error) {
     throw usage(
-      `${from}: the signing key can't be read: ${systemReason(error)}`,
+      `the signing key can't be read from ${from}: ${systemReason(error)}`,
       typeof source === 'number'
         ? `Redirect the key file to file descriptor ${source} in your shell, e.g. \`swarm-drill run --signing-key-fd ${source} ${source}<key.pem\`.`
         : 'Name the file of a private key, or make one with `swarm-drill keys init`.',

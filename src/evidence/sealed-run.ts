@@ -52,9 +52,12 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
   if (end && end.statement !== statement.digest)
     changed.push('its statement, which differs from the one in the ledger');
   if (changed.length === 0) return { ...run, statement, report, ends };
-  throw new DrillError(`${path}: changed since it was sealed: ${changed.sort().join(', ')}`, {
-    code: 'run-changed',
-    blame: 'finding',
-    hint: `Do not use this run as evidence: it was modified after it ended. For details, run \`swarm-drill verify ${path}\`.`,
-  });
+  throw new DrillError(
+    `parts of the run ${path} have changed since it was sealed: ${changed.sort().join(', ')}`,
+    {
+      code: 'run-changed',
+      blame: 'finding',
+      hint: `Do not use this run as evidence: it was modified after it ended. For details, run \`swarm-drill verify ${path}\`.`,
+    },
+  );
 }

@@ -80,10 +80,10 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
     await capsule.kill();
     const output = await logText();
     await removeLab(home);
-    throw new DrillError('the embedded engine did not start', {
+    throw new DrillError("the embedded lab (swarm-drill's own Docker engine) did not start", {
       code: 'no-engine',
       output,
-      hint: 'Look for the cause in the output of the embedded engine. Or start a Docker engine yourself, and name it with --engine.',
+      hint: "Look for the cause in the engine's output, which is shown with this error. Or start a Docker engine yourself, and name it with --engine.",
       cause,
     });
   }

@@ -30,7 +30,7 @@ export async function chooseEngine({
   if (named !== undefined && !isEmbedded(named)) return { kind: 'named', address: named };
   if (named !== undefined) {
     if (obstacle === undefined) return { kind: 'embedded' };
-    throw new DrillError(`the embedded lab can't start: ${obstacle}`, {
+    throw new DrillError(`the embedded lab (swarm-drill's own Docker engine) can't start: ${obstacle}`, {
       code: 'no-engine',
       hint: 'Run as root on Debian or Ubuntu, or pass a throwaway Docker engine with --engine.',
     });
@@ -41,19 +41,19 @@ export async function chooseEngine({
   if (obstacle === undefined) return { kind: 'embedded' };
   if (host !== undefined)
     throw new DrillError(
-      `the engine that was found, ${host}, may be a production engine: it has ${describeOthers(others)}; the embedded lab can't be used instead: ${obstacle}`,
+      `the engine at ${host} may be a production engine: it has ${describeOthers(others)}; swarm-drill can't start an engine of its own instead: ${obstacle}`,
       {
         code: 'engine-in-use',
-        hint: `Run the drill as root on Debian or Ubuntu: it then starts an engine of its own. Or use an engine on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
+        hint: `Run swarm-drill as root on Debian or Ubuntu, so that it can start an engine of its own. Or use an engine on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
       },
     );
   throw new DrillError(
-    `no Docker engine to drill on: ${tried.join('; ')}; the embedded lab can't be used instead: ${obstacle}`,
+    `no Docker engine to drill on: ${tried.join('; ')}; swarm-drill can't start an engine of its own instead: ${obstacle}`,
     {
       code: 'no-engine',
       hint:
         howToReach(tried.join('; ')) ??
-        'Start Docker, name an engine with --engine, or run as root on Debian or Ubuntu for the embedded lab.',
+        'Start Docker, or name an engine with --engine. Or run swarm-drill as root on Debian or Ubuntu, so that it can start an engine of its own.',
     },
   );
 }
@@ -72,4 +72,4 @@ async function listOfOthers(address: string): Promise<string[]> {
 }
 
 const describeOthers = ([first, ...more]: readonly string[]): string =>
-  `the container ${first}${more.length > 0 ? ` and ${more.length} more` : ''}`;
+  `the container "${first}"${more.length > 0 ? ` and ${more.length} more` : ''}`;

@@ -32,7 +32,8 @@ const TEMPLATE = 'swarm-drill-template';
 
 /** Returns why this machine can't run an embedded lab; undefined if it can. */
 export function embeddedObstacle(): string | undefined {
-  if (platform() !== 'linux') return `it needs Linux, and this is ${platform()}`;
+  if (platform() !== 'linux')
+    return `it needs Linux, but this machine runs ${platform() === 'darwin' ? 'macOS' : platform()}`;
   return process.getuid?.() === 0 ? undefined : 'it needs root (namespaces, mounts, cgroups)';
 }
 

@@ -93,11 +93,14 @@ async function makeTemplate(
 ): Promise<void> {
   await ignoreNotFound(engine.volumes.remove(markerOf(template)));
   await ignoreNotFound(engine.volumes.remove(template, { force: true })).catch((cause: unknown) => {
-    throw new DrillError(`the volume with the workload images can't be replaced: ${reasonOf(cause)}`, {
-      code: 'template-in-use',
-      hint: 'Another swarm-drill run on the same Docker engine may be using this volume: wait until that run ends. Otherwise run `swarm-drill clean --all`.',
-      cause,
-    });
+    throw new DrillError(
+      `the volume that caches images for the lab's nodes can't be replaced: ${reasonOf(cause)}`,
+      {
+        code: 'template-in-use',
+        hint: 'Another swarm-drill run on the same Docker engine may be using this volume: wait until that run ends. Otherwise run `swarm-drill clean --all`, which also removes the cached images and the labs that `run --keep` kept.',
+        cause,
+      },
+    );
   });
   await engine.volumes.create({ Name: template, Labels: { [CACHE_LABEL]: 'template' } });
   const container = await engine.containers.create({

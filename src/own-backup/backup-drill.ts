@@ -50,7 +50,7 @@ export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition):
   if (verify)
     throw usage(
       `${file}: \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
-      'Add a backup job in `backup`. To test a stored backup, replace `verify` with `expect` or `tests`.',
+      'To use `verify`, add a backup job in `backup`. To test an existing backup instead, replace `verify` with `expect` or `tests`.',
     );
   return declareBackupDrill(file, parsed.data);
 };

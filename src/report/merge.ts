@@ -82,7 +82,7 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
   for (const [name, [first, second]] of groupBy(drills, (drill) => drill.name))
     if (first && second)
       throw usage(
-        `the drill ${name} is in ${first.directory} and in ${second.directory}`,
+        `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,
         'Merge only one of the two directories. To keep shards from overlapping, start all of them with the same drill names, tags and earlier reports.',
       );
 }

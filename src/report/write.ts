@@ -33,7 +33,7 @@ export async function readDrillReport(dir: string): Promise<Report> {
   } catch (error) {
     if (isMissing(error))
       throw usage(
-        `${dir}: contains no ${JOURNAL_FILE}`,
+        `the directory "${dir}" contains no ${JOURNAL_FILE}, so it is not the report directory of a drill`,
         'Pass the report directory of a run, e.g. reports/latest, or of one drill in that run.',
       );
     return reportUnreadable(`${JOURNAL_FILE} can't be read: ${reasonOf(error)}`, { name });

@@ -25,8 +25,8 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
   const [drill, ...others] = selection.drills;
   if (!drill || others.length > 0 || !('find' in drill.plan))
     throw usage(
-      '--last-good: expected one drill of a stored backup',
-      'Name exactly one drill that restores a stored backup, e.g. `swarm-drill run shop --last-good`.',
+      '--last-good works only with a single drill, and that drill must restore an existing backup',
+      'Name exactly one drill, e.g. `swarm-drill run shop --last-good`. The drill must be defined in a *.drill.yml file or with `backupDrill`, and must have no `backup` field.',
     );
   const plan = drill.plan as unknown as BackupPlan;
   const reports = resolve(request.reports);

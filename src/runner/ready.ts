@@ -19,8 +19,8 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
   const other = drills.find((drill) => at !== undefined && !drill.mistake && !hasStored(drill));
   if (other)
     throw usage(
-      `--at: ${other.name} restores no stored backup`,
-      '--at selects one of the existing backups that a drill restores. Omit --at, or leave this drill out of the command.',
+      `--at cannot be used with the drill ${other.name}, because this drill does not restore an existing backup`,
+      '--at selects which existing backup a drill restores. Omit --at, or leave this drill out of the command.',
     );
   const mistakes = await Promise.all(
     drills.map(async ({ name, plan, file, mistake }) => {

@@ -41,8 +41,8 @@ export async function rebuildRun(directory: string, tools: EvidenceTools, print:
     // A run of another machine is taken as ended: its files would not be here otherwise.
     if (start?.host === hostname() && ownerIsAlive(start.owner))
       throw usage(
-        `${directory}: the run has not ended: it is running as process ${start.pid}`,
-        'Wait until it ends, or stop it.',
+        `the run in ${directory} is still in progress, as process ${start.pid}`,
+        'Wait until the run ends, or stop that process. Then repeat this command.',
       );
     await recordMissing(directory, namesIn([plan]), {
       reason: 'it was not started: the program that ran the drills had ended',

@@ -73,10 +73,13 @@ export async function readStoredLink(directory: StoredItem, path: string): Promi
     await pipeline(await part.open(), entries);
   }
   if (target) return target;
-  throw finding(`${posix.join(directory.path, path)} in ${directory.pointName}: cannot read this symlink`, {
-    code: 'not-in-store',
-    hint: 'Make the backup job use real paths, without symlinks in them.',
-  });
+  throw finding(
+    `swarm-drill cannot read the target of the symlink ${posix.join(directory.path, path)} in ${directory.pointName}`,
+    {
+      code: 'not-in-store',
+      hint: 'A path in the compose file or the drill file goes through this symlink. Run `realpath` on that path in production, and use the result in both files and in the backup job.',
+    },
+  );
 }
 
 /** @param file as bytes: not each name is UTF-8 */

@@ -63,10 +63,10 @@ export async function readIntentLog(root: DataRoot): Promise<IntentLog> {
   try {
     return intentLogSchema.parse(JSON.parse(text, renameFields));
   } catch (cause) {
-    throw new DrillError(`${root.path}/${INTENT_LOG}: invalid intent log: ${reasonOf(cause)}`, {
+    throw new DrillError(`${root.path}/${INTENT_LOG} is damaged: ${reasonOf(cause)}`, {
       code: 'intent-log-damaged',
       cause,
-      hint: `This file records an interrupted backup or restore. Check that ${root.path}/${SWARM} holds the swarm state that you want and that Docker runs, then remove the file.`,
+      hint: `swarm-drill tracks its backups and restores in this file, so one may have been interrupted. Check that Docker runs and that ${root.path}/${SWARM} holds the swarm state that you want, then remove the damaged file.`,
     });
   }
 }

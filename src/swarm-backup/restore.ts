@@ -75,7 +75,7 @@ export interface RestoreResult {
  * 2. Unpacks the copy next to the swarm directory, stops the engine, exchanges the two, starts the engine.
  * 3. Makes the node a manager again, compares the swarm with the manifest, and starts the containers that ran here and are not tasks.
  * 4. Waits for the services.
- * @throws DrillError; the old state is back in its place, unless the code is `not-rolled-back` or the message says that the file is restored
+ * @throws DrillError; the old state is back in its place, unless the code is `not-rolled-back` or the message says that the swarm was restored
  */
 export async function restore(manager: Manager, request: RestoreRequest): Promise<RestoreResult> {
   const { root } = manager;
@@ -161,7 +161,7 @@ async function compareServices(
   restored: RestoredSwarm,
   back: BroughtBack,
 ): Promise<Pick<RestoreResult, 'waiting' | 'failure'> & Pick<BroughtBack, 'notes'>> {
-  const done = `the file is restored (${source.name}), but`;
+  const done = `the swarm was restored from ${source.name}, but`;
   try {
     const services = awaitsServices ? await awaitServices(manager, restored) : { notes: [], missing: [] };
     const missing = [...back.missing, ...services.missing];
@@ -223,7 +223,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
         locked: probe.state !== 'none' && (await probeSwarm(manager.engine)).state === 'locked',
       };
     });
-    return new DrillError(`the file was not restored: ${reason}`, {
+    return new DrillError(`the swarm was not restored: ${reason}`, {
       ...detail,
       hint: [
         `The previous swarm state was put back${locked ? '. The swarm is now locked: run docker swarm unlock' : ''}.`,
@@ -236,7 +236,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     const isBack = operation?.what === 'restore' && !(await manager.root.has(operation.previous));
     if (isBack)
       return new DrillError(
-        `the file was not restored: ${reason}; the old swarm directory is back in its place, but the Docker engine does not work: ${reasonOf(second)}`,
+        `the swarm was not restored (${reason}); the old swarm directory is back in its place, but the Docker engine does not work: ${reasonOf(second)}`,
         {
           ...detail,
           code: 'not-rolled-back',
@@ -245,7 +245,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
         },
       );
     return new DrillError(
-      `the file was not restored: ${reason}; putting the previous swarm state back also failed: ${reasonOf(second)}`,
+      `the swarm was not restored (${reason}), and the previous swarm state could not be put back: ${reasonOf(second)}`,
       {
         ...detail,
         code: 'not-rolled-back',

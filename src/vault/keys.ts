@@ -47,5 +47,5 @@ export async function makeKeys() {
 const keyLost = (what: string) =>
   finding(`${what} is lost, and the backup can't be decrypted without it`, {
     code: 'key-lost',
-    hint: 'Keep a copy of the keys and passwords that decrypt the backups outside both the swarm and the vault (the backup server).',
+    hint: 'Keep a copy of the keys and passwords that decrypt the backups. Store it outside both the swarm and the vault (the backup server).',
   });

@@ -252,7 +252,7 @@ export class Vault {
   #backend(kind: AccountKind | SshAccountKind): Backend {
     if (kind !== 's3') return sshBackend(this.host, kind);
     if (this.objectStore) return this.objectStore;
-    throw new DrillError('vault: has no object store', {
+    throw new DrillError('the vault (the backup server of the drill) has no S3 object store', {
       code: 'no-object-store',
       hint: 'In the drill file, add `vault: { objectStore: true }` to the object that you pass to `drill()`.',
     });

@@ -124,7 +124,7 @@ describe('beside a decoy repository', needs('restic'), () => {
     ['validate', 'only inside the lab'],
     ['ci init github', 'github'],
     ['restore shop --dry-run', 'tests a backup job'],
-    ['restore --all --dry-run', 'no drill restores an existing backup'],
+    ['restore --all --dry-run', '--all found no drill that `swarm-drill restore` can use'],
   ] as const)('`%s` does not open it', async ([command, expected]) => {
     expect((await swarmDrill(...command.split(' '))).all).toContain(expected);
   });

@@ -76,7 +76,7 @@ test('refuses what is not missing, and names what is', async () => {
   await rememberContents(contentsFile(join(project, 'reports'), 'shop'), { db: [NIGHT] });
   const { exitCode, stderr } = await accept('order_item', '--because', 'x');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('order_item is not missing');
+  expect(stderr).toContain('no loss of "order_item" is recorded');
   expect(stderr).toContain('Did you mean "order_items"?');
 });
 

@@ -75,7 +75,7 @@ test('exits with 64 for a path outside of the project', async () => {
   await writeFile(file, 'export {};');
   const { exitCode, stderr } = await swarmDrill('run', file, ...NO_ENGINE);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain(`expected a drill below ${ROOT}, got "${file}"`);
+  expect(stderr).toContain(`the drill file "${file}" is outside the project directory ${ROOT}`);
 });
 
 test('runs a drill that is named by its path', async () => {

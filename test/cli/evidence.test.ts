@@ -131,7 +131,7 @@ test('leaves a run that still goes on as it is', async () => {
   const { directory } = await sample.startRun({ owner: ownerOf(process.pid) });
   const { exitCode, stderr } = await swarmDrill('report', directory);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('the run has not ended');
+  expect(stderr).toContain('is still in progress, as process');
   expect(await readdir(directory)).toEqual(['plan.json', 'total-loss']);
 });
 

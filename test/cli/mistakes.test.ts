@@ -41,7 +41,11 @@ test('of ten drills with one mistake nine get as far as the lab, and one is inco
 });
 
 test.for([
-  ['a name that no stack has', 'restore: { databse: { files: /x } }', 'no stack has a volume databse'],
+  [
+    'a name that no stack has',
+    'restore: { databse: { files: /x } }',
+    'no stack has a volume named "databse"',
+  ],
   [
     'a placeholder of `init`',
     'restore: { db: { postgres: TODO-dump } }',

@@ -63,7 +63,7 @@ test.each<[string, () => string[], string[]]>([
   [
     'an SSH key as a recipient',
     () => backup('--recipient', 'ssh-ed25519 AAAA'),
-    ['expected an age recipient', 'got 16 other'],
+    ['expected an age recipient', 'got 16 characters in another format'],
   ],
   [
     'an identity with a typo',
@@ -100,7 +100,7 @@ test.each<[string, () => string[], string[]]>([
   [
     '--node together with a stop command',
     () => backup('--recipient', RECIPIENT, '--node', 'n', '--stop-command', 'x'),
-    ['--node was given with a command'],
+    ['--node cannot be combined with --stop-command'],
   ],
   [
     'an engine on another host',
@@ -129,7 +129,7 @@ test('reports a missing data root with exit code 2, as JSON with --json', async 
     error: {
       code: 'data-root',
       blame: 'harness',
-      reason: expect.stringContaining(`${at('no-such')} can't be used from here: ENOENT`),
+      reason: expect.stringContaining(`cannot access the engine's data root ${at('no-such')}: ENOENT`),
       hint: expect.stringContaining('--data-root'),
     },
   });

@@ -55,7 +55,12 @@ test.each([
   [
     'a tag that no selected drill has',
     ['run', 'single-manager', '--tag', 'weekly'],
-    ['no selected drill has the tag weekly', 'smoke: 1', 'weekly: 0', '`node src/cli/start.mjs list`'],
+    [
+      'no selected drill has the tag weekly',
+      '1 with smoke',
+      '0 with weekly',
+      '`node src/cli/start.mjs list`',
+    ],
   ],
   [
     '--last-failed without an earlier result',
@@ -65,7 +70,7 @@ test.each([
   [
     'an option of old runs that would be ignored',
     ['clean', '--dry-run', '--keep', '1d'],
-    ['these options do not work without --old-runs: --keep, --dry-run', 'Nothing was removed'],
+    ['these options need --old-runs: --keep, --dry-run', 'Nothing was removed'],
   ],
   [
     'an option of the engine with --old-runs',
@@ -156,10 +161,11 @@ test.each([
   const { exitCode, stdout, stderr } = await swarmDrillAlone(...args, address);
   expect({ exitCode, stdout }).toEqual({ exitCode: 64, stdout: '' });
   expect(stderr).toContain(
-    'expected an engine at unix://, npipe://, tcp:// or ssh://, or a docker context (',
+    `"${address}" is neither an engine address nor a docker context (known contexts: `,
   );
-  expect(stderr).toContain(`), got "${address}"`);
-  expect(stderr).toContain('what to do: Give --engine or DOCKER_HOST the form unix:///var/run/docker.sock');
+  expect(stderr).toContain(
+    'what to do: Set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock',
+  );
   expect(stderr).not.toContain('    at ');
 });
 
@@ -172,8 +178,7 @@ test('exits with 64 for an invalid address in DOCKER_HOST', async () => {
     REPORTS,
   );
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('or a docker context (');
-  expect(stderr).toContain('got "foo"');
+  expect(stderr).toContain('"foo" is neither an engine address nor a docker context (');
 });
 
 test('doctor shows nothing of this machine when the engine runs on another', async () => {

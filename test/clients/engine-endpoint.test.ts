@@ -150,8 +150,7 @@ test('names the known contexts when there is none of that name', async () => {
   await createContext('staging', { Host: 'unix:///run/staging.sock' });
   await expect(openEndpoint('stagin')).rejects.toMatchObject({
     blame: 'usage',
-    message:
-      'expected an engine at unix://, npipe://, tcp:// or ssh://, or a docker context (staging), got "stagin"',
+    message: '"stagin" is neither an engine address nor a docker context (known contexts: "staging")',
   });
 });
 

@@ -70,7 +70,7 @@ test('prunes the volumes that no container uses', async () => {
   });
   const { proof } = await disasters.pruneVolumes(swarm, worker);
   expect(proof).toMatchObject([{ what: 'volume idle_data on worker-1', after: 'gone' }]);
-  await expect(disasters.pruneVolumes(swarm, worker)).rejects.toThrow('has no volume without a container');
+  await expect(disasters.pruneVolumes(swarm, worker)).rejects.toThrow('has no unused volume');
 });
 
 test('moves a node to another address, and back', async () => {

@@ -110,7 +110,11 @@ describe.for(['docker', 'containerd'] as const)(
       const source = engineSource(host.engine, await host.engine.info());
       const { missing } = await findImages([{ name: 'registry.example/shop/foreign:1' }], source);
       expect(missing).toMatchObject([
-        { blame: 'lab', reason: "the image is for linux/s390x, and the engine's machine can't run that" },
+        {
+          blame: 'lab',
+          reason:
+            "the image is for linux/s390x, and the engine's machine can't run images for that architecture",
+        },
       ]);
     });
 

@@ -165,7 +165,7 @@ trap 'kill -CONT $server' EXIT; kill -STOP $server; ${RECORD} shop --timeout 5s`
     const said = await machine.root
       .ok(`${RECORD} tiny; engine=$(systemctl show --value --property MainPID docker)
 trap 'kill -CONT $engine' EXIT; kill -STOP $engine; ${RECORD} --timeout 2s; echo the backup runs`);
-    expect(said).toMatch(/does not answer: timed out after 2 s.*the backup runs$/s);
+    expect(said).toMatch(/does not answer: recording the manifest timed out after 2 s.*the backup runs$/s);
     await expect(recorded()).rejects.toThrow(/truncated/);
   });
 

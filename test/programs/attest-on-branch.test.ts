@@ -121,7 +121,9 @@ test('leaves out a run that the ledger does not have, and a folder with another 
   expect(gathered).toEqual({ here: [red], absent: [green], unsealed: [], unknown: ['2026-11-24T03-00-00Z'] });
   await using mine = await SampleReports.create();
   await mine.addRun({ startedAt: '2026-11-26T02:00:00Z' });
-  await expect(gatherReports([downloads], mine.path, where)).rejects.toThrow('its ledger has runs');
+  await expect(gatherReports([downloads], mine.path, where)).rejects.toThrow(
+    'has runs that are not in the ledger on the branch',
+  );
 });
 
 test('status and history read the branch, and leave the reports of this machine as they are', async () => {

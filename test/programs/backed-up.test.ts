@@ -300,7 +300,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
     };
     const plan = (await load(files)).plan as unknown as BackupPlan;
     await expect(plan.find({ at: undefined })).rejects.toThrow(
-      'the symlink /opt/shop/data/out of the backup',
+      'the symlink /opt/shop/data/out in the backup',
     );
   });
 });

@@ -305,7 +305,7 @@ test(
     expect(await validate(restore, { from: { directory: 'unpacked' } })).toBe('');
     await rm(at(`bk/uploads-${day(3)}.tar.gz`));
     expect(await validate(restore, { from: { archives: '../bk' } })).toContain(
-      'no full archive before it is left',
+      'the backup contains no earlier full archive',
     );
   },
 );

@@ -62,10 +62,13 @@ test.for([
 
 test.for([
   [{ restic: 'b2:shop' }, "can't simulate backup storage"],
-  [{ directory: 's3:http://web:9000/shop' }, 'is a service of the stack'],
-  [{ directory: '/nas/shop' }, "inside the job's container"],
-  [{ restic: '/mnt/nas' }, 'expected a file with RESTIC_PASSWORD'],
-  [{ restic: '/mnt/nas', env: '../outside.env' }, 'expected a file with RESTIC_PASSWORD'],
+  [{ directory: 's3:http://web:9000/shop' }, 'points to the service web in the stack'],
+  [{ directory: '/nas/shop' }, "inside the backup job's container"],
+  [{ restic: '/mnt/nas' }, 'the drill found no RESTIC_PASSWORD for the backup repository'],
+  [
+    { restic: '/mnt/nas', env: '../outside.env' },
+    'the drill found no RESTIC_PASSWORD for the backup repository',
+  ],
   [{ restic: '/mnt/nas', env: '../inherits.env' }, "this machine's environment"],
 ] as const)('refuses %j', async ([from, reason]) => {
   vi.stubEnv('REAL_PASSWORD', 'production');

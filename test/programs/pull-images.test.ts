@@ -86,7 +86,10 @@ test(
     await open.push('shop/foreign', '1', 'foreign', 's390x');
     const { missing } = await find(`${open.address}/shop/foreign:1`);
     expect(missing).toMatchObject([
-      { blame: 'lab', reason: "the image is for linux/s390x, and this machine can't run that" },
+      {
+        blame: 'lab',
+        reason: "the image is for linux/s390x, and this machine can't run images for that architecture",
+      },
     ]);
   },
 );

@@ -72,10 +72,10 @@ test('without git, copies a mounted script, and no writable directory', async ()
 
 test.for([
   [{ files: '../missing', into: 'uploads' }, '../missing does not exist'],
-  [{ files: '../deploy', into: 'upload/a' }, 'no stack has a volume upload'],
-  [{ files: '../deploy', into: 'uploads/../../etc' }, 'is outside of uploads'],
+  [{ files: '../deploy', into: 'upload/a' }, 'no stack has a volume named "upload"'],
+  [{ files: '../deploy', into: 'uploads/../../etc' }, 'leads outside the volume or bind mount "uploads"'],
   [{ sql: '../deploy/shop.yml', in: 'web' }, 'web is not a Postgres, MariaDB or MySQL server'],
-  [{ command: 'true', in: 'wbe' }, 'no stack has a service wbe'],
+  [{ command: 'true', in: 'wbe' }, 'no stack has a service named "wbe"'],
 ] as const)('refuses the seed step %j', async ([step, message]) => {
   await expect(read({ seed: [step] })).rejects.toThrow(message);
 });

@@ -98,7 +98,7 @@ test('refuses to archive the files of a database that runs', async () => {
     failure: {
       phase: 'backup',
       reason: expect.stringMatching(
-        /^volume ledger_database: is the data directory of a Postgres server that is running/,
+        /^volume ledger_database is the data directory of a Postgres server that is running/,
       ),
     },
   });

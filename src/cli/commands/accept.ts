@@ -57,7 +57,7 @@ export const acceptSubcommand = new Command('accept')
       throw usage(
         `${name}: no loss is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
-          ? 'The last drill recorded no finding that `accept` can handle, such as missing data. `accept` does not apply to checks that you wrote. If one of those failed, change it under `expect` in the drill file.'
+          ? '`accept` handles only what swarm-drill finds by itself, such as missing data, and the last drill found nothing of that kind. If a check that you wrote has failed, change that check under `expect` in the drill file.'
           : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());
@@ -67,8 +67,8 @@ export const acceptSubcommand = new Command('accept')
       const names = [...new Set(found.map((one) => one.name))];
       const nearest = nearestName(thing, names);
       throw usage(
-        `${name}: ${thing} is not missing according to the recorded results, so there is no loss to accept`,
-        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}You can accept the loss of these items: ${names.join(', ')}.`,
+        `${name}: no loss of "${thing}" is recorded, so there is nothing to accept`,
+        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}You can accept the loss of ${names.map((one) => `"${one}"`).join(', ')}.`,
       );
     });
     const added = accepted.map((one) => ({ ...one, because: options.because, by, at: utcNow() }));

@@ -84,8 +84,8 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
   const flags = wrong.map(({ long }) => long).join(', ');
   throw task === 'engine'
     ? usage(
-        `these options do not work without --old-runs: ${flags}`,
-        'Add --old-runs to remove the files of old runs. To clean published reports instead, add --published, which accepts only --reports, --evidence and --dry-run. Nothing was removed.',
+        `these options need --old-runs${wrong.every(({ long }) => TASKS['--published'].includes(long ?? '')) ? ' or --published' : ''}: ${flags}`,
+        `Add --old-runs to remove the files of old runs${wrong.every(({ long }) => TASKS['--published'].includes(long ?? '')) ? ', or --published to remove passwords and rows from the reports of older releases' : ''}. Nothing was removed.`,
       )
     : usage(`these options do not work with ${task}: ${flags}`, 'Omit these options. Nothing was removed.');
 }

@@ -135,7 +135,7 @@ async function listResults(history: History, name: string, { json, last, reports
 function unknownDrill(name: string, { drillNames, reports }: History): Error {
   const meant = nearestName(name, [...drillNames]);
   return usage(
-    `no run in ${reports} has a result of a drill named "${name}"`,
+    `the directory "${reports}" has no results for a drill named "${name}"`,
     meant ? `Did you mean "${meant}"?` : 'List the drills with `swarm-drill list`.',
   );
 }

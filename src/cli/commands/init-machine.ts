@@ -41,7 +41,7 @@ export async function initFromBackup(from: string, options: InitOptions): Promis
   if (options.name !== undefined || options.counts)
     throw usage(
       `${options.counts ? '--counts' : '--name'} works only for a single project, but no compose file was given`,
-      'Pass the compose file of one project, too. Or omit the option to write drills for all projects in the backup.',
+      `Pass the compose file of that project. Or omit ${options.counts ? '--counts' : '--name'} to write drills for all projects in the backup.`,
     );
   const base = join(options.project, 'drills');
   using _shared = shareStores(base);

@@ -37,8 +37,8 @@ function named({ targets, directory }: Recipients, name: string | undefined): Re
   if (chosen.length > 0) return { targets: chosen, directory };
   throw usage(
     targets.length === 0
-      ? 'no target is configured'
-      : `no target is called ${name} (there are ${targets.map(targetName).join(', ')})`,
-    'A target is a destination for notifications. List targets under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for the kinds of target.',
+      ? 'no notification target is configured'
+      : `no notification target is called "${name}" (configured: ${targets.map((one) => `"${targetName(one)}"`).join(', ')})`,
+    'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for examples.',
   );
 }

@@ -109,7 +109,7 @@ function chooseNode(all: readonly Kept[], { drill, lab }: KeptRequest): Kept {
   const newest = nodes.find((one) => drill === undefined || one.drill === drill);
   if (newest) return newest;
   throw usage(
-    `found no kept containers${drill === undefined ? '' : ` of ${drill}`}${lab === undefined ? '' : ` in the lab ${lab}`}`,
+    `found no drill${drill === undefined ? '' : ` named "${drill}"`} that was left running with --keep${lab === undefined ? '' : ` in the lab ${lab}`}`,
     names.length > 0 ? `Open one of the drills that were run with --keep: ${names.join(', ')}.` : AGAIN,
   );
 }

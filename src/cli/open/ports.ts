@@ -105,7 +105,7 @@ function findAsked(asked: string, names: readonly string[]): LabPort {
   const [service, ...others] = meant;
   if (service !== undefined && others.length === 0) return { service, target: Number(port) };
   throw usage(
-    `${asked}: ${service === undefined ? 'no such service runs' : 'several services have this name'}`,
+    `${service === undefined ? 'no running service is' : 'several running services are'} called "${name}"`,
     `Name one of these: ${(service === undefined ? names : meant).join(', ')}.`,
   );
 }

@@ -30,7 +30,7 @@ export async function selectToRestore(
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
     throw usage(
-      `${names.join(' or ')} matches several drills`,
+      `${names.map((name) => `"${name}"`).join(' or ')} names a file that declares several drills`,
       'Pass the full name of one drill. `swarm-drill list` shows the names.',
     );
   const job = drills.find(({ plan }) => isJobPlan(plan));
@@ -44,8 +44,8 @@ export async function selectToRestore(
   const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
   if (restorable.length === 0)
     throw usage(
-      'no drill restores an existing backup without a runbook or custom code, and this command can use only such a drill',
-      'Run `swarm-drill init` to write a drill that restores your stored backup.',
+      '--all found no drill that `swarm-drill restore` can use',
+      'This command needs a drill that restores a stored backup of a project, without a runbook or custom code. Run `swarm-drill init` to write one.',
     );
   for (const drill of drills.filter((one) => !restorable.includes(one)))
     console.log(`skipped ${drill.name}: it ${whySkipped(drill)}`);

@@ -8,6 +8,17 @@ import { harmless } from '../../support/redaction/sentence.ts';
 /** `sql` is any text; `tar` is one that pg_dump did not write, also that of a directory which it did. */
 export type DumpKind = 'sql' | 'pg-custom' | 'pg-tar' | 'tar' | 'sqlite' | 'rdb' | 'aof';
 
+/** What messages call each kind. */
+export const DUMP_KIND_NAMES: Readonly<Record<DumpKind, string>> = {
+  sql: 'SQL or other text',
+  'pg-custom': 'a Postgres dump in custom format',
+  'pg-tar': 'a Postgres dump in tar format',
+  tar: 'a tar file or a directory',
+  sqlite: 'an SQLite database',
+  rdb: 'a snapshot of Valkey or Redis (RDB)',
+  aof: 'an append-only file of Valkey or Redis (AOF)',
+};
+
 export interface Dump {
   readonly kind: DumpKind;
   /** Its first bytes. */
@@ -130,8 +141,8 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
   const { code = '', message } = cause as NodeJS.ErrnoException;
   if (code === 'command-missing')
     return usage(
-      `${name}: ${message}, which decompresses it`,
-      'The dump is compressed. Install the missing program on this machine, so that swarm-drill can decompress the dump.',
+      `${name}: cannot be decompressed, because ${message}`,
+      'Install that program on this machine.',
     );
   if (code !== 'filter-failed' && !code.startsWith('Z_')) return cause;
   return hasTerminalLines ? throughTerminal(name) : damagedDump(name, cause);

@@ -63,7 +63,7 @@ async function* onlyFile(tar: Readable, name: string): AsyncGenerator<Buffer> {
         if (first !== undefined)
           throw usage(
             `${name}: contains several files: ${first}, ${file}`,
-            'In the drill file, set `from: { archives: <directory of the tar file> }`, and name one of the files in the tar file as the dump under `restore`. If the files are from mydumper, use a `load` restore target that runs myloader instead.',
+            'In the drill file, set `from: { archives: <directory of the tar file> }`, and pick one dump under `restore`, e.g. `db: { postgres: /shop.sql }`. If the files are from mydumper, use a `load` restore target that runs myloader instead.',
           );
         first = file;
         yield* entry as AsyncIterable<Buffer>;

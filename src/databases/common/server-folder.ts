@@ -27,7 +27,7 @@ export async function findServerFolder(
   );
   if (isKept) return { path, owner };
   throw usage(
-    `${service.name} keeps its files in ${path}, and mounts no named volume there`,
-    'Mount a volume or a host directory at that path in the compose file. Production needs this mount for a restore, too.',
+    `service ${service.name} keeps its files in ${path}, but mounts no named volume or host directory there`,
+    'Mount a named volume or a host directory at that path in the compose file. Production needs this mount for a restore, too.',
   );
 }

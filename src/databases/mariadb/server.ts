@@ -71,7 +71,7 @@ export async function findServer(service: MariadbService): Promise<MariadbServer
     {
       code: 'no-access',
       node: task.node.name,
-      hint: "Where the drill passes this service to the backup method, set `user` to a user with all privileges. Set `passwordFile` to the path of that user's password file in the container.",
+      hint: `In the TypeScript drill, name a user with all privileges: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
     },
   );
 }

@@ -41,7 +41,7 @@ const MC_MIRROR: Tool = {
     const { length } = [...entries].filter((one) => one.path.endsWith('.part.minio'));
     if (length > 0)
       throw finding(
-        `${path}: the mirror was interrupted, and has only a part of ${count(length, 'object')}`,
+        `${path}: \`mc mirror\` was interrupted, and left ${count(length, 'object')} incomplete`,
         {
           code: 'damaged-dump',
           hint: 'Check the log of the backup job, and run `mc mirror` again. Then remove the files that end with .part.minio from the backup.',

@@ -134,7 +134,7 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
     code: 'no-access',
     node: task.node.name,
     output: answer.output ?? '',
-    hint: "Where the drill passes this service to the backup method, set `user` to a superuser. Set `passwordFile` to the path of that user's password file in the container.",
+    hint: `In the TypeScript drill, name a superuser: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
     cause: answer,
   });
 }

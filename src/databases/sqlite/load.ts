@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import type { Numbers } from '../../model/contents.ts';
 import { finding } from '../../support/errors.ts';
 import { harmlessOfDatabase } from '../../support/redaction/database.ts';
-import { openDump } from '../common/dump-format.ts';
+import { DUMP_KIND_NAMES, openDump } from '../common/dump-format.ts';
 import { prepareVolume, runAsRoot, type ServiceVolume } from '../../containers/volume.ts';
 import { cannotAsk } from '../../support/own-question.ts';
 
@@ -33,7 +33,7 @@ export async function loadSqlite(
   const { kind, stream } = await openDump(dump);
   if (kind !== 'sqlite' && kind !== 'sql') {
     stream.destroy();
-    throw finding(`${target.path}: expected an SQLite database or its dump, got ${kind}`, {
+    throw finding(`${target.path}: expected an SQLite database or its dump, got ${DUMP_KIND_NAMES[kind]}`, {
       code: 'unknown-dump',
       hint: 'Back up the output of `sqlite3 <file> .backup` or `.dump`.',
     });

@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream';
 import { DrillError, finding } from '../../support/errors.ts';
 import { fillDirectory, writeTo } from '../../containers/data-directory.ts';
-import { openDump } from '../common/dump-format.ts';
+import { DUMP_KIND_NAMES, openDump } from '../common/dump-format.ts';
 import { prepareVolume, runInVolume, type ServiceVolume } from '../../containers/volume.ts';
 import { harmlessOfDatabase } from '../../support/redaction/database.ts';
 import { withLoadedServer, writeAof } from './load.ts';
@@ -43,10 +43,13 @@ export async function loadRdb(
   const { kind, stream } = await openDump(dump);
   if (kind !== 'rdb' && kind !== 'aof') {
     stream.destroy();
-    throw finding(`volume ${volume.name}: expected a snapshot of Valkey or Redis (RDB), got ${kind}`, {
-      code: 'unknown-dump',
-      hint: 'Back up the dump.rdb file of the server, or the output of its client with `--rdb`.',
-    });
+    throw finding(
+      `volume ${volume.name}: expected a snapshot of Valkey or Redis (RDB), got ${DUMP_KIND_NAMES[kind]}`,
+      {
+        code: 'unknown-dump',
+        hint: 'Back up the dump.rdb file of the server, or the output of its client with `--rdb`.',
+      },
+    );
   }
   const { dbfilename, appendfilename } = { ...NAMES, ...settings };
   const appendonly = isAof || kind === 'aof' ? 'yes' : 'no';

@@ -28,8 +28,8 @@ export async function cutNetwork(
   const those = from === undefined ? others.nodes : findTargets(swarm, from, 'cutNetwork');
   if (those.length === 0 || these.some((node) => those.includes(node)))
     throw usage(
-      `cutNetwork: expected two different groups of nodes to separate, got ${namesOf(these)} and ${namesOf(those) || 'none'}`,
-      'Set the option `from` of cutNetwork to at least one node that is not among the nodes that you cut off. The two groups must not share a node.',
+      `cutNetwork: expected two different groups of nodes to separate, got [${namesOf(these)}] and [${namesOf(those)}]`,
+      'The two groups must not share a node, and each needs at least one. Cut off only some of the nodes. If you set the option `from`, list only the other nodes in it.',
     );
   const chain = newChain();
   const rules = those.flatMap(({ address }) => [

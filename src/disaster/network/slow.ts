@@ -109,7 +109,7 @@ async function addQueue(node: Node, queue: string): Promise<void> {
     if (!(cause instanceof DrillError && /qdisc kind is unknown/.test(cause.output ?? ''))) throw cause;
     const kind = queue.split(' ')[0] ?? '';
     throw labFailure(
-      `the kernel under ${node.name} has no ${kind}, which is needed to delay or throttle packets`,
+      `${node.name} cannot delay or throttle packets: the kernel of its host lacks the module sch_${kind}`,
       {
         code: `no-${kind}`,
         node: node.name,

@@ -42,7 +42,7 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
   if (role === 'reviewer') requireIndependence(request, sealed);
   if (allowed && !allowed.includes(key.id))
     throw usage(
-      `attest --as ${role}: evidence.yml does not list the key ${key.id} of ${name} as valid today under people.${list}`,
+      `attest --as ${role}: people.${list} in evidence.yml has no entry that is valid today for the key of ${name} (${key.id})`,
       'Add the key to that list in evidence.yml. If the key is already there, check its `from` and `until` dates. Alternatively, sign with a listed key that is valid today.',
     );
   if (finding !== undefined) requireFinding(finding, sealed);
@@ -65,7 +65,7 @@ function requireIndependence({ key, name }: AttestRequest, { statement }: Sealed
   const isOperator = key.id === keyId || key.id === operator?.key;
   if (!isOperator && name !== operator?.name) return;
   throw usage(
-    `attest --as reviewer: ${isOperator ? `the owner of the key ${key.id}` : name} ran these drills`,
+    `attest --as reviewer: ${isOperator ? `the owner of the key ${key.id}` : name} ran the drills of this run, and so can't review it`,
     'Another person must review the run, and sign with a key that is not used to run drills. To create such a key, run `swarm-drill keys init`.',
   );
 }
@@ -74,8 +74,8 @@ function requireFinding(finding: string, { statement }: SealedRun): void {
   const failed = [...new Set(statement.predicate.exceptions.map(({ drill }) => drill))];
   if (failed.includes(finding)) return;
   throw usage(
-    `expected a drill of this run that did not recover (${failed.join(', ') || 'there is none'}), got "${finding}"`,
-    'Set --finding to the name of a drill that did not recover in this run.',
+    `--finding "${finding}" does not name a drill that failed to recover in this run (${failed.length > 0 ? `these failed: ${failed.map((drill) => `"${drill}"`).join(', ')}` : 'none failed'})`,
+    'Set --finding to the name of a drill that failed to recover in this run.',
   );
 }
 
@@ -97,19 +97,19 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
       { ...taskOf(finding), expected: listFailed(finding.checks) },
     );
   const got = !result
-    ? `${drill} did not run in it`
+    ? 'the drill was not part of that run'
     : result.verdict !== 'recovered'
-      ? `${drill} was ${result.verdict} in it`
+      ? `the drill has the verdict "${result.verdict}" in that run`
       : result.startedAt <= sealed.report.endedAt
         ? `it started at ${result.startedAt}, before the finding`
         : less
           ? `it had to meet less: ${less.retest}, while the finding is about ${less.finding}`
           : null;
   if (got === null) return retest.statement.digest;
-  throw new DrillError(`${retest.path}: expected a later run in which ${drill} recovered, got: ${got}`, {
+  throw new DrillError(`the run ${retest.path} can't close the finding about the drill "${drill}": ${got}`, {
     code: 'no-retest',
     blame: 'finding',
-    hint: 'Correct the cause, run the drill again with the same objectives and size, and pass the new run with --retest. Every check that failed must pass in the new run; "unproven" or "not checked" is not enough. If a check no longer applies, record an exception with --as exception and --until.',
+    hint: 'Correct the cause, run the drill again with the same objectives and size, and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If a check no longer applies, accept the finding up to a date instead: --as exception --until <date>.',
   });
 }
 

@@ -27,7 +27,7 @@ export async function readPeriod(reports: string, from: string, to: string, at =
   const entries = withUnpushedEnds(written, findIn(reports));
   if (lines === 0)
     throw usage(
-      `${reports}: no ledger.jsonl`,
+      `the file ledger.jsonl (the list of runs) in "${reports}" is missing or empty`,
       'Pass the reports directory that contains the runs and ledger.jsonl.',
     );
   const ends = entries.filter(isEnd);

@@ -38,8 +38,8 @@ export async function gatherReports(
   // The end of a killed run that was sealed in this folder is taken from its statement again.
   if ((await listUnshared(output, stored.directory)).some(({ event }) => event !== 'end'))
     throw usage(
-      `${output}: its ledger has runs that the branch ${where.branch} does not have`,
-      'The output directory already contains a different ledger (list of runs). Name a new directory with --output.',
+      `the ledger (list of runs) in the output directory "${output}" has runs that are not in the ledger on the branch "${where.branch}"`,
+      'Pass a new directory with --output.',
     );
   for (const name of filesIn(stored.directory)) await cp(join(stored.directory, name), join(output, name));
   const { entries } = await readLedger(output);
@@ -67,7 +67,10 @@ export async function gatherReports(
 /** Returns the directories of the runs in `directory`, which may be one itself. Links such as `latest` are left out. */
 function findRuns(directory: string): string[] {
   if (!existsSync(directory))
-    throw usage(`${directory}: no such directory`, 'Pass the directory with the downloaded CI artifacts.');
+    throw usage(
+      `the directory "${directory}" does not exist`,
+      'Pass the directory with the downloaded CI artifacts.',
+    );
   if ([BUNDLE_FILE, STATEMENT_FILE, PLAN_FILE].some((name) => existsSync(join(directory, name))))
     return [directory];
   return readdirSync(directory, { withFileTypes: true })

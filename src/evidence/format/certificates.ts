@@ -72,8 +72,8 @@ export function readChain(file: string): Buffer[] {
     return blocks.map((block) => new X509Certificate(block).raw);
   } catch (error) {
     throw usage(
-      `${file}: expected certificates as PEM: ${error instanceof Error ? error.message : ''}`,
-      "Pass --tsa-chain a PEM file with the time-stamp authority's whole certificate chain, including the root certificate.",
+      `the certificate chain in ${file} can't be read: ${error instanceof Error ? error.message : ''}`,
+      "Set --tsa-chain to a PEM file with the time-stamp authority's whole certificate chain, including the root certificate.",
     );
   }
 }

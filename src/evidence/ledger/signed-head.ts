@@ -30,18 +30,18 @@ export async function requireSignedEntries(directory: string, known?: string): P
   const text = known ?? (await readLedgerText(directory));
   if (head) {
     const line = text.split('\n')[head.entries - 1];
-    const got = line ? sha256(line) : `${parseLedger(text).lines} entries`;
+    const got = line ? sha256(line) : undefined;
     if (got !== head.head)
       throw changed(
         directory,
-        `its signed head has entry ${head.entries} with the hash ${head.head}, got ${got}`,
+        `its signed head file ${LEDGER_HEAD_FILE} records entry ${head.entries} with the hash ${head.head}, but ${got === undefined ? `the ledger ends at entry ${parseLedger(text).lines}` : `that entry now has the hash ${got}`}`,
       );
   } else if (parseLedger(text).entries.some((entry) => 'verdict' in entry && entry.key !== null))
     throw changed(directory, `it has signed runs, and its signed head ${LEDGER_HEAD_FILE} is missing`);
 }
 
 const changed = (directory: string, what: string): DrillError =>
-  new DrillError(`${join(directory, LEDGER_FILE)}: truncated or modified: ${what}`, {
+  new DrillError(`the ledger ${join(directory, LEDGER_FILE)} was truncated or modified: ${what}`, {
     code: 'ledger-changed',
     blame: 'finding',
     hint:

@@ -26,7 +26,7 @@ export function readReports(target: string) {
   const folders = all.filter((name) => hasEvidence(join(home, name)));
   if (!single && folders.length === 0 && !existsSync(join(home, LEDGER_FILE)))
     throw usage(
-      `${target}: neither a run nor a directory of runs`,
+      `"${target}" is neither the directory of a run nor a reports directory`,
       'Pass the directory of a run, e.g. reports/latest, or the reports directory that contains ledger.jsonl, e.g. reports. Unpack an archive first.',
     );
   const readIf = (name: string): Buffer | null =>

@@ -28,8 +28,8 @@ export function clientAt(host: string): Docker {
     return createClient({ host: url.hostname, port: url.port || 2376, ...tls });
   }
   throw usage(
-    `expected an engine at unix://, npipe:// or tcp://, got "${host}"`,
-    'Give --engine or DOCKER_HOST the form unix:///var/run/docker.sock or tcp://host:2375.',
+    `the engine address "${host}" is incomplete or invalid`,
+    'Set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock or tcp://host:2375.',
   );
 }
 

@@ -26,10 +26,10 @@ export async function openEndpoint(address: string): Promise<Endpoint> {
 
 function unknownEngine(address: string): Error {
   const contexts = listContexts();
-  const known = contexts.length > 0 ? contexts.join(', ') : 'there is none';
+  const known = contexts.length > 0 ? contexts.map((name) => `"${name}"`).join(', ') : 'none';
   return usage(
-    `expected an engine at unix://, npipe://, tcp:// or ssh://, or a docker context (${known}), got "${address}"`,
-    'Give --engine or DOCKER_HOST the form unix:///var/run/docker.sock, tcp://host:2375 or ssh://user@host.',
+    `"${address}" is neither an engine address nor a docker context (known contexts: ${known})`,
+    'Set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock, tcp://host:2375 or ssh://user@host.',
   );
 }
 

@@ -126,12 +126,12 @@ export async function startProcess(
       const reason = io.firstOutput.trim();
       if (ExitCode === NOT_STARTED_EXIT_CODE && Pid === 0 && RUNTIME_FAILED.test(reason))
         throw labFailure(
-          `${commandName(argv)}: the engine did not start it (${reason || `exit code ${ExitCode}, no process`})`,
+          `the engine did not start the command "${commandName(argv)}" (${reason || `exit code ${ExitCode}, no process`})`,
           {
             code: NOT_STARTED,
             command: argv.join(' ').slice(0, 500),
             node: container,
-            hint: "Check the log of the Docker engine that runs the drill. For the embedded lab, this is logs/lab-engine.log, next to the drill's report.html.",
+            hint: "Check the log of the Docker engine that runs the drill. If swarm-drill started its own engine, the log is logs/lab-engine.log, next to the drill's report.html.",
           },
         );
       return ExitCode;

@@ -27,7 +27,7 @@ export async function requireEmulationHere(platform: string): Promise<void> {
 }
 
 const otherProcessor = (platform: string, machine: string): Error =>
-  labFailure(`the image is for ${platform}, and ${machine} can't run that`, {
+  labFailure(`the image is for ${platform}, and ${machine} can't run images for that architecture`, {
     code: 'other-processor',
-    hint: 'Publish the image for the architecture of the machine that has to run it, too. Or enable emulation on that machine: run `docker run --privileged --rm tonistiigi/binfmt --install all`, or install the Debian package qemu-user-static.',
+    hint: "Publish the image for the machine's architecture, too. Or enable emulation on the machine: run `docker run --privileged --rm tonistiigi/binfmt --install all`, or install the Debian package qemu-user-static.",
   });

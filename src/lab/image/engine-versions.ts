@@ -81,7 +81,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
     {
       code: 'no-image',
       blame: 'usage',
-      hint: 'In the drill file, add the version to `engineVersion` or `otherEngineVersions` in the object that you pass to `drill()`. Or pass the version with --engine-version.',
+      hint: `Add the version to the drill: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. To use it for the initial nodes, set \`engineVersion\` instead. --engine-version does the same for drills that set no version.`,
     },
   );
 }
@@ -89,9 +89,12 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
 /** @param actual as the engine reports it, e.g. `26.1.5+dfsg1` @throws DrillError `engine-version` */
 export function requireEngineVersion(node: string, expected: EngineVersion, actual: string): void {
   if (actual.startsWith(`${expected}.`)) return;
-  throw labFailure(`${node}: the node image is named for Docker ${expected}, but runs Docker ${actual}`, {
-    code: 'engine-version',
-    node,
-    hint: `Delete the node image for Docker ${expected} with \`docker image rm\`, so that the next run fetches it again. If the error remains, your registry has the wrong image under that name.`,
-  });
+  throw labFailure(
+    `the node ${node} should run Docker ${expected}, but its image contains Docker ${actual}`,
+    {
+      code: 'engine-version',
+      node,
+      hint: `Delete the node image for Docker ${expected} with \`docker image rm\`, so that the next run fetches it again. If the error remains, your registry has the wrong image under that name.`,
+    },
+  );
 }

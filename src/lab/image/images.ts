@@ -210,7 +210,7 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   throw new DrillError(
-    `no image "${role}" in this lab (it has ${images.map((known) => known.role).join(', ')})`,
+    `the lab has no image with the role "${role}" (available roles: ${images.map((known) => `"${known.role}"`).join(', ')})`,
     {
       code: 'no-image',
       blame: 'usage',

@@ -38,9 +38,9 @@ const GRACE = 15;
 
 /** Returns or throws within `timeout` plus `GRACE`, whatever hangs. @throws if there is no complete manifest */
 export async function recordManifest(options: RecordOptions): Promise<Summary> {
-  const reason = labFailure(`timed out after ${formatAge(options.timeout)}`, {
+  const reason = labFailure(`recording the manifest timed out after ${formatAge(options.timeout)}`, {
     code: 'timeout',
-    hint: 'Check that the engine answers, or raise --timeout.',
+    hint: 'Check that the Docker engine answers, or allow more time with --timeout.',
   });
   const deadline = new AbortController();
   const timer = setTimeout(() => deadline.abort(reason), options.timeout * 1000);

@@ -121,7 +121,7 @@ function databaseOf({ database, task }: MariadbServer): string {
     {
       code: 'no-database',
       node: task.node.name,
-      hint: 'In the drill file, set `database` next to `service` in the options for the dump. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.',
+      hint: "Name the database in the drill: `vault.keep(methods.mariadbDump(), { swarm, service, database: 'shop' })`. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.",
     },
   );
 }
@@ -135,9 +135,9 @@ async function describeDatabase(server: MariadbServer, database: string): Promis
       WHERE schema_name = ${name} AND EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = ${name})`,
   );
   if (found !== undefined) return found.split('\t');
-  throw finding(`database ${database}: does not exist or has no table, so there is nothing to dump`, {
+  throw finding(`the database "${database}" does not exist or has no table, so there is nothing to dump`, {
     code: 'empty-database',
     node: server.task.node.name,
-    hint: 'In the TypeScript drill, set `database` to the database that the application uses, in the object that names the service for `methods.mariadbDump()`. "SHOW DATABASES" lists all databases.',
+    hint: "Set `database` to the database that the application uses: `vault.keep(methods.mariadbDump(), { swarm, service, database: 'shop' })`. `SHOW DATABASES` lists all databases.",
   });
 }

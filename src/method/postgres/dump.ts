@@ -116,9 +116,9 @@ async function readEncoding(server: PostgresServer): Promise<string> {
   const columns = { encoding: 'getdatabaseencoding()', relations };
   const found = await selectRow(server, columns, { database });
   if (found.relations !== '0') return found.encoding;
-  throw finding(`database ${database}: has no table, view or sequence, so there is nothing to dump`, {
+  throw finding(`the database "${database}" has no table, view or sequence, so there is nothing to dump`, {
     code: 'empty-database',
     node: server.task.node.name,
-    hint: 'In the TypeScript drill, set `database` to the database that the application uses, in the object that names the service for `methods.postgresDump()`. "psql --list" shows all databases.',
+    hint: "Set `database` to the database that the application uses: `vault.keep(methods.postgresDump(), { swarm, service, user, database: 'shop' })`. `psql --list` lists all databases.",
   });
 }

@@ -61,7 +61,7 @@ export const combineWithWal = (
   async restoreInto(volume) {
     if (archive === volume.name)
       throw usage(
-        `the archived WAL would be restored into the data volume of the database, ${archive}`,
+        `the archived WAL can't be restored into "${archive}", because that is the database's data volume`,
         "In the call to `combineWithWal`, set `archive` to a volume other than the database's data volume.",
       );
     const restored: RestoredWal[] = [];

@@ -76,7 +76,7 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
       );
       if (!files.includes(last))
         throw finding(
-          `${source.archive}: the server reports ${last} as archived, but it is missing or incomplete`,
+          `Postgres reports that it archived the WAL file ${last}, but that file is missing or incomplete in ${source.archive}`,
           {
             code: 'not-archived',
             node: task.node.name,

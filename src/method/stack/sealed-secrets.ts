@@ -44,7 +44,7 @@ export async function unsealSecrets({ sealed, identity }: SealedSecrets): Promis
   const text = await decrypt(decrypter, await sealed());
   const contents = Contents.safeParse(parseLoosely(text));
   if (!contents.success)
-    throw damaged('expected a JSON object of name to base64', [
+    throw damaged('must contain a JSON object with every value in base64', [
       ...new Set(contents.error.issues.map(({ path }) => String(path[0] ?? 'the whole file'))),
     ]);
   return new Map(Object.entries(contents.data).map(([name, value]) => [name, Buffer.from(value, 'base64')]));
@@ -57,7 +57,7 @@ function createDecrypter(identity: string): Decrypter {
     if (keys.length === 0) throw new Error();
     for (const key of keys) decrypter.addIdentity(key.trim());
   } catch {
-    throw finding('sealed secrets: invalid identity', {
+    throw finding('the age identity (private key) for the sealed secrets is invalid', {
       code: 'no-identity',
       hint: 'In the call to `restoreInto`, make `secrets.identity` return the whole contents of the private key file that age-keygen wrote. That file has a line that starts with AGE-SECRET-KEY-.',
     });
@@ -74,16 +74,19 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
     );
   } catch (error) {
     if (/no identity matched/.test(String(error)))
-      throw finding('sealed secrets: encrypted for another identity', {
+      throw finding('the sealed secrets were encrypted for another identity', {
         code: 'wrong-identity',
         hint: 'Pass the age identity (private key) that the secrets were encrypted for. Keep old identities for old backups.',
       });
-    throw damaged('not a complete age file');
+    throw damaged('is not a complete age file');
   }
 }
 
 const damaged = (reason: string, where: readonly string[] = []) =>
-  finding(`sealed secrets: ${reason}${where.length > 0 ? ` (${where.join(', ')})` : ''}`, {
-    code: 'sealed-damaged',
-    hint: 'Use another copy of the encrypted secrets file. No secret was created from this copy.',
-  });
+  finding(
+    `the file of sealed secrets ${reason}${where.length > 0 ? ` (invalid: ${where.join(', ')})` : ''}`,
+    {
+      code: 'sealed-damaged',
+      hint: 'Use another copy of that file. No secret was created from this copy.',
+    },
+  );

@@ -29,7 +29,7 @@ export async function refuseRunningDatabase(
   const kind = KINDS.find(({ file }) => found.includes(`/${file}\n`));
   if (kind)
     throw finding(
-      `volume ${name}: is the data directory of a ${kind.name} server that is running (${users.map(containerName).join(', ')}), so a file copy would be inconsistent`,
+      `volume ${name} is the data directory of a ${kind.name} server that is running (${users.map(containerName).join(', ')}), so a file copy would be inconsistent`,
       {
         code: 'database-running',
         node: node.name,

@@ -95,7 +95,7 @@ async function findLabelledServices(volume: Volume): Promise<ServiceInspection[]
     .map(({ Spec }) => Spec.Name);
   if (unstoppable.length === 0) return [];
   throw finding(
-    `${node.name} is a worker: the backup sidecar can stop ${unstoppable.join(', ')} only from a manager`,
+    `the backup sidecar cannot stop ${unstoppable.join(', ')}, because the sidecar runs on ${node.name}, which is not a manager`,
     {
       code: 'companion-not-on-manager',
       node: node.name,

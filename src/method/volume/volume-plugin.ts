@@ -103,7 +103,7 @@ function requireDriver({ node, name }: Volume, actual: string, expected: string)
   throw finding(`volume ${name}: wrong driver on ${node.name} (expected ${wanted}, got ${actual})`, {
     code: 'other-driver',
     node: node.name,
-    hint: 'This method works only on volumes of its own plugin. To back up this volume, choose another method. To restore, choose another volume name, or remove the existing volume first.',
+    hint: 'This backup method works only on volumes that use the expected plugin as their driver. To back up this volume, choose another method. To restore, choose another volume name, or remove the existing volume first.',
   });
 }
 

@@ -114,7 +114,7 @@ const mergeEntries = ({ reports, branch, key }: LedgerBranch, directory: string)
       {
         code: 'ledger-fork',
         cause: error,
-        hint: 'One of the two ledgers was modified. First save a copy of each as evidence. Then replace the modified ledger with the intact one, and try again.',
+        hint: 'One of the two ledgers was modified or damaged. First save a copy of each as evidence. Then replace that ledger with the intact one, and try again.',
       },
     );
   });

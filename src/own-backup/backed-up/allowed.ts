@@ -61,6 +61,6 @@ export function requireAllowed(
   const lines = Object.fromEntries(open.map(({ name }) => [name, '<why>']));
   throw usage(
     `in the compose file of the backup, ${open.map(({ what }) => what).join('; ')}`,
-    `A compose file from a backup gets no access outside its project directory unless you allow it. To allow the listed access, add \`${yamlLine({ allow: lines })}\` to the drill. To run the drill without a service that needs this access, list the service in \`leave-out\`.`,
+    `A compose file from a backup needs your permission for any access outside its project directory. To permit it, add \`${yamlLine({ allow: lines })}\` to the drill. Or list the service in \`leave-out\` to run the drill without it.`,
   );
 }

@@ -38,7 +38,7 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
   });
   if (item.kind !== 'file')
     throw usage(
-      `${item.path} of the backup is a directory`,
+      `${item.path} in the backup is a directory, not a file`,
       'In the drill, change the path after `backup:` so that it names a file inside that directory.',
     );
   return item;

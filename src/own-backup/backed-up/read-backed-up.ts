@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup uses ${names.join(', ')}, but a backup may not set variables that control Docker or other programs on this machine`,
-      'A secret or config in this compose file takes its value from a variable that the error names. Rename that variable in production, and make a new backup. Or set `compose` in the drill file to a copy of the compose file on this machine.',
+      `${file} in the backup takes the value of a secret or config from ${names.join(', ')}, but a backup may not use variables that control Docker or other programs on this machine`,
+      'In production, use another variable name for that secret or config, and make a new backup. Or set `compose` in the drill file to a copy of the compose file on this machine.',
     );
 }

@@ -49,7 +49,7 @@ export function referencesIn(
     if (unset.length > 0)
       throw usage(
         `${file} in the backup has a file path that uses ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
-        'Set each of these variables in `env` of the drill. Or change your backup job so that it also backs up the `.env` file that sets them.',
+        'Set the missing variables in `env` of the drill. Or change your backup job so that it also backs up the `.env` file that sets them.',
       );
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
     if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)

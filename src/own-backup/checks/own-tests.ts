@@ -55,7 +55,7 @@ export function findTestService(
   const service = findService(tests.in, stacks, 'tests.in');
   if (!leftOut.has(service.fullName)) return service;
   throw usage(
-    `tests.in: ${tests.in} is in \`leave-out\``,
+    `tests.in: the tests can't run in the service ${tests.in}, because it is listed under \`leave-out\``,
     'Set `tests.in` to a service that the drill starts, or remove this service from `leave-out`.',
   );
 }

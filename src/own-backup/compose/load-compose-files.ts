@@ -36,7 +36,7 @@ export async function loadFile(file: string, source: ComposeSource): Promise<Com
   });
   if (!isFields(tree.value))
     throw usage(
-      `${file}: ${tree.value === undefined ? 'empty' : 'not a compose file'}`,
+      `${file}: ${tree.value === undefined ? 'the file is empty' : 'this is not a compose file'}`,
       'Correct the path so that it names a compose file: a YAML file with a `services:` section.',
     );
   const positionOf = (path: Path): Position => ({ file, line: tree.nearestTo(path, 'key').line });

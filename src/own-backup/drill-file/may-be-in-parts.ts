@@ -26,12 +26,12 @@ export function requirePartsFit(
     if (entry.part === undefined)
       throw usage(
         `restore.${name}: \`always\` has no effect without \`part\``,
-        '`always` lists the paths to restore every time when `part` limits the drill to a part of the files. Add `part` to this entry, or remove `always`.',
+        'Add `part` to this entry, or remove `always`. With `part`, each run restores only some of the files, plus the paths listed under `always`.',
       );
     if (runbook)
       throw usage(
         `restore.${name}: \`part\` cannot be used with a runbook`,
-        'Remove `part`, or use it in a drill without a runbook.',
+        'Remove `part` (restore only some of the files in each run) from this entry, or move the entry to a drill that has no runbook.',
       );
     const target = targets.find((one) => one.name === name);
     const database = target && databaseIn(target, stacks);

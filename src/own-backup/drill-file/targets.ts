@@ -149,7 +149,7 @@ function findTarget(
   const from = entry.from ?? common;
   if (from && 'swarm-state' in from)
     throw usage(
-      `restore.${name}: a swarm state backup contains no volumes or databases`,
+      `restore.${name}: \`from\` names a swarm state backup, but such a backup contains no volumes or databases`,
       'Move the swarm state backup from `from:` to the field `swarm:`. Then set `from:` to the backup that contains the volumes and dumps.',
     );
   if (!from)

@@ -21,9 +21,9 @@ export async function findAbsent(
     if (started.has(fullName) || other === undefined) continue;
     const stack = other.slice(0, -name.length - 1);
     throw usage(
-      `the runbook starts ${name} as ${other}, and the drill looks for ${fullName}`,
+      `the runbook starts the service ${name} under the name ${other}, but the drill expects the name ${fullName}`,
       inProject
-        ? `In the drill file, use the same Compose project name as the runbook: \`compose: { ${stack}: <compose file> }\`.`
+        ? `The runbook calls the Compose project "${stack}". Use that name in the drill file too: \`compose: { ${stack}: <compose file> }\`.`
         : `Rename the stack to ${stack} in the \`stack\` field of the drill, or remove that field.`,
     );
   }

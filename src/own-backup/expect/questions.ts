@@ -36,7 +36,7 @@ export function toQuestion(expectation: Expectation, session: Session, measured:
   const absent = question.services.find(({ fullName }) => session.leftOut.has(fullName));
   if (!absent) return question;
   throw usage(
-    `expect: ${question.name}: ${absent.name} does not run, the drill leaves it out`,
+    `the expectation "${question.name}" can't be checked, because the drill leaves out the service ${absent.name}`,
     'Remove this expectation, or remove the service from `leave-out`.',
   );
 }
@@ -68,7 +68,7 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
     name === undefined ? onlyDatabase(session, asked) : findService(name, session.stacks, `expect: ${asked}`);
   if (service.database !== undefined && !runsSql(service))
     throw usage(
-      `expect: ${asked}: ${service.name} is ${service.database}, which does not support SQL`,
+      `expect: ${asked}: the service ${service.name} runs ${service.database}, which does not support SQL`,
       'In the drill file, set the `in` field of this expectation to a service that runs an SQL database.',
     );
   const target = {

@@ -55,7 +55,7 @@ export async function initDrill(
   const [first = runbook?.file ?? ''] = paths;
   if (paths.length === 0 && !runbook)
     throw usage(
-      'init: no compose file',
+      '`init` needs a compose file, but none was given',
       'Pass the compose files of the stack, a backup that contains them (--from), or a runbook (--runbook).',
     );
   const guessed = name ?? runbook?.stack ?? guessStackName(first);

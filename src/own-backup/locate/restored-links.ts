@@ -68,8 +68,8 @@ async function resolve(
   const followed: string[] = [];
   const refusal = (): Error =>
     usage(
-      `${path}: the symlink ${followed[0]} of the backup does not resolve inside the restored directory`,
-      'Run `realpath` on this path in production, and use the result in both the compose file and the drill file. Or replace the symlink in production with the file or directory that it points to, and make a new backup.',
+      `the path ${path} goes through the symlink ${followed[0]} in the backup, and that symlink does not resolve inside the restored directory`,
+      `In production, run \`realpath ${path}\`, and use the result in both the compose file and the drill file. Or replace the symlink in production with the file or directory that it points to, and make a new backup.`,
     );
   const rest = partsOf(path);
   let current = path.startsWith('/') ? '/' : '.';

@@ -37,7 +37,7 @@ export function findNamed<T extends { readonly name: string; readonly fullName: 
   const names = [...new Set(found.map(({ fullName }) => fullName))];
   if (names.length > 1)
     throw usage(
-      `${where}: several stacks have a ${what} ${name}`,
+      `${where}: several stacks have a ${what} named "${name}"`,
       `In the drill, use the full name instead, one of: ${names.join(', ')}.`,
     );
   if (found[0]) return found[0];
@@ -97,7 +97,7 @@ function findUsers(
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
-    `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} ${name}`,
+    `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} named "${name}"`,
     `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? `The compose files have no ${what} at all.` : `Use one of these: ${[...new Set(known)].join(', ')}.`}`,
   );
 }

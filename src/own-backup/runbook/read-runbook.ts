@@ -147,8 +147,10 @@ function requireSection(name: string, section: string, blocks: readonly Block[])
   if (blocks.some((block) => isBelow(block, section))) return;
   const known = [...new Set(blocks.flatMap(({ headings }) => headings))];
   throw usage(
-    `runbook.section: ${name} has no commands below a heading "${section}"`,
-    known.length > 0 ? `These headings have commands: ${known.join('; ')}.` : 'Remove `section`.',
+    `runbook.section: ${name} has no section "${section}" that contains commands`,
+    known.length > 0
+      ? `Set \`section\` to one of these headings: ${known.map((heading) => `"${heading}"`).join(', ')}.`
+      : 'Remove `section`.',
   );
 }
 

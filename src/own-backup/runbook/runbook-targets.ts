@@ -20,7 +20,7 @@ export function findRunbookTargets(
     const isRepository = 'repository' in entry;
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
-        `restore.${name}: the runbook restores it, so the drill must not restore it as well`,
+        `restore.${name}: this entry is not allowed in a drill with a \`runbook\`, because the runbook restores the data`,
         'Remove this entry from `restore`. In a drill with a `runbook`, `restore` only copies backup files to the path where the runbook expects them, e.g. { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);
@@ -29,7 +29,7 @@ export function findRunbookTargets(
     if (!source || 'swarm-state' in source) return findTargets({ restore: { [name]: entry }, from }, stacks);
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
-        `restore.${name}: \`from\` is not a restic or borg repository`,
+        `restore.${name}: this entry uses \`repository\`, but the backup source in \`from\` is not a restic or borg repository`,
         'In the drill, set `from` to a restic or borg repository. If the backup contains a copy of the repository as a directory, replace `repository` with `files` in this `restore` entry instead.',
       );
     const path = isRepository ? entry.repository : entry.files;
@@ -43,7 +43,7 @@ function requireAddress(name: string): Address {
   if (address && !isLoopback(address)) return address;
   throw usage(
     `restore.${redactPasswords(name)}: the lab cannot simulate backup storage at this address`,
-    'Use an address that the lab can simulate: a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, without a password and not on localhost. If the runbook contains another kind of address, replace that address with `runbook.values`. If the runbook reads the address from a settings file, use `runbook.place` to copy in a version of that file with a supported address.',
+    'Use a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, with no password and a host other than localhost. To make the runbook use the new address, add `values: { <old address>: <new address> }` under `runbook`. If the address is in a settings file, list an edited copy of that file under `runbook.place` instead.',
   );
 }
 

@@ -66,8 +66,8 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `runbook.${field}: \`true\` starts the services from the compose files, but \`runbook.place\` does not copy those files to the manager`,
-    'Add the directory of the compose file to `runbook.place`, or replace `true` with the command that starts the services.',
+    `runbook.${field} is \`true\`, so the drill needs the compose files on the lab's manager, but \`runbook.place\` does not copy them there`,
+    'Add the directory of the compose files to `runbook.place`, e.g. `place: { /opt/shop: ../deploy }`. Or replace `true` with the command that starts the services.',
   );
 }
 

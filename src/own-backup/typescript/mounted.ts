@@ -49,7 +49,7 @@ export async function findMounted(
   const names = needed.map((one) => nameInDrill(one, stacks));
   const entries = Object.fromEntries(names.map((name) => [name, { project: 'settings' }]));
   throw usage(
-    `a fresh clone lacks ${names.join(', ')}, which the stack mounts`,
+    `the stack mounts ${names.map((name) => `"${name}"`).join(', ')}, which a fresh git clone of the project would not contain`,
     `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: ${JSON.stringify(entries)}\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. If the services do not need the contents of a path, set that path to { empty: <why> } instead.`,
   );
 }

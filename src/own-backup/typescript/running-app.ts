@@ -65,7 +65,7 @@ export class RunningApp {
     if (!connect)
       throw usage(
         `${service}: expected a Postgres server, got ${server.database ?? 'a service without a database'}`,
-        'Name the Postgres service. Query other databases with `app.run`.',
+        'Pass the name of a Postgres service to `app.postgres`. To query another kind of database, run its client with `app.run(service, command)`.',
       );
     return await connect(await this.database(service), (port) => ports.dial(server, port), options);
   }

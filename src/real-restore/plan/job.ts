@@ -49,17 +49,17 @@ export interface JobOptions {
 export function requireRestorable(name: string, read: ReadDrill | undefined): ReadDrill {
   if (!read)
     throw usage(
-      `${name} restores with custom code, which works only in a lab`,
+      `the drill "${name}" restores with custom code, and such code runs only in a lab`,
       'Pass the name of a drill that is defined in a *.drill.yml file, or with `backupDrill` in TypeScript. Only these drills can restore to a real machine.',
     );
   if (read.runbook)
     throw usage(
-      `${name} tests your runbook, and swarm-drill runs a runbook only in a lab, never on a real machine`,
+      `the drill "${name}" tests your runbook, and swarm-drill runs a runbook only in a lab, never on a real machine`,
       `Follow ${read.runbook.file} yourself. The last report of the drill shows how long each line of the runbook took.`,
     );
   if (!namesStacks(read.drill))
     throw usage(
-      `${name} has neither \`stack\` nor \`compose\`, so there is no application to restore`,
+      `the drill "${name}" has neither \`stack\` nor \`compose\`, so there is no application to restore`,
       'Add `stack` or `compose` to the drill. To restore only the swarm state, use `swarm-drill swarm restore`.',
     );
   requireAccepted(read);
@@ -107,7 +107,7 @@ function select(written: string, { targets, stacks }: ReadDrill): string[] {
     if (meant.length > 0) return meant.map(({ name }) => name);
   }
   throw usage(
-    `--only ${written}: the drill restores no such target`,
+    `--only ${written}: the drill has no restore target with this name`,
     `Name one of: ${all.map(({ name }) => ownWordsOf(stacks)(name)).join(', ')}.`,
   );
 }

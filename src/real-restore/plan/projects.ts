@@ -51,7 +51,7 @@ export function inDependencyOrder<T extends Project>(projects: readonly T[]): T[
       const other = projects.find((each) => each !== one && each.stacks.some((stack) => stack.name === name));
       if (other)
         throw usage(
-          `${one.name} and ${other.name} both restore ${name}`,
+          `the drills "${one.name}" and "${other.name}" both restore the application "${name}"`,
           'Two drills cannot restore the same data. On the command line, list the drills that you want to restore, and include only one of these two.',
         );
     }

@@ -105,7 +105,7 @@ function fileAt(name: string): DrillFile | undefined {
     );
   if (relative(PROJECT, file).startsWith('..'))
     throw usage(
-      `expected a drill below ${PROJECT}, got "${name}"`,
+      `the drill file "${name}" is outside the project directory ${PROJECT}`,
       'Move the drill file to the drills/ directory of this project.',
     );
   return toDrillFile(file);
@@ -169,7 +169,7 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
       {
         ...drill,
         mistake: usage(
-          `${drill.name} is declared twice`,
+          `the drill ${drill.name} is declared twice in ${relative(process.cwd(), drill.file)}`,
           "Set `variant` in one of the two declarations: it is added to the drill's name, so that the names differ.",
         ),
       },

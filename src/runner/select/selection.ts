@@ -60,9 +60,9 @@ const failedLast = (past: Occurrence | undefined): boolean =>
   past !== undefined && past.result.verdict !== 'recovered';
 
 function noneTagged(tags: readonly Tag[], drills: readonly Drill[]): Error {
-  const counts = TAGS.map((tag) => `${tag}: ${drills.filter((drill) => hasTag(drill, [tag])).length}`);
+  const counts = TAGS.map((tag) => `${drills.filter((drill) => hasTag(drill, [tag])).length} with ${tag}`);
   return usage(
-    `no selected drill has the tag ${tags.join(' or ')} (drills by tag: ${counts.join(', ')})`,
+    `no selected drill has the tag ${tags.join(' or ')} (selected drills: ${counts.join(', ')})`,
     'Choose another tag, or list the drills and their tags with `swarm-drill list`.',
   );
 }
@@ -72,7 +72,7 @@ function noneFailed(drills: readonly Drill[], history: LastResults, reports: str
   return usage(
     ran.length === 0
       ? `none of the ${drills.length} selected drills has a result in ${reports}`
-      : `all ${ran.length} selected drills that have a result in ${reports} recovered`,
+      : `no selected drill failed in its last run, according to the results in ${reports}`,
     '--last-failed found no failed drill to repeat. Omit --last-failed to run the drills anyway, or pass another reports directory with --reports.',
   );
 }

@@ -35,7 +35,7 @@ export async function loadAnew({ name, file }: DrillFile): Promise<Loaded> {
     .find((one) => one.file === file && one.name === name);
   if (!drill)
     throw usage(
-      `${file} declares no drill "${name}" any more`,
+      `${file} no longer declares the drill "${name}"`,
       'Give the drill its previous name again, or press q to quit.',
     );
   if (drill.plan.runbook) files.add(drill.plan.runbook.file);

@@ -41,7 +41,10 @@ async function findOne(name: string): Promise<Drill> {
   const [drill, ...others] = await selectDrills([name]);
   if (drill && others.length === 0) return drill;
   const names = [drill, ...others].map((one) => one?.name).join(', ');
-  throw usage(`${name} has several drills: ${names}`, 'Run `swarm-drill watch` with one of these names.');
+  throw usage(
+    `"${name}" matches several drills: ${names}`,
+    '`swarm-drill watch` runs only one drill. Pass one of these names.',
+  );
 }
 
 /** @returns whether the lab has to be opened again, for other images */

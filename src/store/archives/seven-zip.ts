@@ -22,8 +22,8 @@ async function findProgram(): Promise<string> {
     if (help.includes('7-Zip') && !help.includes('p7zip')) return program;
   }
   throw usage(
-    '7-Zip is needed to read it, but is not installed',
-    'Install it, with `apt-get install 7zip` on Debian and Ubuntu.',
+    '7-Zip is needed to read this archive, but is not installed',
+    'Install 7-Zip: `apt-get install 7zip` on Debian and Ubuntu.',
   );
 }
 

@@ -63,7 +63,7 @@ async function decryptAge(
     throw isForSsh
       ? usage(
           'is encrypted with age for an SSH key',
-          'Set `key` in `from` to the file with the private SSH key.',
+          'In the drill file, add `key: <path of the private SSH key>` under `from`.',
         )
       : usage('is encrypted with age', NAME_KEY);
   }

@@ -63,7 +63,7 @@ async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
   const entries = await list7z(zip);
   if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
   throw usage(
-    'has two files that 7-Zip lists under one name',
+    '7-Zip cannot tell the names of two files in this archive apart, so one file would overwrite the other',
     'In the drill file, add a `fetch` command under `from` that unpacks the archive, and set `directory` under `from` to the unpacked files.',
   );
 }

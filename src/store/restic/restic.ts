@@ -69,7 +69,7 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
     (!labels || labels.includes(snapshot.label ?? ''));
   if (labels && isRemote)
     throw usage(
-      `${tool.store}: \`labels\` in \`from\` works only with a local repository`,
+      `${tool.store}: the drill file selects snapshots with \`from.labels\`, but swarm-drill can read labels only in a local repository`,
       'Mount the repository on this machine, or copy it here with a `fetch` command.',
     );
   // Without a cache, a remote repository would send its index for each command.

@@ -21,9 +21,9 @@ const ENCRYPTION_HEADERS: readonly string[] = ['Proc-Type', 'DEK-Info'];
 export function parseKeyFile(text: string): KeyFile {
   const { label, head = '', body } = PEM.exec(text.replaceAll('\r\n', '\n'))?.groups ?? {};
   if (label === undefined || body === undefined)
-    throw finding('the node key is not a PEM file with a private key', {
+    throw finding("the manager's private key file (swarm-node.key) contains no private key in PEM format", {
       code: 'key-damaged',
-      hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
+      hint: 'Use another backup. The damaged file is swarm/certificates/swarm-node.key.',
     });
   const headers = head
     .split('\n')

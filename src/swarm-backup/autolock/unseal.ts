@@ -46,10 +46,10 @@ function requireKnownHeaders(headers: ReadonlyMap<string, string>): void {
     );
   if (!headers.has('raft-dek'))
     throw finding(
-      'the node key has no raft-dek header, which holds the key that an engine needs to decrypt the raft log',
+      "the manager's private key file (swarm-node.key) has no raft-dek header, so a Docker engine cannot decrypt the raft log",
       {
         code: 'key-damaged',
-        hint: 'The node key is swarm/certificates/swarm-node.key, the private key of the manager. Use another backup.',
+        hint: 'Use another backup. The damaged file is swarm/certificates/swarm-node.key.',
       },
     );
 }

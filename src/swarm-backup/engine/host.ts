@@ -41,7 +41,7 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
   if (!address.startsWith('unix://'))
     throw usage(
       `expected the engine of this host (unix://…), got "${address}"`,
-      'Run swarm-drill on the manager itself. If DOCKER_HOST or a docker context points to another engine, add --engine unix:///var/run/docker.sock. If the manager is a container on that other engine, pass the name of the container with --node instead.',
+      `Run swarm-drill on the manager itself, with --engine unix:///var/run/docker.sock. If the manager is a container on ${address}, pass --node <container name> instead.`,
     );
   const engine = connect(address).withLimit(ANSWER_LIMIT);
   const path = await dataRootOf(options);
@@ -115,7 +115,7 @@ async function requireDefaultUnit(dataRoot: string): Promise<void> {
   throw usage(
     `the engine with its data in ${dataRoot} runs in the systemd unit ${unit}, but by default swarm-drill stops and starts docker.service`,
     ofUser
-      ? "Pass --stop-command and --start-command with the commands that stop and start this user's engine."
+      ? "This unit belongs to a user's session, as with rootless Docker. Pass --stop-command and --start-command with the commands that stop and start this engine."
       : `Pass --stop-command 'systemctl stop ${unit}' --start-command 'systemctl start ${unit}'`,
   );
 }
@@ -146,7 +146,7 @@ async function dataRootOf({ engine, dataRoot }: HostOptions): Promise<string> {
     return await realpath(path);
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    throw new DrillError(`the engine's data root ${path} can't be used from here`, {
+    throw new DrillError(`swarm-drill cannot access the engine's data root ${path}`, {
       code: 'data-root',
       cause,
       hint:

@@ -54,7 +54,7 @@ export function readUnlockKey(path: string): string {
   const key = /\bSWMKEY-1-[A-Za-z0-9+/]{43}/.exec(readText(path, '--unlock-key-file'))?.[0];
   if (key === undefined)
     throw usage(
-      `--unlock-key-file: expected a key that begins with SWMKEY-1- in ${path}`,
+      `--unlock-key-file: ${path} contains no valid unlock key (an unlock key begins with SWMKEY-1-)`,
       'Write the output of `docker swarm unlock-key -q` to that file.',
     );
   return key;

@@ -38,7 +38,10 @@ export async function resolveOutput(
     );
   if (!existsSync(file)) return file;
   if (!(await stat(file)).isFile())
-    throw usage(`${file} is not a file`, 'Pass the path of the file to write, including its file name.');
+    throw usage(
+      `${file} exists, but is not a regular file`,
+      'Pass the path of the file to write, including its file name.',
+    );
   if (!overwrite)
     throw usage(
       `${file} already exists`,

@@ -90,7 +90,7 @@ async function readManifest(header: Header, content: Content, name: string): Pro
   if (!parsed.success) throw foreign(z.prettifyError(parsed.error).replaceAll('\n', ' '), ours);
   const missing = missingParts(parsed.data.files);
   if (missing.length > 0)
-    throw finding(`${name} is incomplete: ${missing.join(', ')} missing, so the engine can't use it`, {
+    throw finding(`${name} is incomplete: it lacks ${missing.join(', ')}, so the engine can't use it`, {
       code: 'incomplete',
       hint: 'Use another backup.',
     });

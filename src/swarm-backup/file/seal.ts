@@ -81,9 +81,9 @@ export async function openSealed(sealed: Readable, key: OpeningKey, name: string
 
 function refusal(reason: string, name: string, byPassphrase: boolean, stanzaTypes: Set<string>): DrillError {
   if (reason.startsWith('invalid version'))
-    return finding(`${name} is not an age file: ${reason}`, {
+    return finding(`${name} is not a binary age file: ${reason}`, {
       code: 'not-a-swarm-file',
-      hint: 'Give the file that `swarm-drill swarm backup` wrote, unchanged (not armoured, not decrypted).',
+      hint: 'Pass the file exactly as `swarm-drill swarm backup` wrote it. Do not decrypt it or convert it to text (`age --armor`).',
     });
   if (!reason.startsWith('no identity matched'))
     return finding(`${name} is damaged or truncated: ${reason}`, { code: 'file-damaged', hint: FETCH_AGAIN });
@@ -91,7 +91,7 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
   return finding(
     needsPassphrase === byPassphrase
       ? `the ${byPassphrase ? 'passphrase' : 'identity'} does not decrypt ${name}`
-      : `${name} is encrypted ${needsPassphrase ? 'with a passphrase' : 'for recipients'}, and ${byPassphrase ? 'a passphrase' : 'an identity'} was given`,
+      : `${name} is encrypted ${needsPassphrase ? 'with a passphrase' : 'for recipients (public keys)'}, but ${byPassphrase ? 'a passphrase' : 'an identity (a private key)'} was given`,
     {
       code: 'wrong-key',
       hint: needsPassphrase
@@ -132,7 +132,7 @@ export async function checkIdentity(word: string, where: string): Promise<void> 
     await identityToRecipient(word);
   } catch {
     throw usage(
-      `${where}: expected an age identity (AGE-SECRET-KEY-1…), got ${word.length} characters in another format`,
+      `${where}: expected an age identity (AGE-SECRET-KEY-1…), got ${/^AGE-PLUGIN-/i.test(word) ? 'a plugin identity (AGE-PLUGIN-…)' : `${word.length} characters in another format`}`,
       /^AGE-PLUGIN-/i.test(word)
         ? 'swarm-drill cannot use plugin identities, such as hardware keys, because they may ask for a PIN. Decrypt the backup yourself with `age --decrypt`, encrypt the result for a key from age-keygen, and restore that file.'
         : 'Pass an identity file as age-keygen writes it. If the identity file is encrypted, decrypt it first.',

@@ -35,10 +35,10 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
   const twin = await network?.findTwin(address);
   if (!twin) return;
   throw finding(
-    `another machine (${twin.hardware}) has the same address as ${name}, ${address}: if ${backedUp} runs there, a restore would make two swarms with one identity`,
+    `another machine (MAC address ${twin.hardware}) has the same address as ${name} (${address}): if that machine is the old manager "${backedUp}", a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `While this machine has the address, the restore cannot reach the other machine to check whether the old manager runs there. Remove the address from this machine (\`${twin.release}\`), and run the restore again. If your network answers on behalf of absent machines (proxy ARP), pass --address-is-free instead.`,
+      hint: `Remove the address from ${name} (\`${twin.release}\`) and run the restore again, so that it can reach the other machine and check it. If your network only answers on behalf of an absent machine (proxy ARP), pass --address-is-free instead to skip the address check.`,
     },
   );
 }

@@ -33,7 +33,7 @@ export async function requireManager(
   // A wrong key is why it could not be unlocked after an interrupted restore was undone.
   if (probe.state === 'locked') await requireKey();
   if (probe.state !== 'manager')
-    throw finding(`the swarm of ${name} is not up: ${probe.reason}`, {
+    throw finding(`the swarm on ${name} is not active: Docker reports "${probe.reason}"`, {
       code: `swarm-${probe.state}`,
       hint:
         probe.state === 'locked'
@@ -56,7 +56,7 @@ async function requireSameEngine(
   if (owner !== nodeId) {
     const { DockerRootDir } = await engine.info();
     throw new DrillError(
-      `${root.path}/swarm belongs to ${owner ?? 'no node'}, but the selected engine is node ${nodeId}`,
+      `the selected engine is node ${nodeId}, but ${root.path}/swarm belongs to ${owner === undefined ? 'no node' : `node ${owner}`}`,
       {
         code: 'data-root',
         hint: `Pass --data-root ${DockerRootDir}, or use --engine to select the engine that keeps its data in ${root.path}.`,
@@ -71,7 +71,7 @@ export function requireUnlockKey(nodeKey: string, unlockKey: string | undefined)
   if (unlockKey === undefined)
     throw finding('the swarm is autolocked, and no unlock key was given', {
       code: 'no-unlock-key',
-      hint: 'Pass the unlock key from the time of the backup with --unlock-key-file.',
+      hint: 'Use --unlock-key-file to pass the unlock key from the time of the backup.',
     });
   openPrivateKey(parseKeyFile(nodeKey), unlockKey);
 }

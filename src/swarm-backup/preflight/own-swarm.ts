@@ -9,7 +9,7 @@ import { adviseOnQuorum } from './lost-quorum.ts';
 import { readOwner, readRaftIndex } from './own-directory.ts';
 
 interface OwnSwarm {
-  /** Continues "it": `is newer than the file (…)`. */
+  /** Continues "it": `is newer than the backup (…)`. */
   readonly standing: string;
   /** Whether it is the swarm of the file, and may have changes that the file lacks. */
   readonly mayBeNewer: boolean;
@@ -42,24 +42,24 @@ async function compareWithFile(manager: Manager, probe: SwarmProbe, manifest: Ma
   const { clusterId } = await readOwner(manager.root);
   const lost = await describeLost(manager, probe, manifest);
   if (clusterId !== undefined && clusterId !== manifest.cluster.id)
-    return { standing: `is another one than that of the file${lost}`, mayBeNewer: false };
+    return { standing: `is not the one in the backup${lost}`, mayBeNewer: false };
   if (probe.state === 'worker')
-    return { standing: 'is that of the file, with this node as a worker', mayBeNewer: true };
+    return { standing: 'is the one in the backup, with this node as a worker', mayBeNewer: true };
   const [here, there] = [await readRaftIndex(manager.root), manifest.raftIndex];
   if (probe.state !== 'manager' && here === undefined)
     return {
-      standing: "can't be compared with the file: it has no raft log that can be read",
+      standing: "can't be compared with the backup: it has no raft log that can be read",
       mayBeNewer: false,
     };
   if (here === undefined || there === undefined)
-    return { standing: `may be newer than the file of ${manifest.createdAt}${lost}`, mayBeNewer: true };
-  const entries = `raft entry ${here} here, ${there} in the file of ${manifest.createdAt}`;
+    return { standing: `may be newer than the backup of ${manifest.createdAt}${lost}`, mayBeNewer: true };
+  const entries = `raft entry ${here} here, ${there} in the backup of ${manifest.createdAt}`;
   return here >= there
     ? {
-        standing: `is ${here > there ? 'newer than' : 'as new as'} the file (${entries})${lost}`,
+        standing: `is ${here > there ? 'newer than' : 'as new as'} the backup (${entries})${lost}`,
         mayBeNewer: true,
       }
-    : { standing: `is older than the file (${entries})${lost}`, mayBeNewer: false };
+    : { standing: `is older than the backup (${entries})${lost}`, mayBeNewer: false };
 }
 
 /** Names what a swarm that works has, and the file lacks. */
@@ -70,14 +70,14 @@ async function describeLost({ engine }: Manager, probe: SwarmProbe, { objects }:
     .map(({ kind, name }) => `${kind.slice(0, -1)} ${name}`);
   if (names.length === 0) return '';
   const more = names.length > SHOWN_OBJECTS ? ` and ${names.length - SHOWN_OBJECTS} more` : '';
-  return `; the file lacks ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
+  return `; the backup lacks ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
 }
 
 async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manifest): Promise<string> {
   const { state } = probe;
   if (state === 'error')
     return `Its engine can't start it (${probe.reason}): see first whether that can be repaired.`;
-  if (state === 'manager') return 'It works, and needs no restore.';
+  if (state === 'manager') return 'The existing swarm works, so it needs no restore.';
   if (state === 'worker')
     return 'See first whether a manager of it runs: `docker info` names their addresses.';
   if (state === 'locked') return 'Unlock it first (`docker swarm unlock`), and see whether it works.';

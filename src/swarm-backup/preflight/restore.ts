@@ -155,6 +155,6 @@ async function requireSwarmMode({ engine, name }: Manager): Promise<void> {
   if (Driver.startsWith('nftables'))
     throw finding(`the engine of ${name} uses nftables, which Docker does not support in swarm mode`, {
       code: 'no-swarm-mode',
-      hint: 'Remove `firewall-backend` from daemon.json or from the dockerd command line, and restart the engine. If the engine has the feature `swarm-nftables` enabled, you can keep nftables instead: run `docker swarm init`, then run the restore again with --yes.',
+      hint: 'Remove `firewall-backend` from daemon.json or from the dockerd command line, and restart the engine. If the engine has the feature `swarm-nftables` enabled, you can keep nftables instead: run `docker swarm init`, then restore with --yes to replace that empty swarm.',
     });
 }

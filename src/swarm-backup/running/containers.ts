@@ -39,7 +39,7 @@ export async function listStoppable({ engine, name }: Manager): Promise<Containe
   const removed = running.filter((_one, at) => details[at]?.HostConfig?.AutoRemove).map((one) => one.name);
   if (removed.length === 0) return running;
   throw finding(
-    `${name}: the restore has to stop the engine, which would delete containers that were started with --rm (${removed.join(', ')})`,
+    `the restore has to stop the engine of ${name}, and that would delete containers that were started with --rm (${removed.join(', ')})`,
     {
       code: 'unfinished-tasks',
       hint: `Wait until they have ended, or end them: ${commandLine(['docker', 'stop', ...removed])}`,

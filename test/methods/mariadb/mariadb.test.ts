@@ -137,7 +137,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
     try {
       expect(await failureOf(load(dump))).toMatchObject({
         ...finding('no-definer'),
-        message: "user clerk's@% does not exist: view fresh.v (service shop_db)",
+        message: "the DEFINER of view fresh.v is the user clerk's@%, who does not exist (service shop_db)",
       });
     } finally {
       await server.sql("RENAME USER other@`%` TO `clerk's`@`%`");

@@ -321,7 +321,9 @@ describe('a backup', () => {
     await docker(old, 'service update --quiet --detach --env-add', 'GREETING=good day', 'shop_web');
     expect(await backupError()).toMatch(/Replicas: was 1, is 2[^;]*$/m);
     expect(await backupError({ scaled: ['web'] })).toBe('no error');
-    expect(await backupError({ scaled: ['agent'] })).toMatch(/no replicated service agent/);
+    expect(await backupError({ scaled: ['agent'] })).toMatch(
+      /lists "agent", but the compose files have no replicated service with that name/,
+    );
     await deploy(old);
     expect(await backupError()).toBe('no error');
   });
@@ -529,7 +531,7 @@ describe('a restore', () => {
     onTestFinished(() => writeFile(bundle, whole));
     await truncate(bundle, length((await stat(bundle)).size));
     expect(await refusal()).toMatch(
-      /commit \w+ is neither at the remote nor in the bundle: cannot fetch main from the remote .*; bundle: git/,
+      /cannot get commit \w+ from the git remote \(cannot fetch main from the remote .*\) or from the git bundle in the backup \(git/,
     );
   });
 
@@ -551,7 +553,7 @@ describe('a restore', () => {
       await docker(fresh, 'network create --driver overlay shared');
     });
     await docker(fresh, 'network rm shared');
-    expect(await refusal()).toMatch(/no network shared/);
+    expect(await refusal()).toMatch(/the external network "shared" does not exist/);
   });
 
   test('refuses a missing external volume, which the engine would create empty', async () => {
@@ -598,7 +600,7 @@ describe('a restore', () => {
   test('fails when the restored stack has an extra service', async () => {
     await createExtraService(fresh);
     expect(await restore().then(() => 'no error', described)).toMatch(
-      /stack shop differs from the definition that was recorded at the time of the backup: service shop_extra is not in the record/,
+      /stack shop differs from its definition in the backup: service shop_extra is not in the backup/,
     );
   });
 

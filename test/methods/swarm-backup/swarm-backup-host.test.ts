@@ -420,7 +420,7 @@ test('backs up an engine that runs in another unit, and refuses to stop docker.s
   const refused = await machine.swarm(AGAIN);
   expect(refused).toMatchObject({
     exitCode: 64,
-    json: { error: { reason: expect.stringContaining('runs in engine.service') } },
+    json: { error: { reason: expect.stringContaining('runs in the systemd unit engine.service') } },
   });
   const { hint } = refused.json['error'] as { hint: string };
   const { exitCode, stderr } = await machine.swarm(`${AGAIN} ${hint.replace(/^Pass /, '')}`);

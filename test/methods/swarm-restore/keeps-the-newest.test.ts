@@ -40,20 +40,20 @@ test('the last of two managers keeps the secret that was made after the backup',
   await type(first, 'echo x | docker secret create late -');
   expect(errorOf(await stage.restore(first.volume, 'one.age'))).toMatchObject({
     code: 'swarm-exists',
-    reason: expect.stringMatching(/is newer than the file .*; the file lacks secret late$/) as string,
+    reason: expect.stringMatching(/is newer than the backup .*; the backup lacks secret late$/) as string,
   });
   await (await addManager(stage, first)).destroy();
   await shows(first, 'docker node ls', /does not have a leader|deadline exceeded/i);
   const refused = errorOf(await stage.restore(first.volume, 'one.age'));
-  expect(refused.reason).toContain('is newer than the file');
+  expect(refused.reason).toContain('is newer than the backup');
   const force = commandWith('--force-new-cluster', refused.hint);
   expect(commandsIn(errorOf(await stage.backup(first.volume, 'two.age')).hint)).toEqual([force]);
   await type(first, force);
   await shows(first, 'docker secret ls', /late/);
 
   const replaced = await stage.restore(first.volume, 'one.age', '--yes');
-  expect(replaced.json['replaced']).toContain('the file lacks');
-  expect(replaced.stderr).toMatch(/is newer than the file[^]*stop the engine/);
+  expect(replaced.json['replaced']).toContain('the backup lacks');
+  expect(replaced.stderr).toMatch(/is newer than the backup[^]*stop the engine/);
   expect(await type(first, 'docker secret ls')).not.toContain('late');
 });
 
@@ -65,7 +65,7 @@ test('a swarm that is older than the file is called so', async () => {
   await stage.backup(first.volume, 'new.age');
   await stage.restore(first.volume, 'old.age', '--yes');
   expect(errorOf(await stage.restore(first.volume, 'new.age'))).toMatchObject({
-    reason: expect.stringContaining('is older than the file') as string,
+    reason: expect.stringContaining('is older than the backup') as string,
     hint: expect.stringMatching(/^Pass --yes/) as string,
   });
 });

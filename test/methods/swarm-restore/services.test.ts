@@ -68,7 +68,9 @@ test('names the service that is down, and what comes before the others', async (
       error: {
         code: 'not-back',
         blame: 'finding',
-        reason: expect.stringMatching(/^the file is restored .*: service web runs 0 of 1 .*No such image/),
+        reason: expect.stringMatching(
+          /^the swarm was restored from .*: service web runs 0 of 1 .*No such image/,
+        ),
       },
     },
   });

@@ -182,7 +182,8 @@ describe('refuses', () => {
     const refused = await findingOf(companion.backup(volume, site.kept.writer));
     expect(refused).toMatchObject({
       code: 'companion-not-on-manager',
-      message: 'worker-1 is a worker: the backup sidecar can stop far only from a manager',
+      message:
+        'the backup sidecar cannot stop far, because the sidecar runs on worker-1, which is not a manager',
     });
   });
 });

@@ -69,7 +69,9 @@ test('a wrong key, and none, are mistakes in the drill: its own fields are named
   await shop.write('ops/passphrase', 'last year');
   const wrong = await validate('wrong', { passphrase: '../ops/passphrase' });
   expect(wrong.exitCode).toBe(64);
-  expect(wrong.stderr).toContain('swarm.age is encrypted for recipients, and a passphrase was given');
+  expect(wrong.stderr).toContain(
+    'swarm.age is encrypted for recipients (public keys), but a passphrase was given',
+  );
   expect(wrong.stderr).toContain('Use `from.identity`');
   const none = await validate('none', {});
   expect(none.exitCode).toBe(64);
@@ -84,5 +86,7 @@ test('a swarm file has no data of services', async () => {
   });
   const { exitCode, stderr } = await swarmDrill('validate', data);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('restore.web: a swarm state backup contains no volumes or databases');
+  expect(stderr).toContain(
+    'restore.web: `from` names a swarm state backup, but such a backup contains no volumes or databases',
+  );
 });

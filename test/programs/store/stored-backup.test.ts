@@ -74,7 +74,9 @@ describe('a repository', needs('restic'), () => {
     const asked = { at: '2001-01-01' } as RunSettings;
     expect(await findReady([drill], asked, () => undefined)).toEqual([drill]);
     const other = { ...drill, file: '/shop/drills/shop.drill.yml' };
-    await expect(findReady([other], asked, () => undefined)).rejects.toThrow('restores no stored backup');
+    await expect(findReady([other], asked, () => undefined)).rejects.toThrow(
+      'does not restore an existing backup',
+    );
     askForBackup('2001-01-01');
     const files = night.files('/srv/uploads');
     await expect(files.findFor('shop_uploads', stacks)).rejects.toMatchObject({ code: 'no-backup-then' });

@@ -33,7 +33,7 @@ const CUT = {
     'forms/mongo-folder/shop/orders.bson.gz',
     /^mongorestore: /,
   ],
-  mirror: ['minio', { load: '/whole/minio' }, 'whole/minio/photos/2026/7.jpg', /only a part of 1 object/],
+  mirror: ['minio', { load: '/whole/minio' }, 'whole/minio/photos/2026/7.jpg', /left 1 object incomplete/],
   definitions: ['broker', { load: '/whole/definitions.json' }, 'whole/definitions.json', /^rabbitmqctl: /],
   documents: ['couchdb', { load: '/whole/couchdb' }, 'whole/couchdb/notes.json', /ends too early/],
   snapshot: ['etcd', { load: '/whole/etcd.db' }, 'whole/etcd.db', /^etcdctl: /],

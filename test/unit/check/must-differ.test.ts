@@ -69,7 +69,7 @@ test('names the check that was probably meant', () => {
   expect(() => checks.mustDiffer([files({})], ['upload: files match'])).toThrow(
     expect.objectContaining({
       message: 'mustDiffer: no check is called "upload: files match"',
-      hint: 'Did you mean "uploads: files match"? There are: uploads: files match.',
+      hint: 'Did you mean "uploads: files match"? The checks are called "uploads: files match".',
     }),
   );
 });

@@ -35,7 +35,7 @@ test.for(['/tmp', '/database'])(
     expect(await failureOf(findDataDirectory(task, directory))).toMatchObject({
       ...finding('no-volume'),
       message: expect.stringContaining(directory),
-      hint: expect.stringContaining('volume at /data'),
+      hint: expect.stringContaining('a volume mount at /data'),
     });
   },
 );

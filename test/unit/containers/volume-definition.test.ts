@@ -26,7 +26,7 @@ test('refuses a plain volume in place of one with options, and does not change i
   const before = await engine.volumes.inspect('files');
   expect(await failureOf(restoreIntoEmptyVolume(volume('files'), wanted, fill))).toMatchObject({
     ...finding('other-volume'),
-    message: expect.stringContaining('driver local, type, o, device'),
+    message: expect.stringContaining('the driver "local" and the options "type", "o", "device"'),
     hint: expect.stringContaining('docker volume rm files'),
   });
   expect(await engine.volumes.inspect('files')).toEqual(before);
@@ -91,7 +91,7 @@ test('reports a driver that is missing, without the password among the options',
   const failure = await failureOf(restore);
   expect(failure).toMatchObject({
     ...finding('volume-not-created'),
-    message: expect.stringContaining('driver remote, o'),
+    message: expect.stringContaining('the driver "remote" and the option "o"'),
   });
   expect(String(failure)).not.toContain('secret');
 });

@@ -95,7 +95,7 @@ test('refuses a reviewer who ran the drills: by key, as operator of evidence.yml
   for (const request of [review(directory, { key: by(reports.key) }), review(directory, { name: 'Ada' })])
     await expect(attest(request)).rejects.toMatchObject({
       blame: 'usage',
-      message: expect.stringContaining('ran these drills') as string,
+      message: expect.stringContaining('ran the drills of this run') as string,
     });
   expect(await readdir(directory)).not.toContain('attestations');
   await attest(review(directory));
@@ -104,7 +104,9 @@ test('refuses a reviewer who ran the drills: by key, as operator of evidence.yml
 test('refuses a key that is not listed for the role', async () => {
   const { directory } = await reports.addRun();
   const other = createKeyPair().id;
-  await expect(attest(review(directory, { allowed: [other] }))).rejects.toThrow('does not list the key');
+  await expect(attest(review(directory, { allowed: [other] }))).rejects.toThrow(
+    'has no entry that is valid today for the key',
+  );
   await attest(review(directory, { allowed: [other, ben.id] }));
 });
 
@@ -145,7 +147,12 @@ test('shows an exception with cause, owner and date, and the run that closes it'
 });
 
 test.each([
-  ['did not recover', '2026-11-24T02:00:00Z', notRecoveredSample(), 'total-loss was not-recovered in it'],
+  [
+    'did not recover',
+    '2026-11-24T02:00:00Z',
+    notRecoveredSample(),
+    '"total-loss": the drill has the verdict "not-recovered" in that run',
+  ],
   ['was earlier', '2026-11-22T02:00:00Z', recoveredSample(), 'before the finding'],
   [
     'had to meet less',
@@ -201,7 +208,7 @@ test('asks for what an exception needs, and for a drill that did not recover', a
   const { cause: _, owner: __, ...without } = exception(directory);
   await expect(attest(without)).rejects.toThrow('attest --as exception: missing --cause, --owner');
   await expect(attest(exception(directory, { finding: 'worker-loss' }))).rejects.toThrow(
-    'expected a drill of this run that did not recover (total-loss), got "worker-loss"',
+    '--finding "worker-loss" does not name a drill that failed to recover in this run (these failed: "total-loss")',
   );
 });
 

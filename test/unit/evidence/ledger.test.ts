@@ -92,7 +92,7 @@ test.each<[string, (file: string, first: string) => Promise<void>]>([
     for (const by of [key, undefined])
       await expect(appendEntry(reports, removed('three'), by)).rejects.toMatchObject({
         code: 'ledger-changed',
-        message: expect.stringContaining('its signed head has entry 2 with the hash') as string,
+        message: expect.stringContaining('ledger.sigstore.json records entry 2 with the hash') as string,
         hint: expect.stringContaining('Keep the ledger and its signed head file as evidence') as string,
       });
     expect(await text()).toBe(before);

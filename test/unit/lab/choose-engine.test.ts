@@ -48,7 +48,7 @@ test('another user is told what to do, and may name the engine', async () => {
   await machineWith(1000, RUNNING, RUNNING);
   await expect(chooseEngine(OF_PROJECT)).rejects.toMatchObject({
     message: expect.stringContaining(
-      'may be a production engine: it has the container immich_server and 1 more',
+      'may be a production engine: it has the container "immich_server" and 1 more',
     ) as string,
     hint: expect.stringContaining('--engine home') as string,
   });
@@ -61,7 +61,7 @@ test('doctor reports that refusal with the same remedy, and only if a run would 
   expect(await checkProjects(undefined)).toContainEqual({
     subject: 'Compose projects',
     state: 'unproven',
-    detail: expect.stringContaining('it has the container immich_server') as string,
+    detail: expect.stringContaining('it has the container "immich_server"') as string,
     fix: expect.stringContaining('--engine home') as string,
   });
   expect((await checkProjects('home')).map(({ subject }) => subject)).not.toContain('Compose projects');

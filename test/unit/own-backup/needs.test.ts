@@ -39,9 +39,9 @@ const check = (fields: Partial<BackupDrillInput>, base = '/', stack = shop) => {
 };
 
 test.for<[Partial<BackupDrillInput>, string]>([
-  [{ expect: [{ sql: 'select 1', in: 'bd' }] }, 'expect: select 1: no stack has a service bd'],
-  [{ secrets: { crm_pw: { env: 'X' } } }, 'secrets.crm_pw: no stack has an external secret crm_pw'],
-  [{ configs: { site: { file: 'x' } } }, 'configs.site: no stack has an external config site'],
+  [{ expect: [{ sql: 'select 1', in: 'bd' }] }, 'expect: select 1: no stack has a service named "bd"'],
+  [{ secrets: { crm_pw: { env: 'X' } } }, 'secrets.crm_pw: no stack has an external secret named "crm_pw"'],
+  [{ configs: { site: { file: 'x' } } }, 'configs.site: no stack has an external config named "site"'],
 ])('%o', async ([fields, reason]) => {
   await expect(check(fields)).rejects.toMatchObject({
     blame: 'usage',

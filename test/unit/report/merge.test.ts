@@ -77,7 +77,7 @@ test('refuses a drill that two runs have', async () => {
   const second = await ran('two', 'a', recoveredSample());
   await expect(merge(first, second)).rejects.toMatchObject({
     blame: 'usage',
-    message: `the drill a is in ${first} and in ${second}`,
+    message: `both ${first} and ${second} contain a report of the drill "a"`,
   });
 });
 

@@ -348,6 +348,6 @@ test('names the file when it is damaged', async () => {
   await write('{');
   await expect(readIntentLog(root)).rejects.toMatchObject({
     code: 'intent-log-damaged',
-    message: expect.stringContaining(`${home}/swarm-drill.json: invalid intent log`),
+    message: expect.stringContaining(`${home}/swarm-drill.json is damaged`),
   });
 });

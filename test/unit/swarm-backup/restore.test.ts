@@ -66,7 +66,7 @@ test.for([
   expect(error).toMatchObject({
     code: 'incomplete',
     blame: 'finding',
-    message: `swarm.age is incomplete: ${named} missing, so the engine can't use it`,
+    message: `swarm.age is incomplete: it lacks ${named}, so the engine can't use it`,
     hint: 'Use another backup.',
   });
   expect(asked).toEqual([]);

@@ -110,8 +110,8 @@ function nameOf(keyId: string, people: People | undefined): string {
   const name = everyone(people ?? {}).find(({ key }) => key === keyId)?.name;
   if (name === undefined)
     throw usage(
-      `attest: evidence.yml names no one with the key ${keyId}`,
-      'Pass your name with --name, or add the key under `people` in evidence.yml.',
+      `attest: the signer's name is unknown, because evidence.yml lists no person with the key ${keyId}`,
+      'Pass your name with --name. Or add yourself to evidence.yml, e.g. `people: { reviewers: [{ name: <name>, key: me.pub.pem }] }`.',
     );
   return name;
 }

@@ -31,7 +31,7 @@ keysSubcommand
       if (existsSync(file))
         throw usage(
           `${file}: exists already`,
-          'Choose another name with --output. An overwritten key cannot be recovered.',
+          'Pass another file name with --output. `keys init` never overwrites a file, because a lost key cannot be recovered.',
         );
     const { id, privatePem, publicPem } = createKeyPair();
     await mkdir(dirname(output), { recursive: true });

@@ -53,7 +53,7 @@ export async function withManager<T>(
   const { node, dataRoot, stopCommand, startCommand, engineLimit: limit, stops = true } = options;
   if (node !== undefined && (stopCommand ?? startCommand) !== undefined)
     throw usage(
-      '--node was given with a command in --stop-command or --start-command, which is not allowed',
+      '--node cannot be combined with --stop-command or --start-command',
       'Omit --stop-command and --start-command: with --node, swarm-drill stops and starts the container itself.',
     );
   // Loaded only now, because they load the Docker client.

@@ -27,12 +27,15 @@ export async function findMissingDefiners(
   const [first, ...others] = missing.map((line) => line.split('\t'));
   if (first === undefined) return undefined;
   const [definer = '', object = ''] = first;
-  const more = others.length > 0 ? ` and ${others.length} more` : '';
-  return finding(`user ${definer} does not exist: ${object}${more} (service ${server.task.service})`, {
-    code: 'no-definer',
-    node: server.task.node.name,
-    output: [first, ...others].map((line) => line.toReversed().join(' is defined by ')).join('\n'),
-    isOwnOutput: true,
-    hint: 'The views, routines, triggers or events named here have a missing user as their DEFINER. Make the backup job dump the user accounts too, with --all-databases or with `mariadb-dump --system=users --insert-ignore`. Or create the user when the stack starts.',
-  });
+  const more = others.length > 0 ? `; in all, ${missing.length} objects have a missing DEFINER` : '';
+  return finding(
+    `the DEFINER of ${object} is the user ${definer}, who does not exist${more} (service ${server.task.service})`,
+    {
+      code: 'no-definer',
+      node: server.task.node.name,
+      output: [first, ...others].map((line) => line.toReversed().join(' is defined by ')).join('\n'),
+      isOwnOutput: true,
+      hint: 'Make the backup job dump the user accounts too, with --all-databases or with `mariadb-dump --system=users --insert-ignore`. Or create the user when the stack starts.',
+    },
+  );
 }

@@ -46,7 +46,7 @@ export function chainOf(parts: readonly Part[]): Part[] {
   const before = older.findIndex(({ to }) => to === newest.from);
   if (before >= 0) return [...chainOf(older.slice(before)), newest];
   throw finding(
-    `${newest.base ?? 'a backup'} is missing: the incremental backup ${newest.name} depends on it, and no backup ends at its LSN ${newest.from}`,
+    `${newest.base ?? 'a backup'} is missing: the incremental backup ${newest.name} depends on it (${newest.name} starts at LSN ${newest.from}, and no backup ends there)`,
     {
       code: 'increment-missing',
       hint: 'Take a new full backup now. Make the backup job keep each backup as long as an incremental backup depends on it.',

@@ -39,7 +39,9 @@ export const PGBACKREST: Tool = {
     if (stanza === undefined || !stanzas.includes(stanza))
       throw usage(
         `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}, but the drill file selects none of them`}`,
-        'In the drill file, set `pgbackrest` to the directory that contains `archive` and `backup`. If the repository has several stanzas, set `stanza` to the one to restore.',
+        stanzas.length === 0
+          ? 'In the drill file, set `pgbackrest` to the directory that contains `archive` and `backup`.'
+          : 'In the drill file, name the stanza to restore: `{ pgbackrest: <directory>, stanza: <name> }`.',
       );
     const env = { STANZA: stanza, DATA: folder.path, OWNER: folder.owner };
     await run({ command: RESTORE, env, image: IMAGE.role });

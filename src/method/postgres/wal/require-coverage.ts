@@ -29,12 +29,12 @@ export function requireOneArchive(
   for (const one of wal) {
     if (one.volume !== archive || one.path !== path)
       throw usage(
-        `the archived WAL is in more than one place (expected /${path} of volume ${archive}, got /${one.path} of ${one.volume})`,
+        `archived WAL was restored to the directory /${one.path} in volume ${one.volume}, but the recovery reads only the directory /${path} in volume ${archive}`,
         'Restore all WAL into the same volume, and set `archive` to the name of that volume.',
       );
     if (one.server !== base.server)
       throw finding(
-        `the archived WAL is from another server than the base backup (expected ${base.server}, got ${one.server})`,
+        `the archived WAL and the base backup come from different Postgres servers (system identifiers ${one.server} and ${base.server})`,
         {
           code: 'other-server',
           hint: 'In the restore, use only WAL backups that come from the same Postgres server as the base backup.',
@@ -70,7 +70,7 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
     );
   if (wanted.timeline !== base.end.timeline)
     throw finding(
-      `archived WAL: ends on timeline ${wanted.timeline}, but the base backup was made earlier, on timeline ${base.end.timeline}`,
+      `the archived WAL ends on timeline ${wanted.timeline}, but the base backup was made earlier, on timeline ${base.end.timeline}`,
       {
         code: 'other-timeline',
         hint: 'Restore a base backup from the newer timeline, or set `to` to a time before that timeline began.',
@@ -101,8 +101,11 @@ function endsEarly(
       isOwnOutput: true,
       hint,
     });
-  return finding(`archived WAL: ends with segment ${contiguous.at(-1) ?? base.lastSegment} ${gap}`, {
-    code: 'wal-ends',
-    hint: `Set \`to\` to ${possible}, or to "latest". To recover to a later time, restore a newer backup of the WAL.`,
-  });
+  return finding(
+    `the archived WAL ends with segment ${contiguous.at(-1) ?? base.lastSegment}, so it stops ${gap}`,
+    {
+      code: 'wal-ends',
+      hint: `Set \`to\` to ${possible}, or to "latest". To recover to a later time, restore a newer backup of the WAL.`,
+    },
+  );
 }

@@ -117,7 +117,7 @@ export function withReplicasOf(
   const wrong = scaled.find((_, at) => !modes.get(names[at] ?? '')?.Replicated);
   if (wrong !== undefined)
     throw usage(
-      `scaled: no replicated service ${wrong} in the compose files`,
+      `the option \`scaled\` lists "${wrong}", but the compose files have no replicated service with that name`,
       'Correct the service name in the option `scaled`.',
     );
   const services = running.services.map((spec) => {

@@ -33,8 +33,12 @@ export async function runPreflight(
     : new Map();
   const created = record.networks.filter(({ Name }) => isMissing('networks', Name));
   const reasons = [
-    ...external.networks.filter((name) => isMissing('networks', name)).map((name) => `no network ${name}`),
-    ...external.configs.filter((name) => isMissing('configs', name)).map((name) => `no config ${name}`),
+    ...external.networks
+      .filter((name) => isMissing('networks', name))
+      .map((name) => `the external network "${name}" does not exist`),
+    ...external.configs
+      .filter((name) => isMissing('configs', name))
+      .map((name) => `the external config "${name}" does not exist`),
     ...missing
       .filter(({ Name, Driver }) => !Driver && !values.get(Name)?.length)
       .map(({ Name }) => `no value for secret ${Name} in the sealed file`),
@@ -47,7 +51,7 @@ export async function runPreflight(
   if (reasons.length > 0)
     throw finding(`cannot deploy the stack (nothing was created): ${reasons.join('; ')}`, {
       code: 'not-deployable',
-      hint: 'Fix each listed problem: create missing external objects, add missing secret values to the encrypted secrets file, and remove or rename conflicting objects.',
+      hint: 'Create any external network, config or volume that is missing. Add missing secret values to the sealed file (the age-encrypted file of secrets). Remove or rename objects that conflict with the stack.',
     });
   return missing.map((spec) => {
     const value = spec.Driver ? undefined : values.get(spec.Name);

@@ -91,10 +91,10 @@ export async function restoreStack(
   );
   await step('compare the stack with the record', async () => {
     const running = toRunningStack(await readSwarmObjects(swarm), stack);
-    const found = findChanges(running, record, 'the record');
+    const found = findChanges(running, record, 'the backup');
     if (found.length > 0)
       throw finding(
-        `the restored stack ${stack} differs from the definition that was recorded at the time of the backup: ${redactValues(files.values, found.join('; '))}`,
+        `the restored stack ${stack} differs from its definition in the backup: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
           hint: 'The git commit is the same, so the difference has another cause. Check for a different docker CLI version, changed environment variables on the manager, or services that were in the swarm before this restore.',
@@ -136,7 +136,7 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   if (reasons.length > 0)
     throw finding(`cannot put the mounted files in place (nothing was created): ${reasons.join('; ')}`, {
       code: 'bind-sources',
-      hint: 'Move away any existing file that is in the way. If a bind-mounted file is not in git, restore that file from its own backup first.',
+      hint: 'If a file on a node differs from the one in the commit, move the file on the node away. If a bind-mounted file is not in git, restore it from its own backup first.',
     });
   await checkout.place();
 }

@@ -60,7 +60,9 @@ export function runPreflight(
       if (Object.keys(labels).length === 0) return [];
       const isGone = ready && !current.nodes.get(host)?.ready;
       return [
-        ...(isGone ? [`no ready node is named ${host}, which has labels in the export`] : []),
+        ...(isGone
+          ? [`node ${host} has labels in the export, but this swarm has no ready node with that name`]
+          : []),
         ...findNamesakes(host, desired, current),
       ];
     }),

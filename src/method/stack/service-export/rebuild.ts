@@ -35,7 +35,7 @@ export function swarmBuilder(
       code: 'rebuild-stopped',
       output: `created before: ${created.join(', ') || 'nothing'}`,
       isOwnOutput: true,
-      hint: 'Fix the cause, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that the failed restore created, which are listed after "created before". The restore refuses secrets that already exist.',
+      hint: 'Fix the cause, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that the output lists after "created before". A retry fails if one of the secrets still exists.',
       cause,
     });
   const refuseDifferences = (what: string, found: readonly string[]): void => {

@@ -60,8 +60,8 @@ export async function planJob(
       const command = fields.command === undefined ? undefined : typedCommand(fields.command);
       if (!command && !isOneShot(service))
         throw usage(
-          `backup.command: expected a command, because ${service.name} is not a one-shot service (such as a swarm job, or a service with 0 replicas)`,
-          'Set `backup.command` to the command that starts the backup in production, e.g. the command in the crontab.',
+          `\`backup.command\` is missing, so the drill does not know how to start a backup in the service ${service.name}`,
+          'Set `backup.command` to the command that starts the backup in production, e.g. the command in the crontab. You can omit it only for a one-shot service, such as a swarm job or a service with 0 replicas.',
         );
       steps.push({
         title: `the backup job in ${service.name}`,
@@ -94,8 +94,8 @@ function findJobService(name: string, drill: BackupDrill, stacks: readonly Stack
   const service = findService(name, stacks, 'backup.in');
   if ([service.name, service.fullName].some((one) => one in drill['leave-out']))
     throw usage(
-      `backup.in: ${name} is in \`leave-out\``,
-      'Remove the service from `leave-out`: the backup job runs in this service.',
+      `backup.in: the backup job can't run in the service ${name}, because that service is listed under \`leave-out\``,
+      'Remove the service from `leave-out` in the drill file.',
     );
   return service;
 }

@@ -49,14 +49,13 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
   });
   for (const [path, placed] of Object.entries(fields.place)) {
     if (typeof placed !== 'string') continue;
-    const where = `backup.place.${path}: ${placed}`;
+    const where = `backup.place["${path}"]: the local path ${placed}`;
     if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
       throw usage(
-        `${where} is part of the backup storage that the job writes to, so it can't be copied into the lab`,
-        'Remove this path from `backup.place`, the list of files to copy into the lab: the job must start with empty backup storage.',
+        `${where} can't be copied into the lab, because it is inside the storage that the backup job writes to`,
+        'Remove this entry from `backup.place`, the list of files to copy into the lab. The job must start with empty backup storage.',
       );
-    if (!existsSync(resolvePath(base, placed)))
-      throw usage(`${where}: no such file or directory`, 'Correct the path.');
+    if (!existsSync(resolvePath(base, placed))) throw usage(`${where} does not exist`, 'Correct the path.');
   }
   const root = await findProjectRoot(base);
   const start = findStartFolder(text, foldersUpTo(dirname(from), root ?? dirname(from))) ?? dirname(from);

@@ -26,7 +26,7 @@ export function planFiles(
   const destination = posix.join('/volume', directory);
   if (!isWithin(destination, '/volume'))
     throw usage(
-      `${where}: ${into} is outside of ${mount}`,
+      `${where}: the path ${into} leads outside the volume or bind mount "${mount}"`,
       'Set `into` in this `seed` step to a directory inside a volume or bind mount.',
     );
   return async (session) => {

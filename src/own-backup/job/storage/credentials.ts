@@ -56,8 +56,8 @@ export async function readPassword(
   const values = file === undefined ? {} : await readOwnValues(file);
   const missing = (variable: string): Error =>
     usage(
-      `${where}.env: expected a file with ${variable}`,
-      'In the drill file, set this `env` field to an env file, and in that env file, set the variable to the test password of the backup repository. A drill of a backup job does not run password commands, and does not read password files outside the project.',
+      `the drill found no ${variable} for the backup repository in the field \`${where}\``,
+      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`. A drill that runs a backup job does not use password commands, or password files outside the project.`,
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;

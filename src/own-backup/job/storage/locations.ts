@@ -66,14 +66,14 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   // The message leaves out the address, which may contain a password.
   if (!address || address.kind === 'manager' || isLoopback(address))
     throw usage(
-      `${where}: the lab can't simulate backup storage at this address`,
+      `the lab can't simulate backup storage at the address in the field \`${where}\``,
       'Use an address that the lab can simulate, both in the job and in `from`: a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`. The address must not contain a password or point to localhost. See docs/reference/job-storage.md.',
     );
   const [service] = stacks.flatMap(({ services }) => allNamed(services, hostOf(address) ?? ''));
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))
     throw usage(
-      `${where}: ${service.name} is a service of the stack, and is destroyed with the nodes`,
-      'A backup stored there would be lost in the disaster. If production runs this storage on another machine, add the service to `leave-out`: the lab then provides separate storage at the same address.',
+      `the field \`${where}\` points to the service ${service.name} in the stack, so the simulated disaster would destroy the backup too`,
+      `If production runs ${service.name} on a separate machine, add the service to \`leave-out\` in the drill file. The lab then provides storage at the same address that survives the disaster.`,
     );
   return address;
 }
@@ -100,7 +100,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
   const path = [fromDrill, ...stacks.map((stack) => fullPath(text, stack))].find(isMounted) ?? fromDrill;
   if (isOfHost(path))
     throw usage(
-      `${where}: ${path} is a system path, and can't be used as backup storage`,
+      `the field \`${where}\` points to the system path ${path}, which can't be used as backup storage`,
       'In the drill file, set this field to the directory that the backup job writes to. That directory must not be a system directory.',
     );
   if (isMounted(path)) return { kind: 'path', path };
@@ -121,7 +121,7 @@ function locateOnNodes(text: string, where: string, { drill, stacks, base }: Con
     .find(({ source, target }) => source !== '' && isWithin(path, target));
   if (inContainer && !hasScript)
     throw usage(
-      `${where}: ${text} is a path inside the job's container`,
+      `the field \`${where}\` points to ${text}, a path inside the backup job's container`,
       `In the drill, replace this path with the volume or host path that is mounted there: ${posix.join(inContainer.source, posix.relative(inContainer.target, path))}.`,
     );
   return { kind: 'path', path };

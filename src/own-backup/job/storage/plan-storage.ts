@@ -82,13 +82,13 @@ function requireInLab(drill: BackupDrill): void {
   const sources = listSources(drill);
   if (sources.length === 0)
     throw usage(
-      'from: expected the address that the backup job writes to',
+      'the drill runs a backup job, but has no `from` field',
       'Add `from` to the drill file, and set it to the address that the backup job writes to. The supported addresses are listed in docs/reference/job-storage.md.',
     );
   const fetched = sources.find(({ source }) => 'fetch' in source);
   if (fetched)
     throw usage(
-      `${fetched.where}.fetch: not allowed in a drill that runs a backup job, which restores only what that job writes in the lab`,
+      `${fetched.where}.fetch: not allowed in a drill that runs a backup job: such a drill restores only the backup that the job writes in the lab`,
       'Remove `fetch`, and set `from` to the address that the job writes to.',
     );
 }

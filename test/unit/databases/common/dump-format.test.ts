@@ -137,6 +137,6 @@ test('names the program that is missing', async () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(await failureOf(open(packed))).toMatchObject({
     blame: 'usage',
-    message: 'shop.dump: there is no program "xz", which decompresses it',
+    message: 'shop.dump: cannot be decompressed, because there is no program "xz"',
   });
 });

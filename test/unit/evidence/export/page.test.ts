@@ -181,7 +181,7 @@ test('says of a finding whose run was changed that it was, and not that its file
   const { directory } = await reports.addRun({ drills: [notRecoveredSample()] });
   await appendFile(join(directory, 'run.json'), '\n');
   const page = textOf(renderPeriodPage(await readPeriod(reports.path, '2026-11-23', '2026-11-30')));
-  expect(page).toMatch(/ open; \S+ changed since it was sealed: run\.json /);
+  expect(page).toMatch(/ open; parts of the run \S+ have changed since it was sealed: run\.json /);
   expect(page).not.toContain('are not here');
 });
 

@@ -65,7 +65,7 @@ test.each(['foo', '', 'unix://', 'unix:///', 'tcp://', 'tcp://host:port', 'ftp:/
     expect(() => connect(address)).toThrow(
       expect.objectContaining({
         blame: 'usage',
-        message: `expected an engine at unix://, npipe:// or tcp://, got "${address}"`,
+        message: `the engine address "${address}" is incomplete or invalid`,
         hint: expect.stringContaining('unix:///var/run/docker.sock') as string,
       }),
     );

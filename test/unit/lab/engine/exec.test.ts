@@ -101,7 +101,7 @@ test('says why it never connects to the engine in a node', async () => {
   expect(await failureOf(connectInside(engine, 'node').ping())).toMatchObject({
     code: 'exec-not-started',
     blame: 'lab',
-    message: expect.stringContaining('the engine did not start it') as string,
+    message: expect.stringContaining('the engine did not start the command') as string,
   });
   expect(asked.count).toBe(3);
 });
@@ -112,7 +112,7 @@ test('blames the lab when the engine never starts it', async () => {
     code: 'exec-not-started',
     blame: 'lab',
     node: 'helper',
-    message: 'sh: the engine did not start it (exit code 126, no process)',
+    message: 'the engine did not start the command "sh" (exit code 126, no process)',
   });
   expect(asked.count).toBe(3);
 });

@@ -54,7 +54,7 @@ test.each([
   if (accepted) expect(check).not.toThrow();
   else
     expect(check).toThrow(
-      `manager-1: the node image is named for Docker ${expected}, but runs Docker ${actual}`,
+      `the node manager-1 should run Docker ${expected}, but its image contains Docker ${actual}`,
     );
 });
 

@@ -49,7 +49,7 @@ test('refuses another identity without showing either key', async () => {
 test('refuses a mistyped identity without showing it', async () => {
   const mistyped = `${identity.slice(0, -1)}${identity.endsWith('Q') ? 'P' : 'Q'}`;
   const message = await textOfError(open(await sealSecrets(values, recipient), mistyped));
-  expect(message).toMatch(/sealed secrets: invalid identity/);
+  expect(message).toMatch(/the age identity \(private key\) for the sealed secrets is invalid/);
   expect(message).not.toContain(mistyped.slice(20, 40));
   await expect(open(await sealSecrets(values, recipient), '# nothing\n')).rejects.toMatchObject({
     code: 'no-identity',
@@ -65,7 +65,7 @@ test('refuses a truncated file, a file with a flipped bit and an empty file', as
 
 test('refuses contents that are not base64 by name, without the value', async () => {
   for (const [text, reason] of [
-    ['{"good": "YQ==", "bad": "geheim!"}', /base64 \(bad\)/],
+    ['{"good": "YQ==", "bad": "geheim!"}', /base64 \(invalid: bad\)/],
     ['{"cut": "geheim', /base64/],
     ['["geheim"]', /base64/],
   ] as const) {

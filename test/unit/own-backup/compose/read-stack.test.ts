@@ -134,7 +134,7 @@ test('reads files as people save them', async () => {
   const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le');
   for (const contents of [text, `\uFEFF${text}`, utf16, Buffer.from(utf16).swap16()])
     expect((await readFiles({ 'shop.yml': contents })).services[0]?.image).toBe('web');
-  await expect(readFiles({ 'shop.yml': '' })).rejects.toThrow(/shop\.yml: empty$/);
+  await expect(readFiles({ 'shop.yml': '' })).rejects.toThrow(/shop\.yml: the file is empty$/);
   await expect(readFiles({ 'shop.yml': 'services:\n\tweb:\n' })).rejects.toThrow(
     /shop\.yml, line 2, column 1: .*[Tt]ab/,
   );

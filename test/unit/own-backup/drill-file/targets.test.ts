@@ -72,8 +72,8 @@ test('a folder beside the compose file has the same name in each checkout', asyn
 test('a wrong name is answered with the nearest, and one that two stacks have with both', () => {
   const find = (name: string, entry: object) => () =>
     findTargets({ from, restore: { [name]: entry } } as never, [shop, blog]);
-  expect(find('uplods', { files: '/x' })).toThrow('restore.uplods: no stack has a volume uplods');
-  expect(find('db', { postgres: 'x' })).toThrow('restore.db: several stacks have a service db');
+  expect(find('uplods', { files: '/x' })).toThrow('restore.uplods: no stack has a volume named "uplods"');
+  expect(find('db', { postgres: 'x' })).toThrow('restore.db: several stacks have a service named "db"');
   expect(find('blog_db', { postgres: 'x' })).toThrow(
     'the restore target says postgres, but blog_db is mariadb',
   );
@@ -91,6 +91,6 @@ test('a volume that two stacks share has one name, and what stays empty has to e
   const [target] = findTargets({ from, restore: { media: { files: '/media' } } }, stacks);
   expect(target).toMatchObject({ source: 'media', services: ['one_a', 'two_b'] });
   expect(() => findTargets({ from, restore: { medai: { empty: 'cache' } } }, stacks)).toThrow(
-    'restore.medai: no stack has a volume medai',
+    'restore.medai: no stack has a volume named "medai"',
   );
 });

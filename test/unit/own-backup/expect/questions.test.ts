@@ -40,15 +40,27 @@ test('the same statement in two databases is two expectations', () => {
 });
 
 test.for<[Parameters<typeof ask>[0], string]>([
-  [{ sql: 'select 1', in: 'keys' }, 'expect: select 1: keys is valkey, which does not support SQL'],
-  [{ tcp: 'mail:25' }, 'expect: mail:25 accepts connections: mail does not run, the drill leaves it out'],
-  [{ tcp: ':25' }, 'expect: :25 accepts connections: mail does not run, the drill leaves it out'],
+  [
+    { sql: 'select 1', in: 'keys' },
+    'expect: select 1: the service keys runs valkey, which does not support SQL',
+  ],
+  [
+    { tcp: 'mail:25' },
+    'the expectation "mail:25 accepts connections" can\'t be checked, because the drill leaves out the service mail',
+  ],
+  [
+    { tcp: ':25' },
+    'the expectation ":25 accepts connections" can\'t be checked, because the drill leaves out the service mail',
+  ],
   [
     { command: 'true', in: 'mail' },
-    'expect: mail: true: succeeds: mail does not run, the drill leaves it out',
+    'the expectation "mail: true: succeeds" can\'t be checked, because the drill leaves out the service mail',
   ],
   [{ tcp: ':53' }, 'expect: :53: no service publishes port 53'],
-  [{ files: '/srv/theme/*.css' }, 'expect: /srv/theme/*.css: no stack has a mounted directory /srv/theme'],
+  [
+    { files: '/srv/theme/*.css' },
+    'expect: /srv/theme/*.css: no stack has a mounted directory named "/srv/theme"',
+  ],
 ])('%o is refused by name', ([expectation, reason]) => {
   expect(() => ask(expectation)).toThrow(reason);
 });
@@ -59,7 +71,7 @@ test('a service whose image tells nothing may be a database', () => {
 
 test('files of a volume without a name are found as `restore` names it', () => {
   expect(ask({ files: 'web:/var/data/2026/*.jpg' })).toMatchObject({ about: ['web:/var/data'] });
-  expect(() => ask({ files: 'web:/var/date/*.jpg' })).toThrow('no stack has a volume web:');
+  expect(() => ask({ files: 'web:/var/date/*.jpg' })).toThrow('no stack has a volume named "web:');
   expect(ask({ files: '/srv/themes' })).toMatchObject({ about: ['/srv/themes'] });
 });
 

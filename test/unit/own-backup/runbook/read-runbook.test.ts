@@ -130,7 +130,7 @@ test('without a section, blocks that name no language are named, and do not run'
 
 test('a section or placeholder that the page lacks is refused', () => {
   expect(() => readRunbook('a.md', THREE, { section: 'Recover' })).toThrow(
-    'no commands below a heading "Recover"',
+    'no section "Recover" that contains commands',
   );
   expect(() => readRunbook('a.md', THREE, { values: { '<name>': 'db' } })).toThrow(
     'no command of a.md has <name>',

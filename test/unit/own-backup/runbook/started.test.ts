@@ -115,7 +115,7 @@ test('a stack that the drill calls differently is a mistake in the drill', async
   const question = { services: [{ name: 'web', fullName: 'shop_web' }] } as unknown as Question;
   const found = findAbsent(swarm, [question], ['shop_web']);
   await expect(found).rejects.toThrow(
-    'the runbook starts web as pages_web, and the drill looks for shop_web',
+    'the runbook starts the service web under the name pages_web, but the drill expects the name shop_web',
   );
 });
 

@@ -32,7 +32,8 @@ test('settings and files that a service may write to are named, until the drill 
   const volumes = ['./conf:/etc/web', './users.db:/users.db'];
   await expect(find(volumes)).rejects.toMatchObject({
     blame: 'usage',
-    message: 'a fresh clone lacks ./conf, ./users.db, which the stack mounts',
+    message:
+      'the stack mounts "./conf", "./users.db", which a fresh git clone of the project would not contain',
     hint: expect.stringContaining('mounts: {"./conf":{"project":"settings"}') as string,
   });
   const answers = { './conf': { project: 'settings' }, './users.db': { empty: 'the drill fills it' } };

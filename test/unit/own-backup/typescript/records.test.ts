@@ -33,7 +33,7 @@ test('a stack without a place for them says which commands it needs', async () =
   const write = { in: 'web', command: 'add "$ID"' };
   expect(() => findRecordStorage(stateless, { write })).toThrow('got only `write`');
   expect(() => findRecordStorage(stateless, { write, read: { in: 'wbe', command: 'list' } })).toThrow(
-    'read: no stack has a service wbe',
+    'read: no stack has a service named "wbe"',
   );
   expect(findRecordStorage(stateless, { write, read: write }).kind).toBe('commands');
 });

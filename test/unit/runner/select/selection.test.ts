@@ -77,7 +77,7 @@ test('refuses --last-failed when everything recovered', async () => {
   await remember(...night(MONDAY, [recovered('single-manager')]));
   await expect(selected({ lastFailed: true })).rejects.toMatchObject({
     blame: 'usage',
-    message: `all 1 selected drills that have a result in ${reports} recovered`,
+    message: `no selected drill failed in its last run, according to the results in ${reports}`,
   });
 });
 

@@ -296,7 +296,7 @@ test.each([
   expect(error).toMatchObject({
     code: 'incomplete',
     blame: 'finding',
-    message: expect.stringContaining(`${name.replace('/0.wal', '/*.wal')} missing`),
+    message: expect.stringContaining(`it lacks ${name.replace('/0.wal', '/*.wal')},`),
     hint: expect.stringContaining('another backup'),
   });
 });

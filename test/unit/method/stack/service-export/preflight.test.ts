@@ -80,7 +80,7 @@ test('refuses labels without a host, unless the host was down at the export', ()
   expect(reasonsFor({ nodes: new Map([['gone', host(false)]]) })).toEqual([]);
   expect(
     reasonsFor({ nodes: new Map([['w', host(true)]]) }, { nodes: new Map([['w', host(false)]]) }),
-  ).toEqual(['no ready node is named w, which has labels in the export']);
+  ).toEqual(['node w has labels in the export, but this swarm has no ready node with that name']);
 });
 
 describe('a network', () => {

@@ -214,7 +214,9 @@ describe('what no service uses and can’t be created is left out, and said', ()
 
   test('the labels of a node that is gone', async () => {
     const { leftOut } = await restore(singleNode, { leaveOut: ['pinned', 'by-hostname'] });
-    expect(leftOut).toEqual(['no ready node is named worker-1, which has labels in the export']);
+    expect(leftOut).toEqual([
+      'node worker-1 has labels in the export, but this swarm has no ready node with that name',
+    ]);
   });
 });
 
@@ -328,7 +330,9 @@ test('refuses services and labels whose node is missing', async () => {
   const message = await refusal(singleNode);
   expect(message).toMatch(/cannot create service pinned: no ready node is named worker-1/);
   expect(message).toMatch(/cannot create service by-hostname: no ready node has the host name worker-1/);
-  expect(message).toMatch(/no ready node is named worker-1, which has labels in the export/);
+  expect(message).toMatch(
+    /node worker-1 has labels in the export, but this swarm has no ready node with that name/,
+  );
 });
 
 describe('an external volume that no node has', () => {
