@@ -1,7 +1,7 @@
 // Loads a dump as it is with the client of the service's own image, as an operator does.
 import type { Readable } from 'node:stream';
 import { type DrillError, finding, usage } from '../../../support/errors.ts';
-import { openDump } from '../../common/dump-format.ts';
+import { DUMP_KIND_NAMES, openDump } from '../../common/dump-format.ts';
 import { listRefused } from '../../common/refused.ts';
 import type { MariadbServer } from '../server.ts';
 import { harmlessOfDatabase } from '../../../support/redaction/database.ts';
@@ -24,7 +24,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
   if (kind !== 'sql') {
     stream.destroy();
     throw usage(
-      `expected a dump as SQL, got ${kind === 'tar' ? 'a directory' : kind} (service ${server.task.service})`,
+      `expected a dump as SQL, got ${DUMP_KIND_NAMES[kind]} (service ${server.task.service})`,
       'Use a dump from mariadb-dump or mysqldump. For a dump from mydumper, use a `load` restore target that runs myloader, under `restore` in the drill file.',
     );
   }

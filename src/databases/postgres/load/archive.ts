@@ -1,7 +1,7 @@
 // The formats of pg_dump that only pg_restore reads. It writes them as SQL, so that every dump takes the same way into the server.
 import type { Readable } from 'node:stream';
 import { DrillError, finding } from '../../../support/errors.ts';
-import type { Dump } from '../../common/dump-format.ts';
+import { type Dump, DUMP_KIND_NAMES } from '../../common/dump-format.ts';
 import { verifyWholeTar } from '../../../support/program/whole-tar.ts';
 import { runClient, type PostgresServer } from '../server.ts';
 import type { DumpScript } from './script.ts';
@@ -26,7 +26,7 @@ export async function asSql(
   if (kind !== 'pg-custom' && kind !== 'pg-tar' && kind !== 'tar') {
     stream.destroy();
     throw finding(
-      `service ${server.service.service}: expected a Postgres dump, got a dump of ${NAMES[kind]}`,
+      `service ${server.service.service}: expected a Postgres dump, got ${DUMP_KIND_NAMES[kind]}`,
       {
         code: 'unknown-dump',
         hint: 'Check that the restore target pairs this service with the right dump.',
@@ -57,8 +57,6 @@ export async function asSql(
 }
 
 const CUT_OFF = 'Restore another dump, and let the backup fail when its dump program does.';
-const NAMES = { sqlite: 'SQLite', rdb: 'Valkey or Redis', aof: 'Valkey or Redis' };
-
 /** Returns the version of the pg_dump that wrote the archive. Each text in its head has its length in front. */
 export const versionIn = (head: Buffer): string | undefined =>
   [...head.toString('latin1').matchAll(/\0[\x03-\x7f]\0{3}(\d+(?:\.\d+)+)/g)].at(-1)?.[1];

@@ -55,7 +55,11 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
         `${where} can't be copied into the lab, because it is inside the storage that the backup job writes to`,
         'Remove this entry from `backup.place`, the list of files to copy into the lab. The job must start with empty backup storage.',
       );
-    if (!existsSync(resolvePath(base, placed))) throw usage(`${where} does not exist`, 'Correct the path.');
+    if (!existsSync(resolvePath(base, placed)))
+      throw usage(
+        `${where} does not exist`,
+        'Correct the local path in this entry of `backup.place`. A relative path starts at the directory of the drill file.',
+      );
   }
   const root = await findProjectRoot(base);
   const start = findStartFolder(text, foldersUpTo(dirname(from), root ?? dirname(from))) ?? dirname(from);
