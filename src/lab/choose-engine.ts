@@ -44,7 +44,7 @@ export async function chooseEngine({
       `the engine at ${host} may be a production engine: it has ${describeOthers(others)}; swarm-drill can't start an engine of its own instead: ${obstacle}`,
       {
         code: 'engine-in-use',
-        hint: `Run swarm-drill as root on Debian or Ubuntu, so that it can start an engine of its own. Or use an engine on another machine: --engine ssh://user@host. If drills may start privileged containers here, pass --engine ${host}.`,
+        hint: `Run swarm-drill as root on Debian or Ubuntu, so that it can start an engine of its own. Or use an engine on another machine: --engine ssh://user@host. To allow drills to start privileged containers on this engine anyway, pass --engine ${host}.`,
       },
     );
   throw new DrillError(

@@ -66,7 +66,7 @@ export async function readIntentLog(root: DataRoot): Promise<IntentLog> {
     throw new DrillError(`${root.path}/${INTENT_LOG} is damaged: ${reasonOf(cause)}`, {
       code: 'intent-log-damaged',
       cause,
-      hint: `swarm-drill tracks its backups and restores in this file, so one may have been interrupted. Check that Docker runs and that ${root.path}/${SWARM} holds the swarm state that you want, then remove the damaged file.`,
+      hint: `A backup or restore may have been interrupted: swarm-drill records their progress in this file. Check that Docker runs and that ${root.path}/${SWARM} holds the swarm state that you want, then remove the damaged file.`,
     });
   }
 }

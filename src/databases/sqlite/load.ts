@@ -35,7 +35,7 @@ export async function loadSqlite(
     stream.destroy();
     throw finding(`${target.path}: expected an SQLite database or its dump, got ${DUMP_KIND_NAMES[kind]}`, {
       code: 'unknown-dump',
-      hint: 'Back up the output of `sqlite3 <file> .backup` or `.dump`.',
+      hint: 'Check that this is the right file. To back up an SQLite database, run `sqlite3 app.db ".backup copy.db"` or `sqlite3 app.db .dump > app.sql`.',
     });
   }
   await prepareVolume(target);
@@ -55,7 +55,7 @@ export async function loadSqlite(
       code: 'dump-failed',
       node: target.node.name,
       output: stderr,
-      hint: 'Restore another dump. A file copy of a database in use can be inconsistent: back up the output of `sqlite3 <file> .backup` instead.',
+      hint: 'Restore another dump. A file copy of a database in use can be inconsistent: back up the copy that `sqlite3 app.db ".backup copy.db"` creates instead.',
     });
     const isOfData = stderr
       .trim()

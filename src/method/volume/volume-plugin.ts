@@ -103,7 +103,7 @@ function requireDriver({ node, name }: Volume, actual: string, expected: string)
   throw finding(`volume ${name}: wrong driver on ${node.name} (expected ${wanted}, got ${actual})`, {
     code: 'other-driver',
     node: node.name,
-    hint: 'This backup method works only on volumes that use the expected plugin as their driver. To back up this volume, choose another method. To restore, choose another volume name, or remove the existing volume first.',
+    hint: 'This method works only on volumes whose driver is a plugin that takes snapshots. If you are backing up, choose another method. If you are restoring, choose another volume name, or first remove the volume that has this name, which deletes its data.',
   });
 }
 

@@ -52,7 +52,7 @@ export async function takeFiles(
     if (taken.size + fresh.length > LIMITS.files)
       throw usage(
         `${item.path} refers to more than ${LIMITS.files} files`,
-        'Commit the compose file and the files that it includes to git. Then set `compose` in the drill file to the committed compose file instead of the one in the backup.',
+        'This limit applies only to a compose file in a backup. Commit the compose file and the files that it refers to. Then set `compose` in the drill file to the committed compose file instead of the one in the backup.',
       );
     const found = await item.lookNear(fresh.map(({ path }) => posix.relative(folder, path)));
     const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {

@@ -159,7 +159,7 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
     `the swarm state was restored, but other nodes still run ${services.join(', ')}: the data on those nodes may be newer than the backup`,
     {
       code: 'nodes-alive',
-      hint: `To restore the backup anyway, run the restore command again with --set-aside, which stops these services and moves their data aside. To keep the current data instead, reactivate the nodes that the restore paused: ${resume.join('; ')}`,
+      hint: `The data of the services has not been restored yet. To restore it anyway, run the restore command again with --set-aside, which stops these services and moves their data aside. To keep the current data instead, reactivate the nodes that the restore paused: ${resume.join('; ')}`,
     },
   );
 }

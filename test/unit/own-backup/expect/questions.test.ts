@@ -59,7 +59,7 @@ test.for<[Parameters<typeof ask>[0], string]>([
   [{ tcp: ':53' }, 'expect: :53: no service publishes port 53'],
   [
     { files: '/srv/theme/*.css' },
-    'expect: /srv/theme/*.css: no stack has a mounted directory named "/srv/theme"',
+    'expect: /srv/theme/*.css: no stack has a mounted directory named "/srv/theme/*.css"',
   ],
 ])('%o is refused by name', ([expectation, reason]) => {
   expect(() => ask(expectation)).toThrow(reason);
