@@ -82,13 +82,15 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   // Their engines and registries are in memory.
   unit: { ...COMPUTING, files: ['unit/**/*'], env: { ...QUICK.env, SWARM_DRILL_OFFLINE: '' } },
 
+  // What users stored and wrote with each release opens with this version.
+  released: { ...COMPUTING, when: 'change', files: ['released/*'] },
   // A restore of the shop, next to a companion that tries to change production.
   'own-backup-lab': { when: 'change', files: ['own-backup/in-lab/**/*'], workers: 1 },
   // A real DokuWiki: its good backup, and a damaged one.
   applications: { when: 'change', files: ['applications/*'], workers: 1 },
   // `swarm-drill restore` of a small project on a new machine.
   restore: { when: 'change', files: ['restore/*'], workers: 1 },
-  // Runs that nobody watches: killed or lost; notifications.
+  // Runs that nobody watches: killed or lost; notifications; the CI jobs that start them.
   nights: { when: 'change', files: ['nights/**/*'], workers: 2, limit: 120 },
   'smoke-drills': {
     when: 'change',
@@ -170,7 +172,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   // Tests of the other projects that take long and rarely break, and what every release wrote.
   rarely: {
     when: 'sunday',
-    files: [...Object.keys(RARELY), 'cli/released'],
+    files: [...Object.keys(RARELY), 'released/stored'],
     workers: 2,
     limit: 120,
     env: { SWARM_DRILL_RELEASES: 'all' },

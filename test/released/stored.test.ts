@@ -1,5 +1,5 @@
 // What users stored with released versions is read by today's: their runs, ledger, baseline, keys, evidence.yml and notify file. Each test
-// also damages what it reads, to see that it can fail. released-drills.test.ts reads their drills.
+// also damages what it reads, to see that it can fail. drills.test.ts reads their drills.
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
