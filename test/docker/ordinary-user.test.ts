@@ -158,7 +158,7 @@ describe.for(['docker', 'containerd'] as const)(
     });
 
     test('finds nothing of a run whose engine was restarted', async () => {
-      const run = host.start(RUN);
+      const run = host.start([...RUN, '--verbose']);
       await host.printed(run, 'single-manager: provision');
       await host.restart();
       const { exitCode, stdout } = await run;
@@ -167,7 +167,7 @@ describe.for(['docker', 'containerd'] as const)(
     });
 
     test('has what they had, after a run that was killed, a restart and a clean', async () => {
-      const run = host.start(RUN);
+      const run = host.start([...RUN, '--verbose']);
       await host.printed(run, 'single-manager: provision');
       run.kill('SIGKILL');
       await run;
