@@ -44,7 +44,7 @@ const CUT = {
     'forms/appendonlydir/appendonly.aof.1.incr.aof',
     /end of file/,
   ],
-  mysqldump: ['mysql', { mysql: '/whole/mysql.sql.gz' }, 'whole/mysql.sql.gz', /ends too early/],
+  mysqldump: ['mysql', { mysql: '/whole/mysql.sql.gz' }, 'whole/mysql.sql.gz', /is damaged or truncated/],
   dumpall: [
     'postgres',
     { postgres: '/whole/postgres.sql' },
