@@ -71,7 +71,9 @@ test('a tar with a folder of the name of the volume: the author of the drill has
 
 test('a folder of the tar is restored into the volume, and compared with the night before', () => {
   expect(reports.folder.verdict).toBe('recovered');
-  const check = reports.folder.checks.find(({ name }) => name.startsWith('uploads: has all'));
+  const check = reports.folder.checks.find(({ name }) =>
+    name.startsWith('uploads: nothing is missing compared with earlier backups'),
+  );
   expect(check).toMatchObject({
     result: 'pass',
     detail: expect.stringContaining('1 backup before') as string,

@@ -282,7 +282,9 @@ describe('a drill', needs('etcd'), () => {
 
   test('restores four data stores with one line each, and counts what came back', () => {
     expect(reports.stores).toMatchObject({ verdict: 'recovered' });
-    const counted = reports.stores.checks.filter(({ name }) => name.endsWith('is counted'));
+    const counted = reports.stores.checks.filter(({ name }) =>
+      name.endsWith('the restored database contains data'),
+    );
     expect(counted.map(({ detail }) => detail)).toEqual([
       '100 keys',
       '51 entries',
@@ -292,7 +294,9 @@ describe('a drill', needs('etcd'), () => {
   });
 
   test('does not say that nothing is lost where nothing was counted', () => {
-    const compared = reports.stores.checks.find(({ name }) => name.startsWith('metrics: has all'));
+    const compared = reports.stores.checks.find(({ name }) =>
+      name.startsWith('metrics: nothing is missing compared with earlier backups'),
+    );
     expect(compared).toMatchObject({
       result: 'unproven',
       detail: expect.stringContaining('only its size was compared') as string,

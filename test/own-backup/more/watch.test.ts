@@ -35,7 +35,7 @@ test('says the same as a run, and looks again only at what has changed', needs('
   expect(await watched.save(drill, 'at-lest: 100', 'at-least: 100')).toContain('recovered: watched');
   const again = await watched.save(drill, 'rpo: 26h', 'rpo: 27h');
   expect(again).toContain('recovered: watched');
-  expect(again).not.toContain('once more');
+  expect(again).not.toContain('restore the same again');
   watched.press('q');
   expect(await watched.ended).toMatchObject({ exitCode: 0 });
 });
