@@ -81,7 +81,7 @@ describe('swarm-drill ci init', () => {
     await write('Jenkinsfile', '');
     expect(await init()).toMatchObject({
       exitCode: 64,
-      stderr: expect.stringContaining('uses gitlab and jenkins') as string,
+      stderr: expect.stringContaining('uses more than one CI system: gitlab and jenkins') as string,
     });
   });
 

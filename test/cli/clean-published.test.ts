@@ -69,7 +69,7 @@ describe('what 3110a09c has published', () => {
     expect(showing(project, 'unsigned')).toEqual([]);
     expect(await verified(project, 'unsigned')).toEqual(before);
     expect(await readFile(project.path('unsigned/ledger.jsonl'), 'utf8')).toContain(
-      'line 4: `unzip -q -o -P … uploads.zip -d /srv/uploads` exited with code 2',
+      'line 4: `unzip -q -o -P … uploads.zip -d /srv/uploads` ended with 2',
     );
     const cleaned = filesOf(project, 'unsigned');
     expect((await project.run('clean', '--published', '--reports', 'unsigned')).stdout).toBe(
@@ -121,7 +121,7 @@ describe('what 3110a09c has published', () => {
     };
     const red = drills.filter(({ verdict }) => verdict === 'not-recovered');
     expect(Object.fromEntries(red.map(({ name, reason }) => [name, reason]))).toEqual({
-      'by-old-hand': 'line 4: `unzip -q -o -P … uploads.zip -d /srv/uploads` exited with code 2',
+      'by-old-hand': 'line 4: `unzip -q -o -P … uploads.zip -d /srv/uploads` ended with 2',
       crm: expect.stringContaining('the server refused the password … (mailer)') as string,
       newsletter: 'awk: row 3 has 3 fields, not 4: 3;… (list)',
       shop: expect.stringContaining('table order_items (db): gone on 2026-12-22, 1,500 rows') as string,

@@ -112,7 +112,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
   'the signing key is gone': {
     lose: () => run(['--signing-key', 'none.pem']),
     told: message,
-    reason: /"event":"failed".*none\.pem: the signing key/,
+    reason: /"event":"failed".*the signing key can't be read from none\.pem/,
   },
   'no drill matches the selection': {
     lose: () => run(['no-such-drill']),

@@ -178,7 +178,13 @@ describe('messages', () => {
   test.each([
     ['a tag that does not exist', ['--tag', 'nihgtly'], '', 64, 'Expected smoke, nightly, weekly'],
     ['a quote in evidence.yml that is not closed', [], 'owner: "Shop', 64, 'evidence.yml, line '],
-    ['a signing key that is not there', ['--signing-key', 'none.pem'], '', 64, 'none.pem: the signing key'],
+    [
+      'a signing key that is not there',
+      ['--signing-key', 'none.pem'],
+      '',
+      64,
+      "the signing key can't be read from none.pem",
+    ],
     ['a directory that can’t be written', ['--reports', 'file/reports'], '', 2, 'ENOTDIR'],
   ])('a night that starts nothing is sent: %s', async (_, args, mistake, code, reason) => {
     await using server = await HttpServer.start();
@@ -210,7 +216,10 @@ describe('messages', () => {
     });
     const history = await execa(process.execPath, [MAIN, 'history'], { cwd: project });
     expect(history.stdout).toMatch(/-not-started +.* withdrawn /);
-    if (mistake === '') expect(await readFile(join(project, 'reports/index.html'), 'utf8')).toContain(reason);
+    if (mistake === '')
+      expect(await readFile(join(project, 'reports/index.html'), 'utf8')).toContain(
+        reason.replaceAll("'", '&#39;'),
+      );
   });
 
   test('a night that is stopped while it waits for another run is sent', async () => {
