@@ -38,7 +38,7 @@ const outcome = async (...given: Parameters<typeof load>): Promise<string> =>
     .find({ at: undefined })
     .then(() => 'accepted', describeError);
 
-const refusalOf = (link: string): RegExp => new RegExp(`symlink \\S*/${link} of the backup[^]*realpath`);
+const refusalOf = (link: string): RegExp => new RegExp(`symlink \\S*/${link} in the backup[^]*realpath`);
 
 describe('a restored symlink', needs('root', 'GNU tar'), () => {
   test.for(['out', 'up', 'chain', 'loop', 'parent'])('is refused above a bind mount: %s', async (link) => {
