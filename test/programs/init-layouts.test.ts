@@ -8,6 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
+import { UNFILLED } from '../../src/own-backup/drill-file/placeholders.ts';
 import { initDrill } from '../../src/own-backup/init/init.ts';
 import { strftime } from '../support/strftime.ts';
 import { zstdOf } from '../support/zstd.ts';
@@ -663,6 +664,13 @@ test.for([...LAYOUTS, ...UNCLEAR].map((layout) => [layout.tool, layout] as const
     // The drill accepts each line that is filled in.
     const { plan } = await loadDrillFile(file);
     const needs = (await plan.check?.()) ?? [];
-    expect(needs.filter(({ state, detail }) => state !== 'ok' && !detail.includes('TODO-'))).toEqual([]);
+    const expectations = (parse(text) as { expect?: unknown[] }).expect ?? [];
+    const unfilled = expectations.filter((one) => JSON.stringify(one).includes('TODO-')).length;
+    const open = needs.filter(({ state, detail }) => state !== 'ok' && !detail.includes('TODO-'));
+    // An expectation with a placeholder is ignored, which may leave the drill without any.
+    expect(open.map(({ detail }) => detail)).toEqual([
+      ...(unfilled > 0 && unfilled === expectations.length ? ['none: the drill would be inconclusive'] : []),
+      ...Array<string>(unfilled).fill(UNFILLED),
+    ]);
   },
 );
