@@ -4,6 +4,7 @@ import { MUST_DIFFER } from '../model/must-differ.ts';
 import { nameInLedger } from '../model/released-words.ts';
 import { usage } from '../support/errors.ts';
 import { nearestName } from '../support/nearest-name.ts';
+import { quoteNames } from '../support/quote-names.ts';
 
 /**
  * Returns the checks, of which the named ones now have to find differences: such a check passes if it finds some, and fails if all is
@@ -42,6 +43,6 @@ function unknown(name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
     `mustDiffer: no check is called "${name}"`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'The list of checks is empty.' : `The checks are called ${known.map((one) => `"${one}"`).join(', ')}.`}`,
+    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'The list of checks is empty.' : `The checks are called ${quoteNames(known)}.`}`,
   );
 }

@@ -2,6 +2,7 @@
 import type { VolumeInspection } from '../lab/engine/api.ts';
 import { EngineError } from '../lab/engine/errors.ts';
 import { finding } from '../support/errors.ts';
+import { quoteNames } from '../support/quote-names.ts';
 import type { Node } from '../swarm/node/node.ts';
 
 /** Part of an artifact's metadata. */
@@ -99,7 +100,7 @@ export async function createDefined(
 
 /** Names the options alone: the value of any may be a password. */
 function describeKind({ driver, options }: Pick<VolumeDefinition, 'driver' | 'options'>): string {
-  const names = Object.keys(options).map((name) => `"${name}"`);
+  const names = Object.keys(options);
   if (names.length === 0) return `the driver "${driver}"`;
-  return `the driver "${driver}" and the ${names.length === 1 ? 'option' : 'options'} ${names.join(', ')}`;
+  return `the driver "${driver}" and the ${names.length === 1 ? 'option' : 'options'} ${quoteNames(names)}`;
 }

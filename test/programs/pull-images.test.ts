@@ -131,7 +131,7 @@ test('is checked without a lab as a run looks for it', async () => {
     detail: expect.stringMatching(
       /none\.tar: there is no such file; the tag 1 has moved to sha256:/,
     ) as string,
-    fix: expect.stringContaining('`images` of the drill') as string,
+    fix: expect.stringContaining('`images` in the drill file') as string,
   });
 });
 

@@ -14,6 +14,7 @@ import { reasonOf, usage } from '../../support/errors.ts';
 import { nearestName } from '../../support/nearest-name.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
 
 interface Options {
@@ -68,7 +69,7 @@ export const acceptSubcommand = new Command('accept')
       const nearest = nearestName(thing, names);
       throw usage(
         `${name}: no loss of "${thing}" is recorded, so there is nothing to accept`,
-        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}You can accept the loss of ${names.map((one) => `"${one}"`).join(', ')}.`,
+        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}You can accept the loss of ${quoteNames(names)}.`,
       );
     });
     const added = accepted.map((one) => ({ ...one, because: options.because, by, at: utcNow() }));

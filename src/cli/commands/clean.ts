@@ -82,10 +82,11 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
   );
   if (wrong.length === 0) return;
   const flags = wrong.map(({ long }) => long).join(', ');
+  const suitPublished = wrong.every(({ long }) => TASKS['--published'].includes(long ?? ''));
   throw task === 'engine'
     ? usage(
-        `these options need --old-runs${wrong.every(({ long }) => TASKS['--published'].includes(long ?? '')) ? ' or --published' : ''}: ${flags}`,
-        `Add --old-runs to remove the files of old runs${wrong.every(({ long }) => TASKS['--published'].includes(long ?? '')) ? ', or --published to remove passwords and rows from the reports of older releases' : ''}. Nothing was removed.`,
+        `these options need --old-runs${suitPublished ? ' or --published' : ''}: ${flags}`,
+        `Add --old-runs to remove the files of old runs${suitPublished ? ', or --published to remove passwords and rows from the reports of older releases' : ''}. Nothing was removed.`,
       )
     : usage(`these options do not work with ${task}: ${flags}`, 'Omit these options. Nothing was removed.');
 }

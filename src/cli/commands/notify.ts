@@ -7,6 +7,7 @@ import { testMessage } from '../../nights/notify/message.ts';
 import { deliver, describeDelivery, type Recipients } from '../../nights/notify/notify.ts';
 import { detectTrigger } from '../../nights/trigger.ts';
 import { usage } from '../../support/errors.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import type { ObserverOptions } from '../../runner/observers.ts';
 import { evidenceOption, notifyOption } from './options.ts';
@@ -38,7 +39,7 @@ function named({ targets, directory }: Recipients, name: string | undefined): Re
   throw usage(
     targets.length === 0
       ? 'no notification target is configured'
-      : `no notification target is called "${name}" (configured: ${targets.map((one) => `"${targetName(one)}"`).join(', ')})`,
+      : `no notification target is called "${name}" (configured: ${quoteNames(targets.map(targetName))})`,
     'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for examples.',
   );
 }

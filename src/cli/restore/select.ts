@@ -3,6 +3,7 @@ import type { Drill } from '../../drill/plan.ts';
 import { readOf } from '../../own-backup/backup-drill.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
 import { usage } from '../../support/errors.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import { isJobPlan } from '../../drill/job-plan.ts';
 
 export interface Selection {
@@ -30,7 +31,7 @@ export async function selectToRestore(
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
     throw usage(
-      `${names.map((name) => `"${name}"`).join(' or ')} names a file that declares several drills`,
+      `${quoteNames(names, ' or ')} names a file that declares several drills`,
       'Pass the full name of one drill. `swarm-drill list` shows the names.',
     );
   const job = drills.find(({ plan }) => isJobPlan(plan));

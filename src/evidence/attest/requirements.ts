@@ -2,6 +2,7 @@
 import { findLess, listFailed, listPassed } from '../format/as-strict.ts';
 import type { Report } from '../../report/schema.ts';
 import { DrillError, usage } from '../../support/errors.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import type { AttestationPredicate } from '../../model/approval.ts';
 import type { SigningKey } from '../format/keys.ts';
 import type { SealedRun } from '../sealed-run.ts';
@@ -74,7 +75,7 @@ function requireFinding(finding: string, { statement }: SealedRun): void {
   const failed = [...new Set(statement.predicate.exceptions.map(({ drill }) => drill))];
   if (failed.includes(finding)) return;
   throw usage(
-    `--finding "${finding}" does not name a drill that failed to recover in this run (${failed.length > 0 ? `these failed: ${failed.map((drill) => `"${drill}"`).join(', ')}` : 'none failed'})`,
+    `--finding "${finding}" does not name a drill that failed to recover in this run (${failed.length > 0 ? `these failed: ${quoteNames(failed)}` : 'none failed'})`,
     'Set --finding to the name of a drill that failed to recover in this run.',
   );
 }

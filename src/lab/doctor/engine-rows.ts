@@ -19,7 +19,7 @@ import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 const NEEDED_BYTES = 3e9;
 
 /** A digest as the default would rule out images from `docker load`, which have none. */
-const PINNED_BY_TAG = `The node image is selected by its tag, ${nodeRecipe.registry}; to pin it by digest, run drills with --engine-version 28.5`;
+const PINNED_BY_TAG = `The node image is selected by its tag, ${nodeRecipe.registry}; to pin it by digest, choose a version with \`run --engine-version\``;
 
 /** @param found as `findEngine` returns it @param named the engine that the user named */
 export async function checkEngine(

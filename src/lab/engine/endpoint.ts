@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseUrl } from '../../support/backports/backports.ts';
 import { DrillError, reasonOf, usage } from '../../support/errors.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import { clientAt, connect, unreachableReason } from './connect.ts';
 import { addressOfContext, currentContext, listContexts } from './contexts.ts';
 import { type Endpoint, openTunnel } from './tunnel.ts';
@@ -26,7 +27,7 @@ export async function openEndpoint(address: string): Promise<Endpoint> {
 
 function unknownEngine(address: string): Error {
   const contexts = listContexts();
-  const known = contexts.length > 0 ? contexts.map((name) => `"${name}"`).join(', ') : 'none';
+  const known = contexts.length > 0 ? quoteNames(contexts) : 'none';
   return usage(
     `"${address}" is neither an engine address nor a docker context (known contexts: ${known})`,
     'Set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock, tcp://host:2375 or ssh://user@host.',

@@ -8,6 +8,7 @@ import { pack } from 'tar-stream';
 import type { Engine } from '../engine/engine.ts';
 import { ignoreNotFound } from '../engine/errors.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import { pullFailure } from '../named/pull-failure.ts';
 import { howToGet } from './availability.ts';
 import { cached, keyOf } from './cache.mjs';
@@ -210,7 +211,7 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   throw new DrillError(
-    `the lab has no image with the role "${role}" (available roles: ${images.map((known) => `"${known.role}"`).join(', ')})`,
+    `the lab has no image with the role "${role}" (available roles: ${quoteNames(images.map((known) => known.role))})`,
     {
       code: 'no-image',
       blame: 'usage',

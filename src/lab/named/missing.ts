@@ -5,7 +5,7 @@ import type { ImageRecipe, LabFacts, MissingImage, NamedImage } from '../lab.ts'
 const describe = ({ name, reason }: MissingImage): string => `no image "${name}": ${reason}`;
 
 export const HOW_TO_GET =
-  'Log in to its registry with `docker login`, or write it to a file with `docker save`, and name that in `images` of the drill.';
+  'Log in to its registry with `docker login`, or save it to a file with `docker save` and list that file under `images` in the drill file.';
 
 /** Precedence for several images: wrong names, then what would stop a real recovery, too. */
 const BLAMES: readonly Blame[] = ['usage', 'finding'];

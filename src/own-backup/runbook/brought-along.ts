@@ -46,7 +46,7 @@ export async function readBroughtAlong(
   );
   // A folder comes before what takes the place of a file in it.
   for (const [path, from] of Object.entries(place).sort(([a], [b]) => a.length - b.length)) {
-    const where = `${field}.place.${path}`;
+    const where = `${field}.place["${path}"]`;
     if (typeof from === 'string') {
       const real = await realpath(resolvePath(base, from)).catch((error: unknown) => {
         throw usage(`${where}: ${from}: ${systemReason(error)}`, 'Correct the path.');

@@ -4,6 +4,7 @@ import { sha256 } from '../../support/sha256.ts';
 import { type Block, findBlocks } from './read-page.ts';
 import { BECOMES_ROOT, hasPrompt, isCommand, typedIn } from './read-session.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 
 export interface Runbook {
   /** As the file has them: a report shows the procedure line by line. */
@@ -149,7 +150,7 @@ function requireSection(name: string, section: string, blocks: readonly Block[])
   throw usage(
     `runbook.section: ${name} has no section "${section}" that contains commands`,
     known.length > 0
-      ? `Set \`section\` to one of these headings: ${known.map((heading) => `"${heading}"`).join(', ')}.`
+      ? `Set \`section\` to one of these headings: ${quoteNames(known)}.`
       : 'Remove `section`.',
   );
 }

@@ -1,5 +1,6 @@
 // What a drill that makes its own data brings to the lab of the paths that its stacks mount: settings, and no live data.
 import { usage } from '../../support/errors.ts';
+import { quoteNames } from '../../support/quote-names.ts';
 import type { Stacks } from '../deploy/session.ts';
 import type { RestoreEntry } from '../drill-file/definition.ts';
 import { findTargets, withFullPaths } from '../drill-file/targets.ts';
@@ -49,7 +50,7 @@ export async function findMounted(
   const names = needed.map((one) => nameInDrill(one, stacks));
   const entries = Object.fromEntries(names.map((name) => [name, { project: 'settings' }]));
   throw usage(
-    `the stack mounts ${names.map((name) => `"${name}"`).join(', ')}, which a fresh git clone of the project would not contain`,
+    `the stack mounts ${quoteNames(names)}, which a fresh git clone of the project would not contain`,
     `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: ${JSON.stringify(entries)}\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. If the services do not need the contents of a path, set that path to { empty: <why> } instead.`,
   );
 }

@@ -9,7 +9,7 @@ import { adviseOnQuorum } from './lost-quorum.ts';
 import { readOwner, readRaftIndex } from './own-directory.ts';
 
 interface OwnSwarm {
-  /** Continues "it": `is newer than the backup (…)`. */
+  /** Continues a sentence about that swarm: `is newer than the backup (…)`. */
   readonly standing: string;
   /** Whether it is the swarm of the file, and may have changes that the file lacks. */
   readonly mayBeNewer: boolean;

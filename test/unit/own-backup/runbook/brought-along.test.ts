@@ -48,7 +48,7 @@ test('a folder comes without what services write to, and values as they are', as
   ]);
   expect(String(values['/root/key'])).toBe('tulip\n');
   const missing = readBroughtAlong(fieldsOf({ place: { '/opt/shop': 'nowhere' } }), { base: home, stacks });
-  await expect(missing).rejects.toThrow('runbook.place./opt/shop: nowhere: no such file or directory');
+  await expect(missing).rejects.toThrow('runbook.place["/opt/shop"]: nowhere: no such file or directory');
 });
 
 test('a script runs where its folder is placed, with the line ends that it has', async () => {

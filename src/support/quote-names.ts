@@ -1,0 +1,5 @@
+// Lists of names in messages.
+
+/** Returns e.g. `"web", "db"`. */
+export const quoteNames = (names: readonly string[], separator = ', '): string =>
+  names.map((name) => `"${name}"`).join(separator);
