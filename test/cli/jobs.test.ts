@@ -194,8 +194,7 @@ test('a drill that hangs is killed after its limit, and the run goes on', async 
   const { runner } = runnerFor(drills, 1, { drill: seconds(3), stopping: seconds(0.5) });
   await runner.run();
   expect(await reasons()).toEqual({
-    hangs:
-      'inconclusive: it took longer than 3.0 s, the limit of a drill; it did not end within 500 ms, and was killed',
+    hangs: 'inconclusive: the drill timed out after 3.0 s; it did not end within 500 ms, and was killed',
     next: expect.stringContaining('it was not started: no engine answers any more') as string,
   });
 });

@@ -72,7 +72,7 @@ test(
     );
     expect(await run.report(ONE)).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('it took longer than 12.0 s, the limit of a drill') as string,
+      reason: expect.stringContaining('the drill timed out after 12.0 s') as string,
       complete: true,
       cleanup: { after: { containers: 0, networks: 0, volumes: 0 }, leaked: [] },
     });

@@ -191,7 +191,7 @@ test('a night that recovers is told nobody', async () => {
 
 test('the table has each of them', async () => {
   const text = await readFile(join(ROOT, 'docs/nights.md'), 'utf8');
-  const [, table = ''] = /## Nights that are lost\n([^]*?)\n## /.exec(text) ?? [];
+  const [, table = ''] = /## Detect a run that did not start or finish\n([^]*?)\n## /.exec(text) ?? [];
   const rows = [...table.matchAll(/^\| ([^|]*?) +\|/gm)].map(([, cell]) => cell).slice(2);
   expect(rows.sort()).toEqual(Object.keys(WAYS).sort());
 });

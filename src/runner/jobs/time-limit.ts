@@ -39,7 +39,7 @@ export function limitTime({ drill, stopping }: TimeLimit, process: DrillProcess)
     }, stopping * 1000);
   };
   let timer = setTimeout(stop, drill * 1000, {
-    reason: `it took longer than ${formatSeconds(drill)}, the limit of a drill`,
+    reason: `the drill timed out after ${formatSeconds(drill)}`,
     hint: 'Check what the last step was waiting for, or raise the timeout with --drill-limit (minutes).',
   });
   const ended = process.ended.then((end): DrillEnd => {
