@@ -3,15 +3,16 @@ import { expect, test } from 'vitest';
 import { HELD_OUT, measure } from '../../../bench/contents/measure.ts';
 
 test.for([
-  { shop: 'friendly', basis: 'earlier backups', falseAlarms: 2, noticed: 90 },
-  { shop: 'rough', basis: 'earlier backups', falseAlarms: 10, noticed: 90 },
-  { shop: 'rough', basis: 'counts', falseAlarms: 5, noticed: 95 },
-  { shop: 'rough', basis: 'manifest', falseAlarms: 1, noticed: 99 },
+  { shop: 'friendly', basis: 'earlier backups', years: 3, falseAlarms: 2, noticed: 90 },
+  { shop: 'rough', basis: 'earlier backups', years: 3, falseAlarms: 10, noticed: 90 },
+  { shop: 'rough', basis: 'counts', years: 3, falseAlarms: 5, noticed: 95 },
+  // Three years have only 300 losses, too few to tell 99 % from the benchmark's 99.3 %. These are the benchmark's years.
+  { shop: 'rough', basis: 'manifest', years: 30, falseAlarms: 1, noticed: 99 },
 ] as const)(
   'losses are noticed in the $shop shop with few false alarms: $basis',
-  { timeout: 300_000 },
-  async ({ shop, basis, falseAlarms, noticed }) => {
-    const shops = Array.from({ length: 3 }, (_, index) => ({
+  { timeout: 600_000 },
+  async ({ shop, basis, years, falseAlarms, noticed }) => {
+    const shops = Array.from({ length: years }, (_, index) => ({
       isRough: shop === 'rough',
       seed: HELD_OUT + index,
     }));
