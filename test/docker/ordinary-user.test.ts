@@ -146,6 +146,9 @@ describe.for(['docker', 'containerd'] as const)(
 
       await host.logIn('registry.example', LOGIN);
       expect(await host.swarmDrill(['validate', own])).toMatchObject({ exitCode: 0 });
+      expect((await host.swarmDrill(['doctor'])).stdout).toContain(
+        'The node image is selected by its tag, docker:28.5.2-dind',
+      );
       // Nothing that Alpine lacks is needed on the user's side.
       const programs = await host.busyBox();
       const { exitCode, stdout, stderr } = await host.swarmDrill([...RUN, own, '--jobs', '2'], { programs });
