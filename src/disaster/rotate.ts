@@ -27,7 +27,7 @@ export async function rotateUnlockKey(swarm: Swarm): Promise<Aftermath<Swarm>> {
   if ((await read()) === '')
     throw usage(
       'rotateUnlockKey: the swarm is not autolocked',
-      'Lock it first: docker swarm update --autolock',
+      'In the drill, call `await swarm.lock()` before rotateUnlockKey, to turn autolock on.',
     );
   return causeFailure({
     name: 'rotate the unlock key',

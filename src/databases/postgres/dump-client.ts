@@ -34,7 +34,7 @@ export async function runDumpClient<T = string>(
       code: 'locked',
       node: server.task.node.name,
       output: cause.output ?? '',
-      hint: 'Find the session in pg_locks and pg_stat_activity, and try again when it has ended.',
+      hint: 'In pg_locks and pg_stat_activity, find the session that holds the lock. Try again when that session has released the lock.',
       cause,
     });
   }

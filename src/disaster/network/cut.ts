@@ -29,7 +29,7 @@ export async function cutNetwork(
   if (those.length === 0 || these.some((node) => those.includes(node)))
     throw usage(
       `cutNetwork: expected two different groups of nodes to separate, got [${namesOf(these)}] and [${namesOf(those)}]`,
-      'The two groups must not share a node, and each needs at least one. Cut off only some of the nodes. If you set the option `from`, list only the other nodes in it.',
+      'Leave at least one node out of the nodes that you cut off. If you set the option `from`, list at least one node in it, and none of the nodes that you cut off.',
     );
   const chain = newChain();
   const rules = those.flatMap(({ address }) => [

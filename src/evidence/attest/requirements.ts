@@ -44,7 +44,7 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
   if (allowed && !allowed.includes(key.id))
     throw usage(
       `attest --as ${role}: people.${list} in evidence.yml has no entry that is valid today for the key of ${name} (${key.id})`,
-      'Add the key to that list in evidence.yml. If the key is already there, check its `from` and `until` dates. Alternatively, sign with a listed key that is valid today.',
+      `Add the key to people.${list} in evidence.yml, or sign with a key that is listed there. If the key is already listed, check its \`from\` and \`until\` dates.`,
     );
   if (finding !== undefined) requireFinding(finding, sealed);
 }
@@ -110,7 +110,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
   throw new DrillError(`the run ${retest.path} can't close the finding about the drill "${drill}": ${got}`, {
     code: 'no-retest',
     blame: 'finding',
-    hint: 'Correct the cause, run the drill again with the same objectives and size, and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If a check no longer applies, accept the finding up to a date instead: --as exception --until <date>.',
+    hint: 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, you cannot close the finding. Instead, accept it temporarily with --as exception, and set --until to the last day on which you accept it.',
   });
 }
 

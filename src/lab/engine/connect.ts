@@ -58,7 +58,7 @@ function readCertificates(directory: string): { ca?: string; cert?: string; key?
   if (!existsSync(directory))
     throw usage(
       `expected the certificates of the engine in ${directory}, which does not exist`,
-      'Correct the certificate directory in the docker context, in the engine address, or in DOCKER_CERT_PATH.',
+      'Set DOCKER_CERT_PATH to the directory that contains ca.pem, cert.pem and key.pem. If the engine address has `?certificates=<directory>`, correct the directory there instead.',
     );
   const entries = Object.entries(CERTIFICATE_FILES)
     .map(([name, file]) => [name, join(directory, file)] as const)

@@ -70,10 +70,10 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
   const missing = missingEngines.find((one) => one.version === version);
   if (missing)
     throw labFailure(
-      `the node image for Docker ${missing.version} is not available on this machine: ${missing.reason}`,
+      `nodes with Docker ${missing.version} can't be created on this machine: ${missing.reason}`,
       {
         code: 'no-image',
-        hint: 'Run this drill on a machine that can pull or build the image. Or choose another Docker version, in the drill or with --engine-version.',
+        hint: 'If the error mentions --offline, omit that option and unset SWARM_DRILL_OFFLINE. Otherwise, run this drill on a machine that can pull or build the node image. Or choose another Docker version, in the drill or with --engine-version.',
       },
     );
   throw new DrillError(
@@ -81,7 +81,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `Add the version to the drill: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. To use it for the initial nodes, set \`engineVersion\` instead. --engine-version does the same for drills that set no version.`,
+      hint: `Add the version to the drill: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. If the nodes that the drill starts with should also run this version, set \`engineVersion: '${version}'\` instead.`,
     },
   );
 }

@@ -29,7 +29,7 @@ export async function asSql(
       `service ${server.service.service}: expected a Postgres dump, got ${DUMP_KIND_NAMES[kind]}`,
       {
         code: 'unknown-dump',
-        hint: 'Check that the restore target pairs this service with the right dump.',
+        hint: 'Use a dump from pg_dump or pg_dumpall. In a drill file, check the path in the entry for this service under `restore`.',
       },
     );
   }
