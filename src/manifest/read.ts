@@ -47,7 +47,7 @@ export async function readManifest(
 const damaged = (name: string, reason: string): Error =>
   finding(`${name} is truncated or damaged: ${reason}`, {
     code: 'manifest-damaged',
-    hint: 'Look for a warning from `swarm-drill manifest` in the log of the backup job. In the job, make sure that this command finishes before the backup starts.',
+    hint: 'Look for a warning from `swarm-drill manifest` in the log of the backup job. Make sure that the job waits for `swarm-drill manifest` to finish before it starts the backup.',
   });
 
 function parseHeader(text: string, name: string): Header {

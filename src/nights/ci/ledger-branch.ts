@@ -110,11 +110,11 @@ const mergeEntries = ({ reports, branch, key }: LedgerBranch, directory: string)
   mergeLedger(reports, directory, key).catch((error: unknown) => {
     if (!(error instanceof DrillError)) throw error;
     throw labFailure(
-      `the ledger in ${reports} and the one on the branch ${branch} can't be merged: ${reasonOf(error)}`,
+      `the ledger in the directory ${reports} and the one on the branch ${branch} can't be merged: ${reasonOf(error)}`,
       {
         code: 'ledger-fork',
         cause: error,
-        hint: 'One of the two ledgers was modified or damaged. First save a copy of each as evidence. Then replace that ledger with the intact one, and try again.',
+        hint: 'One of the two ledgers was modified or damaged. First save a copy of each as evidence. Then replace the modified or damaged ledger with the intact one, and try again.',
       },
     );
   });

@@ -60,7 +60,7 @@ export function requireAllowed(
   if (open.length === 0) return;
   const lines = Object.fromEntries(open.map(({ name }) => [name, '<why>']));
   throw usage(
-    `in the compose file of the backup, ${open.map(({ what }) => what).join('; ')}`,
+    `in the compose file of the backup, ${open.map(({ what }) => what).join('; ')}, but the drill does not allow this`,
     `A compose file from a backup needs your permission for any access outside its project directory. To permit it, add \`${yamlLine({ allow: lines })}\` to the drill. Or list the service in \`leave-out\` to run the drill without it.`,
   );
 }

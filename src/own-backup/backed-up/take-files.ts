@@ -123,7 +123,7 @@ export async function takeFiles(
     if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
       throw usage(
         `${path} in the backup has COMPOSE_ENV_FILES, which is not supported in a backed-up .env`,
-        'Remove COMPOSE_ENV_FILES from that .env file in production, and make a new backup. List the env files in the `env` field of the drill instead, each as `backup:<path>`.',
+        'First remove COMPOSE_ENV_FILES from that .env file in production, and make a new backup. Then list the files that it named in the top-level `env` field of the drill file, e.g. `env: [backup:/srv/shop/prod.env]`.',
       );
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
 }

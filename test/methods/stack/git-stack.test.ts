@@ -229,12 +229,12 @@ describe('a backup', () => {
   test('refuses a compose file that git ignores', async () => {
     await repository.write({ 'shop/ignored.yml': FILES['shop/production.yml'] });
     expect(await backupError({ compose: ['stack.yml', 'ignored.yml'] })).toMatch(
-      /not in any commit: ignored.yml/,
+      /git does not track: ignored.yml/,
     );
   });
 
   test('refuses an env file that no commit has', async () => {
-    expect(await backupError({ env: 'nowhere.env' })).toMatch(/not in any commit: nowhere.env/);
+    expect(await backupError({ env: 'nowhere.env' })).toMatch(/git does not track: nowhere.env/);
   });
 
   test('refuses a directory without a repository', async () => {

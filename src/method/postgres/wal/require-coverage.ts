@@ -15,6 +15,9 @@ import {
 export const lastPosition = (wal: readonly RestoredWal[], base: BaseBackupMetadata): WalPosition =>
   furthestOf(base.end, ...wal.map(({ end }) => end));
 
+const describePlace = (volume: string, path: string): string =>
+  path === '' ? `the top directory of volume ${volume}` : `the directory ${path} in volume ${volume}`;
+
 /**
  * Refuses WAL that was not restored for this recovery.
  * @returns the directory of the archive in its volume
@@ -29,8 +32,10 @@ export function requireOneArchive(
   for (const one of wal) {
     if (one.volume !== archive || one.path !== path)
       throw usage(
-        `archived WAL was restored to the directory /${one.path} in volume ${one.volume}, but the recovery reads only the directory /${path} in volume ${archive}`,
-        'Restore all WAL into the same volume, and set `archive` to the name of that volume.',
+        `archived WAL was restored to ${describePlace(one.volume, one.path)}, but the recovery reads only ${describePlace(archive, path)}`,
+        one.path === path
+          ? 'Restore all WAL into one volume, and set the restore option `archive` to the name of that volume.'
+          : 'In the restore, use only WAL backups that were made from one archive directory.',
       );
     if (one.server !== base.server)
       throw finding(

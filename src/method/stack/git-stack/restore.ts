@@ -97,7 +97,7 @@ export async function restoreStack(
         `the restored stack ${stack} differs from its definition in the backup: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
-          hint: 'The git commit is the same, so the difference has another cause. Check for a different docker CLI version, changed environment variables on the manager, or services that were in the swarm before this restore.',
+          hint: 'Check whether the stack already had services in this swarm before the restore. Also check whether the docker CLI version or the environment variables on the manager have changed since the backup. The restore deployed the commit that was backed up.',
         },
       );
   });
@@ -136,7 +136,7 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   if (reasons.length > 0)
     throw finding(`cannot put the mounted files in place (nothing was created): ${reasons.join('; ')}`, {
       code: 'bind-sources',
-      hint: 'If a file on a node differs from the one in the commit, move the file on the node away. If a bind-mounted file is not in git, restore it from its own backup first.',
+      hint: 'If a bind-mounted path is missing, first restore it to the node from a separate backup, because git does not have it. If a file on a node differs from the commit, move that file to another directory.',
     });
   await checkout.place();
 }

@@ -42,9 +42,9 @@ export async function readWorkTree({ directory, compose, env }: StackFilesInGit)
   const tracked = new Set((await runGit(directory, ['ls-files', '-z', '--', '.', ...files])).split('\0'));
   const untracked = files.filter((file) => !tracked.has(file));
   if (untracked.length > 0)
-    throw finding(`the stack needs files that are not in any commit: ${untracked.join(', ')}`, {
+    throw finding(`the stack needs files that git does not track: ${untracked.join(', ')}`, {
       code: 'untracked-file',
-      hint: `Run \`${commandLine(['git', 'add', '--force', '--', ...untracked])}\`, then commit and push. If .gitignore matches these files, git status does not show that they are untracked.`,
+      hint: `Check that these files exist. Run \`${commandLine(['git', 'add', '--force', '--', ...untracked])}\`, then commit and push. The option --force also adds files that .gitignore hides from \`git status\`.`,
     });
   return {
     commit,
