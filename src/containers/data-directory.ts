@@ -22,7 +22,7 @@ export async function findDataDirectory(task: ServiceTask, directory: string) {
     throw finding(`${task.service}: ${directory} is not on a volume`, {
       code: 'no-volume',
       node: task.node.name,
-      hint: `Mount a volume at ${directory} in the service's compose file. The container now has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,
+      hint: `Mount a named volume at ${directory} in the service's compose file: this backup method cannot use a bind mount. The container currently has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,
     });
   const inspection = await task.node.engine.volumes.inspect(mount.Name);
   requireRestorable({ node: task.node, name: mount.Name }, inspection);

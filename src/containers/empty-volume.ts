@@ -109,7 +109,7 @@ export async function removeVolume({ node, name }: Volume, code = 'volume-in-use
     throw finding(`volume ${name}: can't be removed from ${node.name}`, {
       code,
       node: node.name,
-      hint: `Remove what uses it: \`docker ps --all --quiet --filter volume=${name} | xargs -r docker rm --force\`. Then run \`docker volume rm ${name}\`.`,
+      hint: `On ${node.name}, remove the containers that use the volume: \`docker ps --all --quiet --filter volume=${name} | xargs -r docker rm --force\`. Then run \`docker volume rm ${name}\`.`,
       cause,
     });
   });

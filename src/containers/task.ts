@@ -7,7 +7,7 @@ import { retryUnstarted } from '../lab/engine/process.ts';
 import { sendInput, type ExecOptions, type ContainerProcess } from '../lab/engine/start-process.ts';
 import { seconds, type Seconds } from '../support/clock.ts';
 import { commandReason } from '../support/program/command-reason.ts';
-import { DrillError, finding } from '../support/errors.ts';
+import { DrillError, finding, reasonOf } from '../support/errors.ts';
 import { waitUntil, type Answer } from '../support/poll.ts';
 import { withSignal } from '../support/trace.ts';
 import type { Node } from '../swarm/node/node.ts';
@@ -32,7 +32,7 @@ export interface ServiceTask {
 export async function findTask({ swarm, service }: ServiceRef): Promise<ServiceTask> {
   const container = await swarm.taskContainer(service).catch((cause: unknown) => {
     if (cause instanceof DrillError && cause.code === 'no-task')
-      throw finding(`service ${service}: no running container to back up from`, {
+      throw finding(reasonOf(cause), {
         code: 'not-running',
         hint: `Run \`docker service ps ${service}\` to see why.`,
         cause,

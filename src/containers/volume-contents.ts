@@ -103,14 +103,14 @@ export async function compareContents(
       {
         code: 'restore-incomplete',
         node: volume.node.name,
-        hint: 'The incompletely restored files were removed from the volume. Restore another backup before you start the service.',
+        hint: 'Restore another backup before you start the service. swarm-drill empties the volume after a failed restore, if it can.',
         output: named.join('\n'),
       },
     );
   const [first, ...others] = named.filter((line) => line.startsWith('was '));
   if (first !== undefined)
     throw finding(
-      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}; first difference (as uid:gid,mode): ${first}`,
+      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}; for example, uid:gid,mode ${first}`,
       {
         code: 'owners-lost',
         node: volume.node.name,

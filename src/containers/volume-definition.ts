@@ -62,11 +62,11 @@ export function requireSameKind(
   if (isPlain({ driver, options }) || !isPlain(definitionOf(existing))) return;
   const { node, name } = volume;
   throw finding(
-    `volume ${name}: exists on ${node.name} as a plain local volume, but the original had ${describeKind({ driver, options })}`,
+    `volume ${name}: exists on ${node.name} as a plain local volume, but the backed-up volume had ${describeKind({ driver, options })}`,
     {
       code: 'other-volume',
       node: node.name,
-      hint: `Remove the existing volume with \`docker volume rm ${name}\`, so that the restore recreates it like the original. Or recreate it yourself with the options that you need.`,
+      hint: `Run \`docker volume rm ${name}\` on ${node.name}, so that the restore recreates the volume as it was backed up. Or recreate it yourself with the options that you need.`,
     },
   );
 }

@@ -151,5 +151,5 @@ test('finds nothing in drills that seed their own data', async () => {
 test('refuses options of its other tasks', async () => {
   const { exitCode, stderr } = await swarmDrill('clean', '--published', '--all');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('these options do not work with --published: --all');
+  expect(stderr).toContain('--all cannot be used with --published');
 });

@@ -70,12 +70,12 @@ test.each([
   [
     'an option of old runs that would be ignored',
     ['clean', '--dry-run', '--keep', '1d'],
-    ['these options need --old-runs: --keep, --dry-run', 'Nothing was removed'],
+    ['--keep and --dry-run can be used only with --old-runs', 'Nothing was removed'],
   ],
   [
     'an option of the engine with --old-runs',
     ['clean', '--old-runs', '--all'],
-    ['these options do not work with --old-runs: --all'],
+    ['--all cannot be used with --old-runs'],
   ],
   [
     'the empty value of a variable that is not set',

@@ -81,12 +81,12 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
       !TASKS[task].includes(option.long ?? ''),
   );
   if (wrong.length === 0) return;
-  const flags = wrong.map(({ long }) => long).join(', ');
+  const flags = wrong.map(({ long }) => long).join(' and ');
   const suitPublished = wrong.every(({ long }) => TASKS['--published'].includes(long ?? ''));
   throw task === 'engine'
     ? usage(
-        `these options need --old-runs${suitPublished ? ' or --published' : ''}: ${flags}`,
+        `${flags} can be used only with --old-runs${suitPublished ? ' or --published' : ''}`,
         `Add --old-runs to remove the files of old runs${suitPublished ? ', or --published to remove passwords and rows from the reports of older releases' : ''}. Nothing was removed.`,
       )
-    : usage(`these options do not work with ${task}: ${flags}`, 'Omit these options. Nothing was removed.');
+    : usage(`${flags} cannot be used with ${task}`, `Omit ${flags}. Nothing was removed.`);
 }

@@ -48,7 +48,7 @@ export const manifestSubcommand = new Command('manifest')
     const isPiped = [STANDARD_OUTPUT, '/dev/stdout'].includes(options.output);
     if (isPiped && process.stdout.isTTY)
       throw usage(
-        'manifest: the output is compressed, and standard output is a terminal',
+        'manifest: cannot write compressed data to a terminal',
         'Redirect standard output, or pass a file with --output.',
       );
     const warn = (text: string): void => {

@@ -40,6 +40,8 @@ function named({ targets, directory }: Recipients, name: string | undefined): Re
     targets.length === 0
       ? 'no notification target is configured'
       : `no notification target is called "${name}" (configured: ${quoteNames(targets.map(targetName))})`,
-    'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for examples.',
+    targets.length === 0
+      ? 'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for examples.'
+      : 'Pass the name of a configured target, or omit the name to test all targets. To add a target, see docs/nights.md.',
   );
 }

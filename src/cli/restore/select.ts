@@ -18,7 +18,7 @@ export async function selectToRestore(
   { all, only, printEnv }: Selection,
 ): Promise<Drill[]> {
   if (all && names.length > 0)
-    throw usage('--all takes no names of drills', 'Pass either --all or the names of drills.');
+    throw usage('--all cannot be combined with drill names', 'Pass either --all or the names of drills.');
   if (!all && names.length === 0)
     throw usage("missing required argument 'drill'", 'Name a drill, or add --all.');
   if ((only || printEnv) && names.length !== 1)

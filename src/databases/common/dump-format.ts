@@ -160,6 +160,6 @@ const throughTerminal = (name: string): DrillError =>
 export const damagedDump = (name: string, cause: unknown): DrillError =>
   finding(`${name}: is damaged or truncated (${reasonOf(cause)})`, {
     code: 'damaged-dump',
-    hint: 'Restore another dump. Make the backup job fail when the disk is full. Have the job write each dump under a temporary name, and rename the file only when it is complete.',
+    hint: 'Restore another dump. To prevent truncated dumps, make the backup job fail when the disk is full, and have it write each dump under a temporary name until the dump is complete.',
     cause,
   });
