@@ -14,12 +14,12 @@ export function writeInFull(file: string, reports: string): void {
   const path = resolve(file);
   if (!relative(resolve(reports), path).startsWith('..'))
     throw usage(
-      `--in-full ${file}: is inside the reports directory, which is meant to be shared`,
+      `--in-full ${file}: this file is inside the reports directory, which is meant to be shared`,
       'Choose a file outside the reports directory.',
     );
   if (!isOwnFile(path, file))
     throw usage(
-      `--in-full ${file}: is not a regular file`,
+      `--in-full ${file}: this is not a regular file`,
       'Give --in-full the path of a regular file, or of a file that does not exist yet. Pipes and devices are not allowed.',
     );
   process.env[IN_FULL] = path;

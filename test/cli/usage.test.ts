@@ -50,7 +50,7 @@ test.each([
   [
     'more shards than drills',
     ['run', 'single-manager', '--shard', '2/2'],
-    ['expected at most as many shards as drills (1), got 2: shard 2 has nothing to run'],
+    ['shard 2 has nothing to run, because there are more shards (2) than selected drills (1)'],
   ],
   [
     'a tag that no selected drill has',

@@ -20,7 +20,7 @@ export function findRunbookTargets(
     const isRepository = 'repository' in entry;
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
-        `restore.${name}: this entry is not allowed in a drill with a \`runbook\`, because the runbook restores the data`,
+        `${entryName(name)}: this entry is not allowed in a drill with a \`runbook\`, because the runbook restores the data`,
         'Remove this entry from `restore`. In a drill with a `runbook`, `restore` only copies backup files to the path where the runbook expects them, e.g. { /srv/backup: { files: … } }.',
       );
     const address = requireAddress(name);
@@ -29,8 +29,8 @@ export function findRunbookTargets(
     if (!source || 'swarm-state' in source) return findTargets({ restore: { [name]: entry }, from }, stacks);
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
-        `restore.${name}: this entry uses \`repository\`, but the backup source in \`from\` is not a restic or borg repository`,
-        'In the drill, set `from` to a restic or borg repository. If the backup contains a copy of the repository as a directory, replace `repository` with `files` in this `restore` entry instead.',
+        `${entryName(name)}: the field \`repository\` needs a restic or borg backup, but \`from\` names another kind of backup`,
+        'In the drill file, set `from.restic` or `from.borg`. Or, if your backup contains the directory that the runbook passes to restic or borg, change this entry to `{ files: <path of that directory in the backup> }`.',
       );
     const path = isRepository ? entry.repository : entry.files;
     const forRunbook = { address, isRepository };
@@ -38,12 +38,16 @@ export function findRunbookTargets(
   });
 }
 
+/** Returns `restore.db` for a name, and `restore["/srv/backup"]` for a path or an address. */
+const entryName = (name: string): string =>
+  /[/:]/.test(name) ? `restore["${redactPasswords(name)}"]` : `restore.${name}`;
+
 function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
   throw usage(
-    `restore.${redactPasswords(name)}: the lab cannot simulate backup storage at this address`,
-    'Use a path, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://server/bucket/path`, with no password and a host other than localhost. To make the runbook use the new address, add `values: { <old address>: <new address> }` under `runbook`. If the address is in a settings file, list an edited copy of that file under `runbook.place` instead.',
+    `${entryName(name)}: the lab cannot simulate backup storage at this address`,
+    'Change this key in `restore` to a path, or to an SSH or S3 address such as `user@host:/path` or `s3://bucket/path`. The address must not contain a password, and its host must not be localhost. Then make the runbook use the new address: add `values: { <old address>: <new address> }` under `runbook`. If the runbook reads the address from a settings file, list an edited copy of that file under `runbook.place` instead.',
   );
 }
 

@@ -48,10 +48,10 @@ export async function findMounted(
       ...cloned,
     ];
   const names = needed.map((one) => nameInDrill(one, stacks));
-  const entries = Object.fromEntries(names.map((name) => [name, { project: 'settings' }]));
+  const entries = names.map((name) => `${JSON.stringify(name)}: { project: "<why>" }`).join(', ');
   throw usage(
     `the stack mounts ${quoteNames(names)}, which a fresh git clone of the project would not contain`,
-    `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: ${JSON.stringify(entries)}\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. If the services do not need the contents of a path, set that path to { empty: <why> } instead.`,
+    `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: { ${entries} }\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. For a path whose contents the services do not need, write \`{ empty: "<why>" }\` instead. Replace <why> with a reason in your own words.`,
   );
 }
 

@@ -85,5 +85,5 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 const misplaced = (part: string, place: string): Error =>
   usage(
     `${part}: can be restored only into a ${place} of a stack`,
-    'Pass it in `volumes` or `databases` when you restore the stack: `shop.restoreInto(swarm, { volumes: { uploads: night.files(…) }, databases: { db: night.dump(…) } })`. Replace the names in this example with your own.',
+    'When you restore the stack, pass `files(…)` in `volumes`, and `dump(…)` in `databases`. For example: `shop.restoreInto(swarm, { volumes: { uploads: night.files(…) }, databases: { db: night.dump(…) } })`.',
   );

@@ -29,7 +29,7 @@ export function splitForShard(drills: readonly Drill[], { index, of }: Shard, hi
   const mine = drills.filter(({ name }) => loads[index - 1]?.names.has(name));
   if (mine.length === 0)
     throw usage(
-      `expected at most as many shards as drills (${drills.length}), got ${of}: shard ${index} has nothing to run`,
+      `shard ${index} has nothing to run, because there are more shards (${of}) than selected drills (${drills.length})`,
       `Lower the number after the slash in --shard to ${drills.length} or less, or select more drills.`,
     );
   return { drills: mine, shard: { index, of, selection: drills.map(({ name }) => name) } };

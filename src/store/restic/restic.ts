@@ -70,7 +70,7 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
   if (labels && isRemote)
     throw usage(
       `${tool.store}: the drill file selects snapshots with \`from.labels\`, but swarm-drill can read labels only in a local repository`,
-      'Mount the repository on this machine, or copy it here with a `fetch` command.',
+      'Mount the repository on this machine, or copy it here with a command in `from.fetch`. Then set `from.restic` to the local path.',
     );
   // Without a cache, a remote repository would send its index for each command.
   const run = ['--no-lock', '--cache-dir', await cacheOf(repository)];

@@ -50,7 +50,7 @@ export function parsePortable(text: string, file: string): Values {
     if (name === undefined || other !== undefined)
       throw finding(`${file}: line ${index + 1} ${other ?? 'is not a plain NAME=value'}`, {
         code: 'env-file',
-        hint: "Save the file as UTF-8 without a byte-order mark, and with Unix line endings. Write each variable as NAME='a value', with single quotes.",
+        hint: "Write each variable as NAME='a value', with single quotes. Save the file as UTF-8 without a byte-order mark, and with Unix line endings.",
       });
     values[name] = single ?? double ?? plain ?? '';
   }

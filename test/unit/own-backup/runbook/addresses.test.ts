@@ -39,7 +39,9 @@ test.for([
 
 test('only restic and borg have a repository', () => {
   const drill = { restore: { '/srv/restic': { repository: '/a' } }, from: { directory: '.' } };
-  expect(() => findRunbookTargets(drill, [])).toThrow('is not a restic or borg repository');
+  expect(() => findRunbookTargets(drill, [])).toThrow(
+    'restore["/srv/restic"]: the field `repository` needs a restic or borg backup',
+  );
 });
 
 test('one host leads to two servers by its ports, and an address stays what it is', () => {

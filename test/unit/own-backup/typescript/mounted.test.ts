@@ -34,7 +34,7 @@ test('settings and files that a service may write to are named, until the drill 
     blame: 'usage',
     message:
       'the stack mounts "./conf", "./users.db", which a fresh git clone of the project would not contain',
-    hint: expect.stringContaining('mounts: {"./conf":{"project":"settings"}') as string,
+    hint: expect.stringContaining('mounts: { "./conf": { project: "<why>" }') as string,
   });
   const answers = { './conf': { project: 'settings' }, './users.db': { empty: 'the drill fills it' } };
   expect(await find(volumes, answers)).toEqual(['conf']);
