@@ -288,7 +288,7 @@ function requireImageName(name: string, stacks: readonly StackFacts[]): void {
     if (!unset[0]) throw usage(`${where}: ${service.name}: ${reasonOf(error)}`, hintOf(error) ?? '');
     const lacksFile = stack.project && !stack.envFiles.some((one) => basename(one) === '.env');
     throw usage(
-      `${where}: the image of ${service.name} is "${name}": ${unset.map((one) => one.name).join(', ')} ${unset.length === 1 ? 'has' : 'have'} no value`,
+      `${where}: the image of ${service.name} is "${name}", because ${unset.map((one) => one.name).join(', ')} ${unset.length === 1 ? 'has' : 'have'} no value`,
       `${lacksFile ? 'There is no .env beside the compose file. Add that file, or set' : 'Set'} each missing variable under \`env:\` in the drill file.`,
     );
   }

@@ -145,7 +145,7 @@ test('a dump that is a message of Docker is shown as that', async () => {
 test('an image without its variable is named with file, line and variable', async () => {
   const project = { stack: undefined, compose: '../notes.yml' };
   expect(await validate(project, { db: { image: 'postgres:${PG_VERSION}' } })).toMatch(
-    /notes\.yml, line 3: the image of db is "postgres:": PG_VERSION has no value\n.*There is no \.env/,
+    /notes\.yml, line 3: the image of db is "postgres:", because PG_VERSION has no value\n.*There is no \.env/,
   );
 });
 

@@ -55,7 +55,7 @@ export async function readExternalValues(
   const [first, ...others] = wanted.filter(({ source }) => source === undefined);
   if (first)
     throw finding(
-      `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: external, and no backup has ${others.length === 0 ? 'its value' : 'their values'} (an external secret or config exists only in the production swarm)`,
+      `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: declared as external, so only the production swarm has ${others.length === 0 ? 'its value' : 'their values'}, and the backup does not`,
       {
         code: 'no-value',
         hint: `Keep a copy of the value outside the swarm. Then add \`${first.kind}s: { ${first.name}: { file: … } }\` to the drill file, or use \`command\` instead of \`file\` for a command that prints the value.`,

@@ -110,7 +110,7 @@ function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNul
   if (kind === 'file')
     throw usage(
       `restore.${name}: ${path} is one file, but \`part\` needs a directory`,
-      'Remove `part` from this entry under `restore`. If the file is a tar archive, you can instead add a slash (`files: /uploads.tar.gz/`) or a directory inside the archive (`files: /uploads.tar.gz/uploads`).',
+      'Remove `part` from this entry under `restore`. Or, if the file is a tar archive, set `files` to a directory inside it: `/uploads.tar.gz/uploads`, or `/uploads.tar.gz/` for the whole archive.',
     );
   throw usage(
     `restore.${name}: \`part\` can't be used, because the backup job saved some files of this directory through a symlink`,

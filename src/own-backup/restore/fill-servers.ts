@@ -158,7 +158,7 @@ export async function startServers(
     throw labFailure(`a database server failed to start before any data was loaded: ${reasonOf(error)}`, {
       code: error.code,
       output: error.output,
-      hint: 'Check whether the service starts on an empty machine: it may need a directory, a file owner or a variable that only production has. If it does start there, run `swarm-drill doctor` to check the machine that runs the drill. This error says nothing about the backup.',
+      hint: 'The service may need a variable, a directory or a file owner that only production has. To find out, start it from your compose file on a test machine, with empty volumes. If it starts there, run `swarm-drill doctor` on the machine that runs the drill. This error says nothing about the backup.',
     });
   });
 }

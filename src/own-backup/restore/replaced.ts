@@ -30,7 +30,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
     /** Returns an error of the lab for a refusal that is due to the other version. */
     explain: (error: DrillError): DrillError =>
       error.blame === 'finding' && (NEEDS_OTHER.test(error.message) || isNewerThan(software))
-        ? labFailure(`${error.message}: the lab has ${replaced}`, {
+        ? labFailure(`${error.message}; the cause may be that the lab has ${replaced}`, {
             code: error.code,
             output: error.output ?? '',
             isOwnOutput: error.isOwnOutput,

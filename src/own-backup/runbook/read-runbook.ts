@@ -173,7 +173,7 @@ function fillIn(name: string, script: string, values: Readonly<Record<string, st
   for (const one of placeholders) {
     if (!script.includes(one))
       throw usage(
-        `runbook.values: no command of ${name} has ${one}`,
+        `runbook.values: no command in ${name} contains the placeholder ${one}`,
         'Spell the placeholder exactly as in the runbook, or remove it from `runbook.values`.',
       );
     if (values[one]?.includes('\n'))

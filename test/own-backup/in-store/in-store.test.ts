@@ -130,7 +130,7 @@ describe('the store shows that', needs('restic'), () => {
     await shop.write('deploy/external.yml', stringify({ ...COMPOSE, secrets }));
     const drill = await shop.writeDrill('secret', { stack: { shop: '../deploy/external.yml' } });
     expect(await runWithoutNodes(drill)).toMatchObject(
-      red(/^secret db_password: external, and no backup has its value/),
+      red(/^secret db_password: declared as external, so only the production swarm has its value/),
     );
   });
 

@@ -33,7 +33,7 @@ afterAll(() => shop[Symbol.asyncDispose]());
 
 test('the swarm file has the only copy of an external secret: no value is asked for', async () => {
   expect(await runWithoutNodes(await drill('without', {}))).toMatchObject(
-    red(/^secret shop-password: external, and no backup has its value/),
+    red(/^secret shop-password: declared as external, so only the production swarm has its value/),
   );
   const from = { directory: released('5cb3cbe') };
   const swarm = { state: '/swarm*.age', identity };

@@ -19,8 +19,8 @@ export function planSql(
   const name = basename(file);
   if (statSync(file).isDirectory())
     throw usage(
-      `seed: ${name} is a directory`,
-      'An `sql` step loads a single file. Under `seed` in the drill file, add one `sql` step for each file in the directory.',
+      `seed: an \`sql\` step needs a file, but "${name}" is a directory`,
+      'Under `seed` in the drill file, replace this step with one `sql` step for each file in the directory.',
     );
   if (!runsSql(service))
     throw usage(

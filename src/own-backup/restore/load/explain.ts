@@ -39,7 +39,7 @@ export function explainTool(error: DrillError, { name, service, by }: LoadTarget
     (known && `If the backup is good, remove \`with\`: swarm-drill then runs ${known.name} itself.`);
   if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all)))
     return usage(
-      `restore.${name}: the image ${service.image} lacks a program that the built-in restore command needs: ${message}`,
+      `restore.${name}: the image ${service.image} lacks a program that the built-in restore command needs (${message})`,
       `In the drill file, add \`with\` to give your own restore command: \`${name}: { load: <path in the backup>, with: <command> }\`. Use only programs that the image has.`,
     );
   if (NO_SHELL.test(all))

@@ -41,10 +41,10 @@ export async function endWhenSilent(
     if (monotonic() - last < silence) return;
     stdout.destroy(
       finding(
-        `${program} hangs: for ${formatSeconds(silence)} it has read no input, printed no output and used no CPU`,
+        `${program} hangs: for ${formatSeconds(silence)} it has read no input and printed no output, and its container has used under a tenth of a CPU core`,
         {
           code: 'tool-hangs',
-          hint: 'Run the command by hand. If it prompts for input, add an option such as --force or --yes.',
+          hint: `To see what ${program} waits for, start a test copy of the service, and restore the same backup there with ${program} by hand. If it asks a question, add an option such as --force or --yes to the \`with\` command in the drill file.`,
         },
       ),
     );

@@ -133,7 +133,7 @@ test('a section or placeholder that the page lacks is refused', () => {
     'no section "Recover" that contains commands',
   );
   expect(() => readRunbook('a.md', THREE, { values: { '<name>': 'db' } })).toThrow(
-    'no command of a.md has <name>',
+    'no command in a.md contains the placeholder <name>',
   );
 });
 
