@@ -90,12 +90,12 @@ async function waitForSnapshot({ engine, root, name, limit }: Manager): Promise<
           await writeSnapshotInterval(engine, 1);
           nextNudge = Date.now() + NUDGE_MS;
         }
-        return { notYet: `its newest one ends at index ${newest} (expected ${needed} or later)` };
+        return { notYet: `the newest snapshot ends at index ${newest}, but must reach ${needed}` };
       },
       { limit },
     );
   } catch (cause) {
-    throw new DrillError(`${name} took no raft snapshot: ${reasonOf(cause)}`, {
+    throw new DrillError(`${name} took no raft snapshot (${reasonOf(cause)})`, {
       code: 'no-raft-snapshot',
       cause,
       hint: "Look for raft errors in the log of this manager's Docker engine. To back up without a new snapshot, pass --no-raft-snapshot. Restoring such a backup takes up to 20 s longer.",

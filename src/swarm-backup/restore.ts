@@ -205,8 +205,9 @@ function newOperation(containers: Container[]): RestoreOperation {
 const isSameManager = (probe: SwarmProbe, { cluster, node }: Manifest): boolean =>
   probe.state === 'manager' && probe.clusterId === cluster.id && probe.nodeId === node.id;
 
-/** @returns the error to throw: the first cause, and whether the old state is back */
+/** @returns the error to throw: the state that the manager is in now, then the causes */
 async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Promise<DrillError> {
+  const { name } = manager;
   const reason = reasonOf(cause);
   const known = cause instanceof DrillError ? cause : undefined;
   const detail = {
@@ -223,20 +224,26 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
         locked: probe.state !== 'none' && (await probeSwarm(manager.engine)).state === 'locked',
       };
     });
-    return new DrillError(`the swarm was not restored: ${reason}`, {
+    const retry =
+      detail.code === 'stopped'
+        ? 'When you are ready, run the restore again.'
+        : `Fix the cause, then run the restore again. The log of the Docker engine on ${name} may have details.`;
+    const state = `${name} is back in its previous swarm state${locked ? ' (now locked)' : ''}`;
+    return new DrillError(`${state}, because the restore failed: ${reason}`, {
       ...detail,
       hint: [
-        `The previous swarm state was put back${locked ? '. The swarm is now locked: run docker swarm unlock' : ''}.`,
+        ...(locked ? ['First unlock the swarm with `docker swarm unlock`.'] : []),
+        known?.hint ?? retry,
         ...notes.map((note) => `Also, ${note}.`),
-        ...(known?.hint === undefined ? [] : [known.hint]),
       ].join(' '),
     });
   } catch (second) {
     const { operation } = await readIntentLog(manager.root).catch(() => ({ operation: undefined }));
     const isBack = operation?.what === 'restore' && !(await manager.root.has(operation.previous));
+    const causes = `first the restore failed (${reason}), then the rollback did not finish (${reasonOf(second)})`;
     if (isBack)
       return new DrillError(
-        `the swarm was not restored (${reason}); the old swarm directory is back in its place, but the Docker engine does not work: ${reasonOf(second)}`,
+        `the Docker engine of ${name} does not work, but the old swarm directory is back in its place; ${causes}`,
         {
           ...detail,
           code: 'not-rolled-back',
@@ -244,15 +251,16 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
           hint: `Start the engine: ${manager.startCommand}.`,
         },
       );
-    return new DrillError(
-      `the swarm was not restored (${reason}), and the previous swarm state could not be put back: ${reasonOf(second)}`,
-      {
-        ...detail,
-        code: 'not-rolled-back',
-        blame: 'harness',
-        hint: `Fix the cause of the second failure, then run this command again. The command first moves the previous swarm state (${manager.root.path}/${SWARM}.previous-…) back into place.`,
-      },
-    );
+    const state =
+      operation?.what === 'restore'
+        ? `${name} is half restored, and its previous swarm state is still in ${manager.root.path}/${operation.previous}`
+        : `${name} may be half restored, with its previous swarm state in ${manager.root.path}/${SWARM}.previous-…`;
+    return new DrillError(`${state}; ${causes}`, {
+      ...detail,
+      code: 'not-rolled-back',
+      blame: 'harness',
+      hint: 'Fix what stopped the rollback, then run the restore again. The new run first moves the previous swarm state back into place.',
+    });
   }
 }
 

@@ -14,8 +14,8 @@ export async function resolveOutput(
   const path = resolve(output);
   const directory = await realpath(dirname(path)).catch((cause: unknown) => {
     throw usage(
-      `${dirname(path)}: expected a directory: ${reasonOf(cause)}`,
-      'Create that directory, then run the command again.',
+      `the directory ${dirname(path)} can't be reached (${reasonOf(cause)})`,
+      'Create or mount that directory, then run the command again.',
     );
   });
   const link = await readlink(path).catch(() => undefined);

@@ -25,7 +25,7 @@ export async function requireManager(
   if (probe.state === 'worker')
     throw finding(`${name} is a worker; only managers hold the swarm's state`, {
       code: 'not-a-manager',
-      hint: `Run this on a manager: ${probe.managers.join(', ')}`,
+      hint: `Run this command on one of the managers (${probe.managers.join(', ')}).`,
     });
   const requireKey = async (): Promise<void> => {
     if (unlockKey !== undefined) requireUnlockKey((await root.read(NODE_KEY)) ?? '', unlockKey);

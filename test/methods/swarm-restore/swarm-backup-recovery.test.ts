@@ -73,8 +73,9 @@ test('puts the old state back when the restored swarm differs from the manifest'
     error: {
       code: 'not-the-same',
       blame: 'finding',
-      reason: expect.stringContaining('services: ghost (ghost) is missing'),
-      hint: expect.stringContaining('previous swarm state was put back'),
+      reason: expect.stringMatching(
+        /is back in its previous swarm state.*services: ghost \(ghost\) is missing/,
+      ),
     },
   });
   await expectTheOldState();
@@ -164,8 +165,8 @@ test('leaves it to a person which swarm stays when a restore was killed after "f
   await expectTheOldState();
 });
 
-/** Part of the hint once the restore has begun. */
-const PUT_BACK = expect.stringContaining('was put back') as string;
+/** Part of the reason once the restore has begun. */
+const PUT_BACK = expect.stringContaining('is back in its previous swarm state') as string;
 
 test.each([
   ['check the whole file', undefined],
@@ -177,13 +178,13 @@ test.each([
   ['put the copy in its place', PUT_BACK],
   ['start the engine', PUT_BACK],
   ['force a new cluster', PUT_BACK],
-])('keeps or puts back the old state when a restore is interrupted after "%s"', async (step, hint) => {
+])('keeps or puts back the old state when a restore is interrupted after "%s"', async (step, reason) => {
   const { exitCode, json, stderr } = await interruptedAfter(step, restoring());
   expect({ exitCode, json }, stderr).toMatchObject({
     exitCode: 2,
     json: {
       ok: false,
-      error: { code: 'stopped', blame: 'harness', ...(hint !== undefined && { hint }) },
+      error: { code: 'stopped', blame: 'harness', ...(reason !== undefined && { reason }) },
     },
   });
   await expectTheOldState();

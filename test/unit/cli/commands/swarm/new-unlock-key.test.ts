@@ -55,7 +55,7 @@ test('refuses a file that exists, and one that the engine may remove', async () 
   for (const [file, reason] of [
     ['old.txt', 'already exists'],
     ['swarm/new.txt', 'inside the swarm directory'],
-    ['none/new.txt', 'expected a directory'],
+    ['none/new.txt', "none can't be reached"],
   ] as const) {
     const refused = keeperOn({ newUnlockKeyFile: join(home, file), json: false }, true);
     await expect(refused).rejects.toMatchObject({ blame: 'usage', message: expect.stringContaining(reason) });
