@@ -69,7 +69,8 @@ export async function undoOperation(
   // What can't be removed must not keep the engine down, nor the next command from its work.
   await attempt(async () => {
     if (operation.what === 'restore')
-      for (const name of [operation.staging, unfinished(operation.previous)]) await root.remove(name);
+      for (const name of [operation.staging, unfinished(operation.staging), unfinished(operation.previous)])
+        await root.remove(name);
     else if (operation.part !== undefined) await rm(operation.part, { force: true });
   }, 'an unfinished file could not be removed: ');
   if (operation.what === 'backup' && operation.snapshotInterval !== undefined) {

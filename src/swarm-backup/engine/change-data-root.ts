@@ -13,7 +13,8 @@ remove() { if is_fixed "$1"; then find "$1/" -mindepth 1 -delete; else rm -rf "$
 # With owners, modes and times, and on the disk.
 copy() { cp -a "$1/." "$2"; sync -f "$2"; }
 move() {
-  if is_fixed "$2"; then copy "$1" "$2"
+  # The source loses its name before it is deleted: half of it must not pass for the whole.
+  if is_fixed "$2"; then copy "$1" "$2"; mv -T "$1" "$1.part"; sync "\${1%/*}"; set -- "$1.part"
   elif is_fixed "$1"; then mkdir -m 700 "$2.part"; copy "$1" "$2.part"; mv -T "$2.part" "$2"
   else mv -T "$1" "$2"; return
   fi

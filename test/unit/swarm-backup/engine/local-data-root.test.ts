@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { pack } from 'tar-stream';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { localDataRoot } from '../../../../src/swarm-backup/engine/local-data-root.ts';
 import type { DataRoot } from '../../../../src/swarm-backup/engine/manager.ts';
 import { resolveOutput } from '../../../../src/swarm-backup/file/paths.ts';
@@ -73,6 +73,19 @@ test('fails with the reason when the tar breaks off', async () => {
   const unpacking = root.unpack('staging', broken);
   setTimeout(() => broken.destroy(new Error('the file is damaged')), 50);
   await expect(unpacking).rejects.toThrow('the file is damaged');
+});
+
+// The next command would take a half-deleted source for the whole old state, and put it back again.
+test('leaves nothing under the old name when the source of a move is only partly deleted', async () => {
+  await root.move('swarm', 'previous');
+  await mkdir(join(home, 'bin'));
+  await writeFile(join(home, 'bin/rm'), '#!/bin/sh\nfind "$2" -type f -delete; exit 1\n', { mode: 0o755 });
+  vi.stubEnv('PATH', `${join(home, 'bin')}:${process.env['PATH']}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+
+  await expect(root.move('previous', 'swarm')).rejects.toThrow();
+  expect(await readFile(join(home, 'disk/raft/log'), 'utf8')).toBe('old');
+  expect(await root.has('previous')).toBe(false);
 });
 
 test('exchanges its contents, and puts the old ones back', async () => {
