@@ -55,11 +55,11 @@ function both(cause: unknown, second: unknown, { code, blame = 'finding' }: Undo
     const text = errors.flatMap((error) => error[part] || []).join(between);
     return text === '' ? {} : { [part]: text };
   };
-  return new DrillError(`${reasonOf(cause)}; and then ${reasonOf(second)}`, {
+  return new DrillError(`${reasonOf(cause)}; then the cleanup also failed: ${reasonOf(second)}`, {
     code,
     blame,
     cause,
     ...all('output', '\n'),
-    ...all('hint', '; '),
+    ...all('hint', ' '),
   });
 }

@@ -73,7 +73,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
       `nodes with Docker ${missing.version} can't be created on this machine: ${missing.reason}`,
       {
         code: 'no-image',
-        hint: 'If the error mentions --offline, omit that option and unset SWARM_DRILL_OFFLINE. Otherwise, run this drill on a machine that can pull or build the node image. Or choose another Docker version, in the drill or with --engine-version.',
+        hint: 'Run this drill without --offline, on a machine that can pull or build the node image. Or choose another Docker version, in the drill or with --engine-version.',
       },
     );
   throw new DrillError(

@@ -48,7 +48,7 @@ test('reports a volume that can not be emptied, after the first failure', async 
   );
   expect(await failureOf(broken)).toMatchObject({
     ...finding('volume-not-emptied'),
-    message: expect.stringMatching(/^the vault is gone; and then .*stuck/),
+    message: expect.stringMatching(/^the vault is gone; then the cleanup also failed: .*stuck/),
     output: expect.stringContaining('half'),
     hint: expect.stringContaining('docker volume rm stuck'),
   });

@@ -7,7 +7,11 @@ import { withCleanup, withRollback } from '../../../src/support/with-cleanup.ts'
 
 const undoing = { code: 'not-undone', limit: seconds(5) };
 const fails = (error: Error) => () => Promise.reject(error);
-const full = finding('the vault is full', { code: 'vault-full', output: 'no space left', hint: 'make room' });
+const full = finding('the vault is full', {
+  code: 'vault-full',
+  output: 'no space left',
+  hint: 'Make room.',
+});
 const SILENT = { stepStarted: () => undefined, stepEnded: () => undefined, waiting: () => undefined };
 
 describe('after work that succeeded', () => {
@@ -48,13 +52,13 @@ describe.for([
   });
 
   test('throws both reasons, the cause first, when the undo fails too', async () => {
-    const left = new DrillError('it is still there', { code: 'left', hint: 'remove it' });
+    const left = new DrillError('it is still there', { code: 'left', hint: 'Remove it.' });
     await expect(guarded(fails(full), fails(left), undoing)).rejects.toMatchObject({
-      message: 'the vault is full; and then it is still there',
+      message: 'the vault is full; then the cleanup also failed: it is still there',
       code: 'not-undone',
       blame: 'finding',
       output: 'no space left',
-      hint: 'make room; remove it',
+      hint: 'Make room. Remove it.',
       cause: full,
     });
   });
