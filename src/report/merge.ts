@@ -83,7 +83,7 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
     if (first && second)
       throw usage(
         `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,
-        'Merge only one of the two directories. To keep shards from overlapping, start all of them with the same drill names, tags and earlier reports.',
+        'Merge only one of the two directories. Each shard works out its share of the drills by itself. So that no drill runs twice, give every shard the same arguments (apart from --shard) and an identical copy of the reports directory.',
       );
 }
 

@@ -81,7 +81,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `Add the version to the drill: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. If the nodes that the drill starts with should also run this version, set \`engineVersion: '${version}'\` instead.`,
+      hint: `Add the version to the drill: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. To run all nodes on this version, set \`engineVersion: '${version}'\` instead.`,
     },
   );
 }

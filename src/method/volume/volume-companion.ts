@@ -52,7 +52,7 @@ export const volumeCompanion = (): VolumeMethod =>
       NO_FLAGS,
       {
         sentence:
-          'consistency between files, if a service that writes to the volume lacks the label that stops it during the backup',
+          'consistency between files, if a service keeps writing during the backup because it has no stop-during-backup label',
       },
     ],
 

@@ -66,7 +66,7 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `runbook.${field} is \`true\`, so the drill needs the compose files on the lab's manager, but \`runbook.place\` does not copy them there`,
+    `runbook.${field} is \`true\`, so the drill starts the services itself, but \`runbook.place\` does not copy their compose files to the lab's manager`,
     'Add the directory of the compose files to `runbook.place`, e.g. `place: { /opt/shop: ../deploy }`. Or replace `true` with the command that starts the services.',
   );
 }

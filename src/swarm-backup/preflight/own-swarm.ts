@@ -30,8 +30,8 @@ export async function requireConsent(
     throw finding(`${manager.name} already has a swarm, and that swarm ${own.standing}`, {
       code: 'swarm-exists',
       hint: own.mayBeNewer
-        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes (the old directory is preserved).`
-        : 'Pass --yes to replace it (the old directory is preserved).',
+        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes. The current swarm directory is kept under another name.`
+        : 'Pass --yes to replace it. The current swarm directory is kept under another name.',
     });
   const replaced = `the swarm on ${manager.name} ${own.standing}`;
   await step(`${replaced}: --yes replaces it`, () => undefined);

@@ -64,16 +64,19 @@ function listsOf(page: string, variants: readonly AnyMethod[]): string[] {
     variants
       .filter(({ limits }) => limits.includes(sentence))
       .map(({ name }) => `\`${name}\``)
-      .join(' and '),
+      .join(' or '),
   );
-  const all = variants.map(({ name }) => `\`${name}\``).join(' and ');
+  const all = variants.map(({ name }) => `\`${name}\``).join(' or ');
   return [...groups]
     .sort(([a], [b]) => Number(b === all) - Number(a === all))
     .flatMap(([names, sentences]) => {
       const shared = page in VOLUMES ? sentences.filter((one) => SHARED.includes(one)) : [];
       const own = sentences.filter((one) => !shared.includes(one));
       const links = shared.map((one) => `[${subjectOf(one)}](${SHARED_LINK})`);
-      return [...(names === all ? [] : [`Only with ${names}:`]), toList([...own, ...links])];
+      return [
+        ...(names === all ? [] : [`If you use ${names}, the following is not restored either:`]),
+        toList([...own, ...links]),
+      ];
     });
 }
 

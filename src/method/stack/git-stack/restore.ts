@@ -97,7 +97,7 @@ export async function restoreStack(
         `the restored stack ${stack} differs from its definition in the backup: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
-          hint: 'Check whether the stack already had services in this swarm before the restore. Also check whether the docker CLI version or the environment variables on the manager have changed since the backup. The restore deployed the commit that was backed up.',
+          hint: 'If the stack was already in this swarm before the restore, remove it and restore again. Otherwise, check whether the docker CLI version or the environment variables on the manager have changed since the backup.',
         },
       );
   });
@@ -134,10 +134,13 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   await using checkout = await Checkout.unpack(swarm, options);
   const reasons = [...(await checkout.findOtherFiles()), ...(await checkout.findMissing(binds))];
   if (reasons.length > 0)
-    throw finding(`cannot put the mounted files in place (nothing was created): ${reasons.join('; ')}`, {
-      code: 'bind-sources',
-      hint: 'If a bind-mounted path is missing, first restore it to the node from a separate backup, because git does not have it. If a file on a node differs from the commit, move that file to another directory.',
-    });
+    throw finding(
+      `cannot copy the bind-mounted files of the stack from git to the nodes (nothing was deployed): ${reasons.join('; ')}`,
+      {
+        code: 'bind-sources',
+        hint: 'If a bind-mounted path is missing, first restore it to the node from a separate backup, because git does not have it. If a file on a node differs from the commit, move that file to another directory.',
+      },
+    );
   await checkout.place();
 }
 
