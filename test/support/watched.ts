@@ -36,7 +36,7 @@ export async function watchDrill(drill: string): Promise<Watched> {
       async () => {
         const unread = output.slice(read);
         const found = line.exec(unread);
-        if (!found && program.exitCode !== null) throw new Error(`it ended, and printed:\n${output}`);
+        if (!found && program.exitCode !== null) return { giveUp: `it ended, and printed:\n${output}` };
         if (!found) return { notYet: unread.slice(-2000) };
         read += found.index + found[0].length;
         return { done: unread.slice(0, found.index + found[0].length) };

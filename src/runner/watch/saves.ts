@@ -37,7 +37,7 @@ export async function watchSaves(list: () => readonly string[]): Promise<Saves> 
         }
         const seen = await look(files);
         if (seen.some((one, index) => one !== known[index])) {
-          const savedAt = await waitUntilWritten(files, seen);
+          const savedAt = await waitUntilWritten(files, known, seen);
           known = await look(files);
           return savedAt;
         }
@@ -47,14 +47,18 @@ export async function watchSaves(list: () => readonly string[]): Promise<Saves> 
   };
 }
 
-/** Waits until nothing changes any more, and no file is missing or empty. */
-async function waitUntilWritten(files: readonly string[], first: readonly string[]): Promise<number> {
+/** Waits until nothing changes any more, and no changed file is missing or empty. */
+async function waitUntilWritten(
+  files: readonly string[],
+  known: readonly string[],
+  first: readonly string[],
+): Promise<number> {
   let before = first;
   const began = Date.now();
   for (;;) {
     await sleep(PAUSE_MS / 2);
     const now = await look(files);
-    const isWhole = now.every((one) => one !== '' && !one.endsWith(' 0'));
+    const isWhole = now.every((one, index) => one === known[index] || (one !== '' && !one.endsWith(' 0')));
     if (now.join() === before.join() && (isWhole || Date.now() - began > 1000)) break;
     before = now;
   }

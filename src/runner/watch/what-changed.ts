@@ -1,4 +1,5 @@
 // Finds out what a change of a drill's files is about: from which part on the drill has to run again.
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import ts from 'typescript';
@@ -34,10 +35,12 @@ const PART_OF: Readonly<Record<string, Part>> = {
 export const firstChanged = (before: Sources, now: Sources): Part | undefined =>
   PARTS.find((part) => before[part] !== now[part]);
 
-/** @param files all files of the drill, its own among them */
+/** @param files all files of the drill, its own among them; optional ones, such as `.env`, may be missing */
 export async function readSources({ file, plan }: Drill, files: readonly string[]): Promise<Sources> {
   const texts = new Map(
-    await Promise.all(files.map(async (one) => [one, await readFile(one, 'utf8')] as const)),
+    await Promise.all(
+      files.filter(existsSync).map(async (one) => [one, await readFile(one, 'utf8')] as const),
+    ),
   );
   const own = texts.get(file) ?? '';
   const isModule = (path: string): boolean => /\.[cm]?[jt]s$/i.test(path);

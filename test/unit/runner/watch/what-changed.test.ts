@@ -87,3 +87,12 @@ test.for([
   const now = await sourcesOf('site.drill.ts', { ...files, [name]: 'changed: true' });
   expect(firstChanged(before, now)).toBe(part);
 });
+
+test('accepts an optional file that is missing, and starts over when it is created', async () => {
+  const file = join(home, 'shop.drill.yml');
+  await writeFile(file, YAML);
+  const read = () => readSources({ file, plan: {} } as unknown as Drill, [file, join(home, '.env')]);
+  const before = await read();
+  await writeFile(join(home, '.env'), 'TZ=UTC\n');
+  expect(firstChanged(before, await read())).toBe('lab');
+});
