@@ -2,45 +2,54 @@
 // methods of volumes have in common is explained once, in README.md: their pages name it, and link there.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Method } from '../../../src/model/method.ts';
 import * as methods from '../../../src/method/methods.ts';
 import { groupBy } from '../../../src/support/backports/backports.ts';
 
 type AnyMethod = Pick<Method<never, never, unknown>, 'name' | 'limits'>;
+
+/** A method, and the call that selects it. */
+function variant(name: keyof typeof methods, options?: object): AnyMethod & { call: string } {
+  const create = methods[name] as (options?: object) => AnyMethod;
+  return { ...create(options), call: `${name}(${options ? inspect(options) : ''})` };
+}
+type Variant = ReturnType<typeof variant>;
+
 /** Every method of a page, once for each option that changes its limits. */
-type Pages = Readonly<Record<string, readonly AnyMethod[]>>;
+type Pages = Readonly<Record<string, readonly Variant[]>>;
 
 const VOLUMES: Pages = {
-  'volume-archive': [methods.volumeArchive()],
-  'docker-cp': [methods.dockerCp(), methods.dockerCp({ whileStopped: true })],
-  rsync: [methods.rsync(), methods.rsync({ preserve: 'all' })],
-  restic: [methods.restic(), methods.restic({ via: 's3' })],
-  borg: [methods.borg()],
-  'volume-companion': [methods.volumeCompanion()],
-  'volume-plugin': [methods.volumePlugin(), methods.volumePlugin({ whileStopped: true })],
+  'volume-archive': [variant('volumeArchive')],
+  'docker-cp': [variant('dockerCp'), variant('dockerCp', { whileStopped: true })],
+  rsync: [variant('rsync'), variant('rsync', { preserve: 'all' })],
+  restic: [variant('restic'), variant('restic', { via: 's3' })],
+  borg: [variant('borg')],
+  'volume-companion': [variant('volumeCompanion')],
+  'volume-plugin': [variant('volumePlugin'), variant('volumePlugin', { whileStopped: true })],
 };
 const PAGES: Pages = {
   ...VOLUMES,
-  'mariadb-dump': [methods.mariadbDump()],
-  'postgres-dump': [methods.postgresDump()],
+  'mariadb-dump': [variant('mariadbDump')],
+  'postgres-dump': [variant('postgresDump')],
   'postgres-point-in-time': [
-    methods.postgresBaseBackup(),
-    methods.postgresPointInTime(),
-    methods.postgresWalArchive(),
+    variant('postgresBaseBackup'),
+    variant('postgresPointInTime'),
+    variant('postgresWalArchive'),
   ],
-  valkey: [methods.valkeyRdb(), methods.valkeyAof()],
-  'git-stack': [methods.gitStack(), methods.gitStack({ remote: 'vault' })],
-  'service-export': [methods.serviceExport()],
+  valkey: [variant('valkeyRdb'), variant('valkeyAof')],
+  'git-stack': [variant('gitStack'), variant('gitStack', { remote: 'vault' })],
+  'service-export': [variant('serviceExport')],
   'swarm-state': [
-    methods.swarmState(),
-    methods.swarmState({ raftSnapshot: false }),
-    methods.swarmState({ hot: true }),
-    methods.swarmState({ keepUnlockKey: false }),
+    variant('swarmState'),
+    variant('swarmState', { raftSnapshot: false }),
+    variant('swarmState', { hot: true }),
+    variant('swarmState', { keepUnlockKey: false }),
   ],
 };
 
-const limitsOf = (variants: readonly AnyMethod[]): string[] => [
+const limitsOf = (variants: readonly Variant[]): string[] => [
   ...new Set(variants.flatMap(({ limits }) => limits)),
 ];
 
@@ -59,14 +68,14 @@ const toList = (sentences: readonly string[]): string =>
   sentences.map((sentence) => `- ${sentence}`).join('\n');
 
 /** What no method of the page restores, then what only some of them don't. */
-function listsOf(page: string, variants: readonly AnyMethod[]): string[] {
+function listsOf(page: string, variants: readonly Variant[]): string[] {
   const groups = groupBy(limitsOf(variants), (sentence) =>
     variants
       .filter(({ limits }) => limits.includes(sentence))
-      .map(({ name }) => `\`${name}\``)
+      .map(({ call }) => `\`${call}\``)
       .join(' or '),
   );
-  const all = variants.map(({ name }) => `\`${name}\``).join(' or ');
+  const all = variants.map(({ call }) => `\`${call}\``).join(' or ');
   return [...groups]
     .sort(([a], [b]) => Number(b === all) - Number(a === all))
     .flatMap(([names, sentences]) => {
