@@ -28,7 +28,7 @@ export interface ServiceTask {
   readonly project?: string;
 }
 
-/** Finds the service's running container. @throws DrillError `not-running`, a finding */
+/** Finds the service's running container. @throws DrillError `not-running`: the code that backup methods document, and a finding */
 export async function findTask({ swarm, service }: ServiceRef): Promise<ServiceTask> {
   const container = await swarm.taskContainer(service).catch((cause: unknown) => {
     if (cause instanceof DrillError && cause.code === 'no-task')

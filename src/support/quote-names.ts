@@ -1,5 +1,4 @@
 // Lists of names in messages.
 
 /** Returns e.g. `"web", "db"`. */
-export const quoteNames = (names: readonly string[], separator = ', '): string =>
-  names.map((name) => `"${name}"`).join(separator);
+export const quoteNames = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(', ');

@@ -115,14 +115,16 @@ describe('a first night', () => {
     reports[name].checks.flatMap((check) => check.findings ?? []).map(({ is, text }) => `${is}: ${text}`);
 
   test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
-    expect(outcome(reports.loop)).toMatch(/^not-recovered: .*the database is of a newer version \(app\)/);
+    expect(outcome(reports.loop)).toMatch(
+      /^not-recovered: .*the database is of a newer version \(service app\)/,
+    );
   });
 
   test.each(['ends', 'ends-in-swarm'] as const)(
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: not proven that services run: app runs on empty volumes, and not with the restored data: the database is of a newer version (app)',
+        'inconclusive: not proven that services run: app runs on empty volumes, and not with the restored data: the database is of a newer version (service app)',
       );
     },
   );

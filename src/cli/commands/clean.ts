@@ -81,7 +81,7 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
       !TASKS[task].includes(option.long ?? ''),
   );
   if (wrong.length === 0) return;
-  const flags = wrong.map(({ long }) => long).join(' and ');
+  const flags = new Intl.ListFormat('en-GB').format(wrong.map(({ long }) => long ?? ''));
   const suitPublished = wrong.every(({ long }) => TASKS['--published'].includes(long ?? ''));
   throw task === 'engine'
     ? usage(

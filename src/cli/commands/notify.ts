@@ -32,16 +32,17 @@ notifySubcommand
 
 /** @throws DrillError `usage` if there is no such target */
 function named({ targets, directory }: Recipients, name: string | undefined): Recipients {
+  if (targets.length === 0)
+    throw usage(
+      'no notification target is configured',
+      'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for examples.',
+    );
   const chosen = targets.filter(
     (target) => name === undefined || [targetName(target), target.kind].includes(name),
   );
   if (chosen.length > 0) return { targets: chosen, directory };
   throw usage(
-    targets.length === 0
-      ? 'no notification target is configured'
-      : `no notification target is called "${name}" (configured: ${quoteNames(targets.map(targetName))})`,
-    targets.length === 0
-      ? 'Add a target under `notify` in evidence.yml, or in a file that you pass with --notify. See docs/nights.md for examples.'
-      : 'Pass the name of a configured target, or omit the name to test all targets. To add a target, see docs/nights.md.',
+    `no notification target is called "${name}" (configured: ${quoteNames(targets.map(targetName))})`,
+    'Pass the name of a configured target, or omit the name to test all targets. To add a target, see docs/nights.md.',
   );
 }

@@ -31,7 +31,7 @@ export async function selectToRestore(
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
     throw usage(
-      `${quoteNames(names, ' or ')} names a file that declares several drills`,
+      `a name that you passed (${quoteNames(names)}) refers to a file that declares several drills`,
       'Pass the full name of one drill. `swarm-drill list` shows the names.',
     );
   const job = drills.find(({ plan }) => isJobPlan(plan));

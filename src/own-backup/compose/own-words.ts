@@ -3,10 +3,11 @@ import { posix } from 'node:path';
 import type { StackFacts } from './facts.ts';
 import { escapeRegExp } from '../../support/escape-reg-exp.ts';
 import { rewordAround } from '../../support/verbatim.ts';
+import { fieldPath } from '../../support/field-path.ts';
 
-/** `restore../gitea` can't be read. */
+/** Messages and check names both have `restore.<name>`. Check names are stored and must stay; `restore../gitea` is hard to read. */
 const withReadableEntries = (message: string): string =>
-  message.replaceAll(/\brestore\.(\.{0,2}\/[^\s:`]*)/g, 'restore["$1"]');
+  message.replaceAll(/\brestore\.(\.{0,2}\/[^\s:`]*)/g, (_, key: string) => fieldPath('restore', key));
 
 /** @returns what rewrites a message */
 export function ownWordsOf(stacks: readonly StackFacts[]): (message: string) => string {

@@ -104,7 +104,7 @@ export async function findCrash(
     if (ended === undefined || !lives.lastEnded) continue;
     const { reason, output } = await readLastWords(lives.lastEnded, name, ended);
     const who = missing?.includes('unhealthy') ? `${name}, unhealthy` : name;
-    return finding(`${reason} (${who})`, { code: 'service-crashes', output });
+    return finding(`${reason} (service ${who})`, { code: 'service-crashes', output });
   }
   return undefined;
 }

@@ -25,7 +25,7 @@ import { describeUnasked, unasked } from '../../support/own-question.ts';
 export const openStoredDump = async (item: Pick<StoredItem, 'open' | 'decrypt' | 'path'>): Promise<Dump> =>
   openPackedDump(await openDecrypted(item), item.path);
 
-/** @throws DrillError with the server's own reason, then the service as the compose file names it: `role "reporting" does not exist (db)` */
+/** @throws DrillError with the server's own reason, then the service as the compose file names it: `role "reporting" does not exist (service db)` */
 export async function loadDump(
   session: Session,
   one: StoredTarget<DumpTarget>,
@@ -80,7 +80,10 @@ async function judged(
     return { ...loaded, warnings: [...loaded.warnings, ...other], unproven };
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    throw reworded(explain(error), `${inUsersWords(explain(error).message, [service])} (${service.name})`);
+    throw reworded(
+      explain(error),
+      `${inUsersWords(explain(error).message, [service])} (service ${service.name})`,
+    );
   }
 }
 

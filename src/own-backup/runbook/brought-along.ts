@@ -12,6 +12,7 @@ import { type HostFile, listFiles } from '../deploy/host-files.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import type { RunbookFields } from './plan.ts';
 import { collectedOf } from '../../store/collected.ts';
+import { fieldPath } from '../../support/field-path.ts';
 
 export interface BroughtAlong {
   readonly files: readonly HostFile[];
@@ -46,7 +47,7 @@ export async function readBroughtAlong(
   );
   // A folder comes before what takes the place of a file in it.
   for (const [path, from] of Object.entries(place).sort(([a], [b]) => a.length - b.length)) {
-    const where = `${field}.place["${path}"]`;
+    const where = fieldPath(`${field}.place`, path);
     if (typeof from === 'string') {
       const real = await realpath(resolvePath(base, from)).catch((error: unknown) => {
         throw usage(`${where}: ${from}: ${systemReason(error)}`, 'Correct the path.');

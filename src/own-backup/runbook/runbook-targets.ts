@@ -9,6 +9,7 @@ import { type Address, isLoopback, parseAddress } from '../drill-file/address.ts
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { findTargets, type Target } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
+import { fieldPath } from '../../support/field-path.ts';
 
 /** @throws DrillError `usage` for an entry that would do the work of the runbook, and for an address that the lab has no server for */
 export function findRunbookTargets(
@@ -38,9 +39,7 @@ export function findRunbookTargets(
   });
 }
 
-/** Returns `restore.db` for a name, and `restore["/srv/backup"]` for a path or an address. */
-const entryName = (name: string): string =>
-  /[/:]/.test(name) ? `restore["${redactPasswords(name)}"]` : `restore.${name}`;
+const entryName = (name: string): string => fieldPath('restore', redactPasswords(name));
 
 function requireAddress(name: string): Address {
   const address = parseAddress(name);

@@ -96,7 +96,7 @@ describe(
     test('a dump without its roles is not recovered, and the first line is the error of the server', () => {
       expect(reports.roles).toMatchObject({
         verdict: 'not-recovered',
-        reason: 'role "reporting" does not exist (db)',
+        reason: 'role "reporting" does not exist (service db)',
       });
     });
 

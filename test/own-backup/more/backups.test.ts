@@ -45,7 +45,7 @@ describe('a drill is not recovered from', needs('restic'), () => {
       /^db: \S+\/old\/shop-1\.sql is 31 d old, 26 h allowed/,
     ],
     ["last month's snapshot", 'old-snapshot', /^uploads: \S+\/_data is 31 d old, 26 h allowed/],
-    ['a dump that ends too early', 'truncated', /^.*(ends too early|end of file).* \(db\)$/],
+    ['a dump that ends too early', 'truncated', /^.*(ends too early|end of file).* \(service db\)$/],
     [
       'a dump without a table that the application needs',
       'table',

@@ -102,7 +102,7 @@ async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Live
   const crash = await findCrash(swarm, [service]);
   if (crash) return crash.message;
   if (!lastEnded) return (await explainMissing(swarm, service)) ?? `${service.name} has ended`;
-  return `${(await readLastWords(lastEnded, service.name, ENDS_AGAIN)).reason} (${service.name})`;
+  return `${(await readLastWords(lastEnded, service.name, ENDS_AGAIN)).reason} (service ${service.name})`;
 }
 
 /** Returns how it is when all is well, or when the patience with it is over. */

@@ -20,6 +20,7 @@ import { findStartFolder, foldersUpTo } from '../../runbook/start-folder.ts';
 import type { JobOutput } from './output.ts';
 import { findProjectRoot, listProjectFiles } from './project-files.ts';
 import { registerSecrets } from './secrets.ts';
+import { fieldPath } from '../../../support/field-path.ts';
 
 type ScriptFields = Extract<JobStep, { run: string }>;
 
@@ -49,7 +50,7 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
   });
   for (const [path, placed] of Object.entries(fields.place)) {
     if (typeof placed !== 'string') continue;
-    const where = `backup.place["${path}"]: the local path ${placed}`;
+    const where = `${fieldPath('backup.place', path)}: the local path ${placed}`;
     if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
       throw usage(
         `${where} can't be copied into the lab, because it is inside the storage that the backup job writes to`,

@@ -59,6 +59,6 @@ export function explainTool(error: DrillError, { name, service, by }: LoadTarget
       'Give the service its account in the variables of its image, or write the command that loads the backup as `with`.',
     );
   return blame === 'finding'
-    ? finding(`${message} (${name})`, { code, hint })
-    : new DrillError(`${message} (${name})`, { code, blame, hint });
+    ? finding(`${message} (service ${name})`, { code, hint })
+    : new DrillError(`${message} (service ${name})`, { code, blame, hint });
 }

@@ -42,7 +42,7 @@ describe('a service that does not run', () => {
     const { swarm, looks } = swarmWith(CRASH, ['starting\nKeyError: SHOP_KEY\n']);
     await expect(
       awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(1) }),
-    ).rejects.toMatchObject({ blame: 'finding', message: 'KeyError: SHOP_KEY (web)' });
+    ).rejects.toMatchObject({ blame: 'finding', message: 'KeyError: SHOP_KEY (service web)' });
     expect(looks()).toBeGreaterThan(1);
   });
 
@@ -54,7 +54,7 @@ describe('a service that does not run', () => {
     Object.assign(swarm.nodes[0]?.engine.containers ?? {}, {
       logs: async () => `2026-12-20 14:39:${second++}.664 UTC [${second}] FATAL: no space left`,
     });
-    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(/FATAL: no space left \(web\)$/);
+    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(/FATAL: no space left \(service web\)$/);
     expect(second).toBeLessThan(30);
   });
 
@@ -62,7 +62,7 @@ describe('a service that does not run', () => {
     const lines = ['FATAL:  database files are incompatible with server', 'DETAIL:  It was version 15.'];
     const log = lines.map((line) => `2026-12-20 18:18:06.600 UTC [1] ${line}`).join('\n');
     await expect(awaitRunning(swarmWith(CRASH, [log]).swarm, [web], quick)).rejects.toThrow(
-      /^FATAL: {2}database files are incompatible with server \(web\)$/,
+      /^FATAL: {2}database files are incompatible with server \(service web\)$/,
     );
   });
 
@@ -71,22 +71,22 @@ describe('a service that does not run', () => {
       'shop_web runs 0 of 1 tasks (ready, after failed: dockerexec: unhealthy container)',
       ['waiting for smtp.example'],
     );
-    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow('waiting for … (web, unhealthy)');
+    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow('waiting for … (service web, unhealthy)');
   });
 
   test('gives its exit code when it ends without a word, and none of its secrets', async () => {
     await expect(awaitRunning(swarmWith(CRASH, ['']).swarm, [web], quick)).rejects.toThrow(
-      'non-zero exit (1) (web)',
+      'non-zero exit (1) (service web)',
     );
     const { swarm } = swarmWith(CRASH, ['wrong key Geheimnis']);
-    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow('wrong key … (web)');
+    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow('wrong key … (service web)');
   });
 
   test('is waited for while its last line changes', async () => {
     const lines = Array.from({ length: 12 }, (_, index) => `migration ${index}`);
     const { swarm, looks } = swarmWith(CRASH, [...lines, 'no such column']);
     await expect(awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(2) })).rejects.toThrow(
-      'no such column (web)',
+      'no such column (service web)',
     );
     expect(looks()).toBeGreaterThan(lines.length);
   });
