@@ -83,7 +83,7 @@ function listsOf(page: string, variants: readonly Variant[]): string[] {
       const own = sentences.filter((one) => !shared.includes(one));
       const links = shared.map((one) => `[${subjectOf(one)}](${SHARED_LINK})`);
       return [
-        ...(names === all ? [] : [`If you use ${names}, the following is not restored either:`]),
+        ...(names === all ? [] : [`If you use ${names}, the following is not restored:`]),
         toList([...own, ...links]),
       ];
     });
