@@ -19,7 +19,7 @@ export async function findDataDirectory(task: ServiceTask, directory: string) {
     ({ Type, Destination }) => Type === 'volume' && `${directory}/`.startsWith(`${Destination}/`),
   ).sort((a, b) => b.Destination.length - a.Destination.length);
   if (!mount?.Name)
-    throw finding(`${task.service}: ${directory} is not on a volume`, {
+    throw finding(`${task.service}: ${directory} is not on a Docker volume`, {
       code: 'no-volume',
       node: task.node.name,
       hint: `Mount a named volume at ${directory} in the service's compose file: this backup method cannot use a bind mount. The container currently has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,

@@ -124,7 +124,7 @@ export async function emptyVolume(volume: Volume): Promise<void> {
     throw finding(`volume ${name}: could not be emptied on ${node.name}`, {
       code: NOT_EMPTIED,
       node: node.name,
-      hint: `Empty or remove the volume, so that no service starts on partly restored data: \`docker volume rm ${name}\`.`,
+      hint: `On ${node.name}, delete the files in the volume, or remove the volume with \`docker volume rm ${name}\`. Otherwise a service may start on incomplete data.`,
       output: emptied.stderr,
     });
 }

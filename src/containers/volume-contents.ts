@@ -86,6 +86,7 @@ export async function compareContents(
   const entries = groupBy(lines.split('\0').slice(0, -1), (line) => line.trimStart().split('//')[0] ?? '');
   const found = { missing: 0, changed: 0, extra: 0, rights: 0 };
   const named: string[] = [];
+  let example: string | undefined;
   for (const [path, sides] of entries) {
     const factsOf = (isNow: boolean): string[] =>
       (sides.find((line) => line.startsWith('\t') === isNow)?.split('//')[1] ?? '').split(/ (?=\S*$)/);
@@ -94,6 +95,7 @@ export async function compareContents(
     if (++found[kind] > NAMED) continue;
     const name = readable(Buffer.from(path, 'latin1').toString());
     named.push(`${kind === 'rights' ? `was ${rightsBefore}, is ${rights}` : kind}: ${name}`);
+    if (kind === 'rights') example ??= `${name} changed from ${rightsBefore} to ${rights}`;
   }
   const { missing, changed, extra, rights } = found;
   // What was added during the backup may be in it.
@@ -107,15 +109,14 @@ export async function compareContents(
         output: named.join('\n'),
       },
     );
-  const [first, ...others] = named.filter((line) => line.startsWith('was '));
-  if (first !== undefined)
+  if (example !== undefined)
     throw finding(
-      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}; for example, uid:gid,mode ${first}`,
+      `volume ${volume.name}: the restore did not keep the owner or mode of ${count(rights, 'entry', 'entries')}; for example, ${example} (uid:gid,mode)`,
       {
         code: 'owners-lost',
         node: volume.node.name,
         hint: 'Restore into a volume whose file system keeps file owners. Network shares, such as CIFS or NFS with root_squash, may not keep them.',
-        output: [first, ...others].join('\n'),
+        output: named.filter((line) => line.startsWith('was ')).join('\n'),
       },
     );
 }

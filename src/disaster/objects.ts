@@ -63,8 +63,8 @@ async function removeObjects(swarm: Swarm, kind: Kind, names: Names): Promise<Af
         await engine[`${kind}s`].remove(one).catch(async (cause: unknown) => {
           const users = await servicesThatUse(engine, kind, one);
           throw usage(
-            `docker ${kind} rm ${one}: ${users.length > 0 ? `it is in use by ${users.join(', ')}` : reasonOf(cause)}`,
-            'In the drill, first call removeServices or removeStack to remove the services that use this object.',
+            `docker ${kind} rm ${one}: ${users.length > 0 ? `the ${kind} is in use by ${users.join(', ')}` : reasonOf(cause)}`,
+            `In the drill, first call removeServices or removeStack to remove the services that use this ${kind}.`,
           );
         });
     },

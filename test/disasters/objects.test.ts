@@ -71,7 +71,7 @@ test('removes a stack with everything of it except its volumes', async () => {
 test('names what still uses a secret', async () => {
   await deploy();
   await expect(disasters.removeSecrets(lab.swarm, 'shop_word')).rejects.toMatchObject({
-    message: 'docker secret rm shop_word: it is in use by shop_idle',
+    message: 'docker secret rm shop_word: the secret is in use by shop_idle',
     hint: expect.stringContaining('removeServices') as string,
   });
 });

@@ -58,7 +58,7 @@ export const acceptSubcommand = new Command('accept')
       throw usage(
         `${name}: no loss is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
-          ? '`accept` handles only what swarm-drill finds by itself, such as missing data, and the last drill found nothing of that kind. If a check that you wrote has failed, change that check under `expect` in the drill file.'
+          ? 'If a check that you wrote has failed, change that check under `expect` in the drill file. Use `accept` only for a loss that swarm-drill finds by itself, such as missing data.'
           : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());

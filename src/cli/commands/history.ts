@@ -51,7 +51,7 @@ export const historySubcommand = new Command('history')
     if (given.ledgerBranch !== undefined && (given.page || given.saveBaseline))
       throw usage(
         'the ledger branch has only the list of runs, but --page and --save-baseline also need the reports',
-        'Collect the ledger and the reports in one directory with `swarm-drill export --format reports`. Then run `swarm-drill history` again, and pass that directory with --reports instead of using --ledger-branch.',
+        'Download the reports from CI, and run `swarm-drill export <downloads> --format reports --ledger-branch <branch> --output <directory>`. Then run `swarm-drill history` again, with `--reports <directory>` instead of --ledger-branch.',
       );
     await using place = await findLedger(given);
     const options = { ...given, reports: place.reports };

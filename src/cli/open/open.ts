@@ -50,7 +50,7 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
   if ((await end.promise) === 'gone')
     throw labFailure(`the lab ${drill.lab} was removed, or its engine no longer answers`, {
       code: 'lab-gone',
-      hint: 'If the lab still exists, run this command again. Otherwise run the drill again with --keep to get a new lab.',
+      hint: 'Run `swarm-drill open` again with the same arguments. If that fails, run the drill again with --keep to get a new lab.',
     });
 }
 

@@ -31,8 +31,8 @@ export async function selectToRestore(
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
     throw usage(
-      `a name that you passed (${quoteNames(names)}) refers to a file that declares several drills`,
-      'Pass the full name of one drill. `swarm-drill list` shows the names.',
+      `${names.length > 1 ? 'at least one of ' : ''}${quoteNames(names)} names a file that declares several drills`,
+      'Pass the full name of the drill to restore, in the form <file>.<variant>. `swarm-drill list` shows the names.',
     );
   const job = drills.find(({ plan }) => isJobPlan(plan));
   if (!all && job)

@@ -63,7 +63,7 @@ async function* onlyFile(tar: Readable, name: string): AsyncGenerator<Buffer> {
         if (first !== undefined)
           throw usage(
             `${name}: contains several files: ${first}, ${file}`,
-            'In the drill file, set `from: { archives: <directory of the tar file> }`, and pick one dump under `restore`, e.g. `db: { postgres: /shop.sql }`. If the files are from mydumper, use a `load` restore target that runs myloader instead.',
+            'In the drill file, set `from: { archives: <directory of the tar file> }`, and under `restore`, give the path of one dump inside the tar file, e.g. `db: { postgres: /shop.sql }`. If the files are from mydumper, use a `load` restore target that runs myloader instead.',
           );
         first = file;
         yield* entry as AsyncIterable<Buffer>;

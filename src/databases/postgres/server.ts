@@ -129,8 +129,8 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
       return openMaintenance({ ...server, environment: [...server.environment, `PGPASSWORD=${password}`] });
   }
   const { task, service } = server;
-  const reason = answer.message.replace(/^psql: (?:error: )?/, '');
-  throw finding(`service ${service.service}: can't connect as ${service.user} (${reason})`, {
+  // With the whole message of the cause in it, `reasonOf` does not add that a second time.
+  throw finding(`service ${service.service}: can't connect as ${service.user} (${answer.message})`, {
     code: 'no-access',
     node: task.node.name,
     output: answer.output ?? '',

@@ -47,7 +47,7 @@ export async function loadRdb(
       `volume ${volume.name}: expected a snapshot of Valkey or Redis (RDB), got ${DUMP_KIND_NAMES[kind]}`,
       {
         code: 'unknown-dump',
-        hint: 'Back up the dump.rdb file of the server, or create one with `valkey-cli --rdb dump.rdb` (or `redis-cli`).',
+        hint: 'Check that you restore the right file. To get a snapshot, copy the dump.rdb file of the server, or create one with `valkey-cli --rdb dump.rdb` (or `redis-cli`).',
       },
     );
   }

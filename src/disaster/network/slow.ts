@@ -114,7 +114,7 @@ async function addQueue(node: Node, queue: string): Promise<void> {
         code: `no-${kind}`,
         node: node.name,
         cause,
-        hint: `On the machine with the Docker engine, install the kernel module sch_${kind} (on Ubuntu: linux-modules-extra-$(uname -r)) and run modprobe sch_${kind}. Packet loss needs no module.`,
+        hint: `On the machine with the Docker engine, install the kernel module sch_${kind} (on Ubuntu, the package \`linux-modules-extra-$(uname -r)\`). Then run \`modprobe sch_${kind}\`. The \`loss\` option of slowNetwork works without this module.`,
       },
     );
   }

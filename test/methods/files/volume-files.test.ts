@@ -224,7 +224,7 @@ describe('a share that does not keep owners', () => {
   };
   const LOST = {
     code: 'owners-lost',
-    message: expect.stringMatching(/uid:gid,mode was \d+:\d+,\d{4}, is 0:\d+,\d{4}: "/),
+    message: expect.stringMatching(/" changed from \d+:\d+,\d{4} to 0:\d+,\d{4} \(uid:gid,mode\)/),
   };
 
   test.for(METHODS.filter(({ name }) => !name.startsWith('volume plugin')))(

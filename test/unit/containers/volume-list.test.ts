@@ -103,7 +103,9 @@ test(
     chmodSync(volume('kept/grüße'), 0o600);
     expect(await failureOf(compare())).toMatchObject({
       code: 'owners-lost',
-      message: expect.stringMatching(/uid:gid,mode was \d+:\d+,0644, is \d+:\d+,0600: "kept\/grüße"$/),
+      message: expect.stringMatching(
+        /"kept\/grüße" changed from \d+:\d+,0644 to \d+:\d+,0600 \(uid:gid,mode\)$/,
+      ),
     });
     writeFileSync(volume('kept/two\nlines'), 'longer');
     rmSync(volume('kept/in/a'));

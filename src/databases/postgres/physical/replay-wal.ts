@@ -92,7 +92,7 @@ export function requireReplayed(printed: string): void {
 }
 
 const incomplete = (reason: string, newest: string): Error =>
-  finding(`${reason}: the restore does not reach the newest WAL file, ${newest}`, {
+  finding(`${reason}, so the restore does not reach the newest WAL file, ${newest}`, {
     code: 'wal-incomplete',
     hint: 'Changes after the missing or damaged WAL file cannot be restored, so take a new full backup now. Then look for errors from `archive_command` in the Postgres log in production.',
   });
