@@ -62,7 +62,7 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
   if (request.nodes.length > 0 && !drills.some((read) => orchestratorOf(read).hasNodes))
     throw usage(
       '--node does not apply to a Compose project, which runs on one machine',
-      'Select the machine with --engine.',
+      'Remove --node. The project is restored to the machine that --engine selects.',
     );
   // The projects count as unfinished until the end: after a kill, the same command can run again.
   await using opened = new AsyncDisposableStack();

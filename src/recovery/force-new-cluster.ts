@@ -42,7 +42,7 @@ export async function forceNewCluster(swarm: Swarm, { on, settings }: ForceOptio
   if (!node)
     throw usage(
       'forceNewCluster: expected a surviving manager, got none',
-      'If every manager is lost, restore a swarm state backup instead.',
+      'If every manager is lost, restore a backup of the swarm state instead: make it with `methods.swarmState()`, and call its `restoreInto`.',
     );
   const info = (await node.engine.info()).Swarm;
   // From another machine, because a manager that is cut off reaches nobody.
@@ -102,7 +102,7 @@ async function requireSilent(prober: Prober, addresses: readonly string[], clust
       `other managers of this swarm answer at ${alive.map(({ address }) => address).join(', ')}`,
       {
         code: 'others-alive',
-        hint: 'Stop the engines of those managers first, or restore the quorum with those managers instead. Forcing a new cluster while they run would create two swarms with the same identity.',
+        hint: 'Stop those managers first, e.g. with `recoveries.fenceNodes`. Or reconnect the managers to each other, so that the swarm regains its quorum without a new cluster. Forcing a new cluster while other managers run would create two swarms with the same identity.',
       },
     );
 }

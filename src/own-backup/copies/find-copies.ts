@@ -109,7 +109,7 @@ async function lookAtNamed(
   const item = await findItem(from, named.backup, { ...options, rpo: undefined });
   if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
     throw usage(
-      `${item.path} must be a file of at most ${LARGEST_COPY / 2 ** 20} MiB, but is ${item.kind === 'file' ? 'larger' : 'a directory'}`,
+      `the \`backup\` field under \`copies\` must name a file of at most ${LARGEST_COPY / 2 ** 20} MiB, but ${item.path} is ${item.kind === 'file' ? 'larger' : 'a directory'}`,
       'In the drill, under `copies`, change the `backup` field of this entry to the path of a single file within that size limit.',
     );
   return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);

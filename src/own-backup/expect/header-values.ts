@@ -50,7 +50,7 @@ async function readHeader(where: string, written: HeaderValue, base: string): Pr
   const value = decodeText(await readValue(where, written, base), where).trim();
   if (value === '')
     throw usage(
-      `${where}: its value is empty`,
+      `${where} has an empty value`,
       'In the drill, this header takes its value from an environment variable, a file or a command. Make sure that this source provides a value that is not blank.',
     );
   knowSecrets([value]);
@@ -63,7 +63,7 @@ function requireOneLine(where: string, value: string): string {
   const [wrong] = /(?!\t)\p{Cc}/u.exec(value) ?? [];
   if (wrong === undefined) return value;
   throw usage(
-    `${where}: its value has ${'\r\n'.includes(wrong) ? 'a line break' : 'a control character'} inside`,
+    `${where} has ${'\r\n'.includes(wrong) ? 'a line break' : 'a control character'} in its value`,
     'A header value must be a single line. Remove the extra lines or control characters where the value is defined: in the drill file, or in the variable, file or command that the header refers to.',
   );
 }

@@ -108,7 +108,7 @@ function onlyDatabase(session: Session, asked: string): ServiceFacts {
   const found = servicesOf(session).filter(runsSql);
   if (found[0] && found.length === 1) return found[0];
   throw usage(
-    `expect: ${asked}: ${found.length === 0 ? 'no service is a database' : 'there are several databases'}`,
+    `expect: ${asked}: ${found.length === 0 ? 'no service is a database' : 'the expectation does not say which of several databases to query'}`,
     `Add \`in: ${found[0]?.name ?? '<service>'}\` to this expectation to name the database service. For SQLite, which has no server, use \`command\` instead of \`sql\`.`,
   );
 }

@@ -56,7 +56,7 @@ export async function initDrill(
   if (paths.length === 0 && !runbook)
     throw usage(
       '`init` needs a compose file, but none was given',
-      'Pass the compose files of the stack, a backup that contains them (--from), or a runbook (--runbook).',
+      'Name the compose files after `init`, e.g. `init compose.yml`. Or pass a backup that contains them with --from, or a runbook with --runbook.',
     );
   const guessed = name ?? runbook?.stack ?? guessStackName(first);
   if (!isStackName(guessed))

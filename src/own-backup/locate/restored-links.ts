@@ -68,7 +68,7 @@ async function resolve(
   const followed: string[] = [];
   const refusal = (): Error =>
     usage(
-      `the path ${path} goes through the symlink ${followed[0]} in the backup, and that symlink does not resolve inside the restored directory`,
+      `the restore needs the path ${path}, but the symlink ${followed[0]} in the backup does not resolve inside the restored directory`,
       `In production, run \`realpath ${path}\`, and use the result in both the compose file and the drill file. Or replace the symlink in production with the file or directory that it points to, and make a new backup.`,
     );
   const rest = partsOf(path);

@@ -61,7 +61,7 @@ export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   stream.destroy();
   throw finding(`${item.path}: is neither a directory nor a tar archive`, {
     code: 'not-files',
-    hint: 'In the drill, point this restore target to a directory in the backup, or to a tar archive of the files.',
+    hint: 'In the drill file, find the entry under `restore` that reads this file. Point it to a directory in the backup, or to a tar archive of the files.',
   });
 }
 

@@ -73,7 +73,7 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))
     throw usage(
       `the field \`${where}\` points to the service ${service.name} in the stack, so the simulated disaster would destroy the backup too`,
-      `If production runs ${service.name} on a separate machine, add the service to \`leave-out\` in the drill file. The lab then provides storage at the same address that survives the disaster.`,
+      `If production runs ${service.name} on a separate machine, add the service to \`leave-out\` in the drill file. The lab then provides storage at the same address that survives the disaster. Otherwise, make the job write to storage outside the stack, and set \`${where}\` to that address.`,
     );
   return address;
 }

@@ -88,7 +88,7 @@ function requireInLab(drill: BackupDrill): void {
   const fetched = sources.find(({ source }) => 'fetch' in source);
   if (fetched)
     throw usage(
-      `${fetched.where}.fetch: not allowed in a drill that runs a backup job: such a drill restores only the backup that the job writes in the lab`,
-      'Remove `fetch`, and set `from` to the address that the job writes to.',
+      `${fetched.where}.fetch: not allowed in a drill that runs a backup job`,
+      'Remove `fetch`, and set `from` to the address that the job writes to. This drill restores only the backup that the job writes in the lab.',
     );
 }
