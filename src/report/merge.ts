@@ -83,7 +83,7 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
     if (first && second)
       throw usage(
         `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,
-        'Merge only one of the two directories. Each shard works out its share of the drills by itself. So that no drill runs twice, give every shard the same arguments (apart from --shard) and an identical copy of the reports directory.',
+        'Merge only one of the two directories. If they come from shards, start every shard next time with the same arguments (apart from --shard) and an identical copy of the reports directory. Otherwise two shards may pick the same drill.',
       );
 }
 

@@ -77,7 +77,7 @@ export async function readStoredLink(directory: StoredItem, path: string): Promi
     `swarm-drill cannot read the target of the symlink ${posix.join(directory.path, path)} in ${directory.pointName}`,
     {
       code: 'not-in-store',
-      hint: 'A path in the compose file or the drill file goes through this symlink. Run `realpath` on that path in production, and use the result instead of that path in the compose file, the drill file and the backup job.',
+      hint: 'Find the path in the compose file or the drill file that goes through this symlink. In production, run `realpath` on that path. Then use the resolved path in the compose file, the drill file and the backup job.',
     },
   );
 }

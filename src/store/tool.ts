@@ -143,7 +143,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (OF_THIS_MACHINE.test(reason) && doing === 'reading') return new DrillError(text, detail);
   const isGone = GONE.test(output) || (tool.landmark !== undefined && !existsSync(tool.landmark));
   if (isGone && doing === 'reading')
-    return new DrillError(`the backup repository became unreachable: ${text}`, {
+    return new DrillError(`${store} became unreachable (${reason})`, {
       ...detail,
       hint: 'Check the disk, mount or network connection of the repository. This error does not mean that the backup is damaged.',
     });

@@ -33,10 +33,10 @@ export async function createPrivateFolder({ at }: { readonly at?: string } = {})
   const complaint = await text(keeper.stdout);
   if (!existsSync(path))
     throw labFailure(
-      `${place}: cannot create a directory there: ${complaint.trim() || 'the helper process that runs mkdir ended without a message'}`,
+      `cannot create a directory in ${place} (${complaint.trim() || 'the helper process that runs mkdir ended without a message'})`,
       {
         code: 'no-private-folder',
-        hint: 'Check that this directory has free disk space, and that the user who runs swarm-drill may write to it.',
+        hint: `Check that ${place} has free space, and that the user who runs swarm-drill may write to it.`,
       },
     );
   // A folder that nobody disposes must not keep this process alive.

@@ -52,7 +52,7 @@ export function requireSize(bytes: number, name: string, limit: SizeLimit): void
   if (bytes > limit.bytes)
     throw usage(
       `${name}: larger than ${limit.bytes / 2 ** 20} MiB, the limit for ${limit.of}`,
-      'Check that this is the file you meant. If it is, split it into smaller files.',
+      'Check that this is the file you meant. If it is, make it smaller than the limit.',
     );
 }
 

@@ -227,12 +227,12 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     const retry =
       detail.code === 'stopped'
         ? 'When you are ready, run the restore again.'
-        : `Fix the cause, then run the restore again. The log of the Docker engine on ${name} may have details.`;
+        : `Find out why the restore failed: the log of the Docker engine on ${name} may have details. Fix the cause, then run the restore again.`;
     const state = `${name} is back in its previous swarm state${locked ? ' (now locked)' : ''}`;
-    return new DrillError(`${state}, because the restore failed: ${reason}`, {
+    return new DrillError(`${state} after a failed restore (${reason})`, {
       ...detail,
       hint: [
-        ...(locked ? ['First unlock the swarm with `docker swarm unlock`.'] : []),
+        ...(locked ? ['First unlock the previous swarm with `docker swarm unlock`.'] : []),
         known?.hint ?? retry,
         ...notes.map((note) => `Also, ${note}.`),
       ].join(' '),
@@ -243,7 +243,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
     const causes = `first the restore failed (${reason}), then the rollback did not finish (${reasonOf(second)})`;
     if (isBack)
       return new DrillError(
-        `the Docker engine of ${name} does not work, but the old swarm directory is back in its place; ${causes}`,
+        `the Docker engine of ${name} does not work after a failed restore, but the old swarm directory is back in its place (restore error: ${reason}; rollback error: ${reasonOf(second)})`,
         {
           ...detail,
           code: 'not-rolled-back',

@@ -377,7 +377,7 @@ export class Swarm {
       const isDown = await this.#isScaledDown(service).catch(() => false);
       throw new DrillError(`no node has a running container of the service ${service}${unasked}`, {
         code: 'no-task',
-        ...(isDown && { hint: `${service} is scaled to 0: scale it up first.` }),
+        ...(isDown && { hint: `Scale ${service} up from 0 replicas first.` }),
         ...(isOfMachine(reason) && { blame: 'lab', cause: new Error(reason) }),
       });
     }

@@ -170,7 +170,7 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
         ...drill,
         mistake: usage(
           `the drill ${drill.name} is declared twice in ${relative(process.cwd(), drill.file)}`,
-          "Set `variant` in one of the two declarations: it is added to the drill's name, so that the names differ.",
+          "In one of the two declarations, set `variant` to a word that the other does not use, e.g. `variant: 'second'`. The variant becomes part of the drill's name.",
         ),
       },
     ];

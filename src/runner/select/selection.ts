@@ -62,7 +62,7 @@ const failedLast = (past: Occurrence | undefined): boolean =>
 function noneTagged(tags: readonly Tag[], drills: readonly Drill[]): Error {
   const counts = TAGS.map((tag) => `${drills.filter((drill) => hasTag(drill, [tag])).length} with ${tag}`);
   return usage(
-    `no selected drill has the tag ${tags.join(' or ')} (selected drills: ${counts.join(', ')})`,
+    `no selected drill has the tag ${tags.join(' or ')} (number of selected drills per tag: ${counts.join(', ')})`,
     'Choose another tag, or list the drills and their tags with `swarm-drill list`.',
   );
 }
@@ -73,6 +73,6 @@ function noneFailed(drills: readonly Drill[], history: LastResults, reports: str
     ran.length === 0
       ? `none of the ${drills.length} selected drills has a result in ${reports}`
       : `no selected drill failed in its last run, according to the results in ${reports}`,
-    '--last-failed found no failed drill to repeat. Omit --last-failed to run the drills anyway, or pass another reports directory with --reports.',
+    'Omit --last-failed to run the drills anyway. If the results that you mean are in another directory, pass that directory with --reports.',
   );
 }

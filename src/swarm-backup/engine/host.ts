@@ -41,7 +41,7 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
   if (!address.startsWith('unix://'))
     throw usage(
       `expected the engine of this host (unix://…), got "${address}"`,
-      `Run swarm-drill on the manager itself, with --engine unix:///var/run/docker.sock. If the manager is a container on ${address}, pass --node <container name> instead.`,
+      `Run swarm-drill on the manager itself, with --engine unix:///var/run/docker.sock. If the manager is a container on ${address}, keep --engine as it is and add --node <container name>.`,
     );
   const engine = connect(address).withLimit(ANSWER_LIMIT);
   const path = await dataRootOf(options);
@@ -115,7 +115,7 @@ async function requireDefaultUnit(dataRoot: string): Promise<void> {
   throw usage(
     `the engine with its data in ${dataRoot} runs in the systemd unit ${unit}, but by default swarm-drill stops and starts docker.service`,
     ofUser
-      ? "This unit belongs to a user's session, as with rootless Docker. Pass --stop-command and --start-command with the commands that stop and start this engine."
+      ? `Pass --stop-command and --start-command with the commands that stop and start only this engine. Do not stop ${unit} itself: it runs all services of a user, such as rootless Docker.`
       : `Pass --stop-command 'systemctl stop ${unit}' --start-command 'systemctl start ${unit}'`,
   );
 }

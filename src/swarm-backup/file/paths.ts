@@ -45,7 +45,7 @@ export async function resolveOutput(
   if (!overwrite)
     throw usage(
       `${file} already exists`,
-      'Choose another file name. If you passed this name with --output, you can add --overwrite instead.',
+      'Choose another file name. To replace the file that --output names, add --overwrite.',
     );
   return file;
 }

@@ -33,7 +33,7 @@ export async function sealStream(plain: Readable, lock: SealingKey) {
     const { passphrase, workFactor = DEFAULT_WORK_FACTOR } = lock;
     if (!(workFactor >= LEAST_WORK_FACTOR))
       throw usage(
-        `the work factor of a passphrase: expected at least ${LEAST_WORK_FACTOR}, got ${workFactor}`,
+        `\`workFactor\` of the passphrase must be at least ${LEAST_WORK_FACTOR}, got ${workFactor}`,
         `Omit \`workFactor\` to use the default, ${DEFAULT_WORK_FACTOR}.`,
       );
     encrypter.setPassphrase(passphrase);

@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (MAC address ${twin.hardware}) has the same address as ${name} (${address}): if that machine is the old manager "${backedUp}", a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `Remove the address from ${name} (\`${twin.release}\`) and run the restore again. The restore can then check whether the other machine is a manager of this swarm. If no such machine exists, and a router answers for the address (proxy ARP), pass --address-is-free instead.`,
+      hint: `Remove the address from ${name} (\`${twin.release}\`) and run the restore again. The restore can then check whether the other machine is a manager of this swarm. If the MAC address belongs to a router (proxy ARP) and no other machine has the address, keep the address and pass --address-is-free.`,
     },
   );
 }

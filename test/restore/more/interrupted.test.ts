@@ -100,9 +100,7 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     });
     const { exitCode, said } = await beforeDump('mv /mnt/restic /mnt/gone; docker exec shop-db-1 touch /go');
     await machine.root.ok('mv /mnt/gone /mnt/restic');
-    expect(said).toMatch(
-      /Not finished: the backup repository became unreachable: .*restic repository \/mnt\/restic/,
-    );
+    expect(said).toMatch(/Not finished: restic repository \/mnt\/restic became unreachable \(/);
     expect(exitCode).toBe(2);
     expect(await machine.root.ok('docker ps -aq')).toBe('');
     const createdAt = () => machine.root.ok(`stat --format=%z ${UPLOADS}/1.bin`);

@@ -150,7 +150,7 @@ test('a path that is empty, relative or of anything else is never removed', asyn
 test('says which directory can’t have one', async () => {
   await expect(createPrivateFolder({ at: join(place, 'missing') })).rejects.toMatchObject({
     blame: 'lab',
-    message: expect.stringContaining(`${place}/missing: cannot create a directory there: `) as string,
+    message: expect.stringContaining(`cannot create a directory in ${place}/missing (`) as string,
   });
 });
 

@@ -157,7 +157,7 @@ test.for([
 test('refuses a work factor that is too small', async () => {
   await expect(written(entries, { passphrase: 'any', workFactor: 15 })).rejects.toMatchObject({
     blame: 'usage',
-    message: 'the work factor of a passphrase: expected at least 16, got 15',
+    message: '`workFactor` of the passphrase must be at least 16, got 15',
   });
 });
 
