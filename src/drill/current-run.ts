@@ -29,7 +29,10 @@ export const currentRun = (): RunContext | undefined => current.getStore()?.run;
 export function requireRun(caller: string): CurrentRun {
   const found = current.getStore();
   if (found) return found;
-  throw usage(`${caller}: no drill is running`, 'Call it in a check, or in a drill function such as `seed`.');
+  throw usage(
+    `${caller}: no drill is running`,
+    `Call \`${caller}\` inside a check, or inside a drill function such as \`seed\`.`,
+  );
 }
 
 /** Whether the lab may contain production data, which must stay out of reports. */

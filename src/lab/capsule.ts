@@ -69,7 +69,7 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
       'the embedded engine',
       async () => {
         if (child.exitCode !== null || child.signalCode !== null)
-          return { giveUp: `it exited before it answered: ${lastLine(await logText()) ?? 'no output'}` };
+          return { giveUp: `it exited (${lastLine(await logText()) ?? 'no output'})` };
         const reason = await unreachableReason(engine);
         return reason === undefined ? { done: true } : { notYet: reason };
       },

@@ -41,14 +41,14 @@ export async function chooseEngine({
   if (obstacle === undefined) return { kind: 'embedded' };
   if (host !== undefined)
     throw new DrillError(
-      `the engine at ${host} may be a production engine: it has ${describeOthers(others)}; swarm-drill can't start an engine of its own instead: ${obstacle}`,
+      `the engine at ${host} may be a production engine: it has ${describeOthers(others)}; swarm-drill can't start an engine of its own, because ${obstacle}`,
       {
         code: 'engine-in-use',
         hint: `Run swarm-drill as root on Debian or Ubuntu, so that it can start an engine of its own. Or use an engine on another machine: --engine ssh://user@host. To allow drills to start privileged containers on this engine anyway, pass --engine ${host}.`,
       },
     );
   throw new DrillError(
-    `no Docker engine to drill on: ${tried.join('; ')}; swarm-drill can't start an engine of its own instead: ${obstacle}`,
+    `no Docker engine to drill on: ${tried.join('; ')}; swarm-drill can't start an engine of its own, because ${obstacle}`,
     {
       code: 'no-engine',
       hint:

@@ -21,7 +21,7 @@ const KEY = '"swarm-drill-manifest"';
 export const tooLarge = (name: string, what: string, limit: number): Error =>
   finding(`${name} is too large: the limit for ${what} is ${formatSize(limit)}`, {
     code: 'manifest-refused',
-    hint: 'Make the manifest smaller: run `swarm-drill manifest` for only the projects that this drill restores.',
+    hint: 'Make the manifest smaller: in the backup job, name only the projects that this drill restores, as in `swarm-drill manifest <project> --output <file>`.',
   });
 
 /** Yields batches of JSON texts. @throws DrillError `no-manifest` if the file begins like something else */

@@ -110,7 +110,10 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
   throw new DrillError(`the run ${retest.path} can't close the finding about the drill "${drill}": ${got}`, {
     code: 'no-retest',
     blame: 'finding',
-    hint: 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, you cannot close the finding. Instead, accept it temporarily with --as exception, and set --until to the last day on which you accept it.',
+    hint:
+      result?.verdict === 'recovered' && less
+        ? 'Run the drill again, at least as strictly as in the failed run, and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, the finding cannot be closed: accept it temporarily with --as exception and --until <last day>.'
+        : 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did.',
   });
 }
 

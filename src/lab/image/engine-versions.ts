@@ -73,7 +73,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
       `nodes with Docker ${missing.version} can't be created on this machine: ${missing.reason}`,
       {
         code: 'no-image',
-        hint: 'Run this drill without --offline, on a machine that can pull or build the node image. Or choose another Docker version, in the drill or with --engine-version.',
+        hint: 'Run this drill without --offline, either on a machine that can reach the registry, or as root on Debian or Ubuntu, so that swarm-drill can build the node image. Or choose another Docker version, in the drill or with --engine-version.',
       },
     );
   throw new DrillError(
@@ -94,7 +94,7 @@ export function requireEngineVersion(node: string, expected: EngineVersion, actu
     {
       code: 'engine-version',
       node,
-      hint: `Delete the node image for Docker ${expected} with \`docker image rm\`, so that the next run fetches it again. If the error remains, your registry has the wrong image under that name.`,
+      hint: `Delete the node image for Docker ${expected} with \`docker image rm\`, so that the next run fetches it again. The image is named \`docker\` if it was pulled, or \`swarm-drill/node\` if it was built. If the error remains, your registry has the wrong image under that name.`,
     },
   );
 }

@@ -50,7 +50,12 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
     async backup(volume, artifact, { inspection, copying }) {
       const snapshot = { ...volume, name: `${volume.name}-snapshot-${randomBytes(4).toString('hex')}` };
       const pluginDriver = driver ?? inspection.Driver;
-      requireDriver(volume, inspection.Driver, pluginDriver);
+      requireDriver(
+        volume,
+        inspection.Driver,
+        pluginDriver,
+        "If the volume's driver is a plugin that takes snapshots, set the option `driver` to that plugin. Otherwise, choose another backup method.",
+      );
       const take = async (): Promise<void> => {
         // Here, because no server uses the snapshot: it would be accepted, although a plugin may copy file by file.
         await refuseRunningDatabase(volume);
@@ -75,7 +80,13 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
       const pluginDriver = driver ?? recorded.driver;
       await requireEnabledPlugin(volume, pluginDriver);
       const existing = await inspectVolume(volume);
-      if (existing) requireDriver(volume, existing.Driver, pluginDriver);
+      if (existing)
+        requireDriver(
+          volume,
+          existing.Driver,
+          pluginDriver,
+          'Restore to another volume name. Or first remove the existing volume, which deletes its data.',
+        );
       // Options belong to the driver that took them.
       const options = pluginDriver === recorded.driver ? recorded.options : {};
       await filling(() => extractArchive(artifact, volume), { driver: pluginDriver, options });
@@ -97,13 +108,13 @@ async function requireEnabledPlugin({ node }: Volume, driver: string): Promise<v
 }
 
 /** @throws DrillError `other-driver` */
-function requireDriver({ node, name }: Volume, actual: string, expected: string): void {
+function requireDriver({ node, name }: Volume, actual: string, expected: string, hint: string): void {
   if (actual === expected && actual !== 'local') return;
   const wanted = expected === 'local' ? 'a plugin with snapshots' : expected;
   throw finding(`volume ${name}: wrong driver on ${node.name} (expected ${wanted}, got ${actual})`, {
     code: 'other-driver',
     node: node.name,
-    hint: 'This method works only on volumes whose driver is a plugin that takes snapshots. If you are backing up, choose another method. If you are restoring, choose another volume name, or first remove the volume that has this name, which deletes its data.',
+    hint,
   });
 }
 

@@ -87,7 +87,7 @@ export function requireNotWithheld(
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
         `${file} in the backup sets ${name}, but a backup may not set variables that control Docker or other programs on this machine`,
-        `Set the variable yourself in \`env\` of the drill, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
+        `The project depends on ${name}, so set this variable yourself in \`env\` of the drill, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
       );
   }
 }

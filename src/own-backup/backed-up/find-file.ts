@@ -26,7 +26,7 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
   if (from.fetch !== undefined)
     throw usage(
       `${pattern} can't be read from a backup that \`fetch\` downloads: swarm-drill needs this file before it runs \`fetch\``,
-      'Remove `fetch` from the drill file. Instead, run that download command yourself before you start swarm-drill.',
+      'In the drill file, remove `fetch` and keep the rest of `from`. Before you start swarm-drill, run the `fetch` command yourself, in the directory of the drill file.',
     );
   const item = await findItem(from, pattern, {
     base,

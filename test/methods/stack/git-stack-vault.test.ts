@@ -248,7 +248,7 @@ test.for([
     point.restoreInto({ swarm, secrets: unreadable, remoteAddress: '/nowhere.git' }),
   );
   expect(found.code).toBe('commit-gone');
-  expect(found.message).toMatch(/ or from the git bundle in the backup \(git/);
+  expect(found.message).toMatch(/ or from the git bundle in the backup; remote: .*; bundle: git/);
   expect(described(found)).toMatch(output);
   expect(await version()).toBe(before);
 });

@@ -531,7 +531,7 @@ describe('a restore', () => {
     onTestFinished(() => writeFile(bundle, whole));
     await truncate(bundle, length((await stat(bundle)).size));
     expect(await refusal()).toMatch(
-      /cannot get commit \w+ from the git remote \(cannot fetch main from the remote .*\) or from the git bundle in the backup \(git/,
+      /cannot get commit \w+ from the git remote or from the git bundle in the backup; remote: cannot fetch main from the remote .*; bundle: git/,
     );
   });
 

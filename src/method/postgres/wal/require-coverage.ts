@@ -34,7 +34,7 @@ export function requireOneArchive(
       throw usage(
         `archived WAL was restored to ${describePlace(one.volume, one.path)}, but the recovery reads only ${describePlace(archive, path)}`,
         one.path === path
-          ? 'Restore all WAL into one volume, and set the restore option `archive` to the name of that volume.'
+          ? `Set the restore option \`archive\` to "${one.volume}", or restore the WAL into the volume ${archive}. All WAL must be in one volume.`
           : 'In the restore, use only WAL backups that were made from one archive directory.',
       );
     if (one.server !== base.server)

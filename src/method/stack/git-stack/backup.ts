@@ -93,7 +93,7 @@ export async function backUpStack(
     const shown = redactValues(files.values, changes.join('; ')).replaceAll(unpacked.tree, '.');
     throw finding(`stack ${stack} differs from commit ${commit.slice(0, 12)}: ${shown}`, {
       code: 'not-from-commit',
-      hint: 'Deploy the commit again, or add the manual changes to the compose files and commit and push them. Then back up again. If an autoscaler sets the replicas of a service, list that service in the backup option `scaled`.',
+      hint: 'Deploy the commit again, or add the manual changes to the compose files and commit and push them. Then back up again. If an autoscaler sets the replicas of a service, list that service in the backup option `scaled`. In a listed difference, "was" is the value in the commit, and "is" is the value in the swarm.',
     });
   }
   await put('stack.json', Readable.from([JSON.stringify(createStackRecord(desired, objects), null, 2)]));

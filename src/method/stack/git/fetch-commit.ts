@@ -58,7 +58,7 @@ export async function fetchCommit(
     await runGit(repository, ['cat-file', '-e', `${commit}^{commit}`]);
   } catch (cause) {
     throw finding(
-      `cannot get commit ${commit.slice(0, 12)} from the git remote (${because}) or from the git bundle in the backup (${reasonOf(cause)})`,
+      `cannot get commit ${commit.slice(0, 12)} from the git remote or from the git bundle in the backup; remote: ${because}; bundle: ${reasonOf(cause)}`,
       {
         code: 'commit-gone',
         hint: 'Find another clone that has this commit, and pass its address to `restoreInto` as `remoteAddress`. The restore needs exactly this commit, because a different commit would deploy a different stack.',

@@ -82,7 +82,7 @@ export function requireCommitted({ commit, changes }: WorkTreeState, used: reado
       `the work tree differs from its commit ${commit.slice(0, 12)}: ${found.map(({ status, path }) => `${status} ${path}`).join(', ')}`,
       {
         code: 'dirty-tree',
-        hint: 'Commit or remove these files: uncommitted files are not backed up.',
+        hint: 'Commit and push these changes, or undo them. Then back up again. Uncommitted changes are not backed up.',
       },
     );
 }

@@ -107,7 +107,10 @@ export function serviceExport(): Method<Swarm, RebuildTarget, RebuiltServices> {
       refuse([
         ...[...leaveOut, ...namedServices]
           .filter((name) => !exportedServices.has(name))
-          .map((name) => `no service ${name} in the export`),
+          .map(
+            (name) =>
+              `\`leaveOut\` or \`holdBack\` lists "${name}", but the export has no service with that name`,
+          ),
         ...obstacles.filter(stops).map(({ reason }) => reason),
       ]);
       const unusable = obstacles.filter((one) => !stops(one));

@@ -377,7 +377,9 @@ describe('an external volume that no node has', () => {
 });
 
 test('refuses to leave out a service that is not in the export', async () => {
-  expect(await refusal(fresh, { leaveOut: ['wbe'] })).toMatch(/no service wbe in the export/);
+  expect(await refusal(fresh, { leaveOut: ['wbe'] })).toMatch(
+    /lists "wbe", but the export has no service with that name/,
+  );
 });
 
 test('refuses a service that runs a plugin', async () => {
