@@ -71,7 +71,7 @@ export const runSubcommand = new Command('run')
   )
   .option(
     '--drill-limit <minutes>',
-    'stop a drill that takes longer, as inconclusive (default: 30, plus its RTO if that is 30 or more)',
+    'stop a drill that takes longer, as inconclusive (default: its RTO plus 30)',
     parseMinutes,
   )
   .addOption(enginesOption())

@@ -16,10 +16,8 @@ export interface TimeLimit {
 const DEFAULT_DRILL_LIMIT = minutes(30);
 
 /** A recovery that may take hours is not stopped before it has missed its objective. */
-export const drillLimitOf = ({
-  objectives: { rto = seconds(0) },
-}: Pick<Conditions, 'objectives'>): Seconds =>
-  rto < DEFAULT_DRILL_LIMIT ? DEFAULT_DRILL_LIMIT : seconds(rto + DEFAULT_DRILL_LIMIT);
+export const drillLimitOf = ({ objectives: { rto = seconds(0) } }: Pick<Conditions, 'objectives'>): Seconds =>
+  seconds(rto + DEFAULT_DRILL_LIMIT);
 
 /** A cleanup step may take a minute: see src/drill/teardown.ts. */
 export const STOPPING_LIMIT = minutes(3);

@@ -1,7 +1,7 @@
 // How long a drill may run: it is stopped first, and killed only if that does not end it.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DrillEnd } from '../../../../src/runner/jobs/messages.ts';
-import { limitTime } from '../../../../src/runner/jobs/time-limit.ts';
+import { drillLimitOf, limitTime } from '../../../../src/runner/jobs/time-limit.ts';
 import { minutes } from '../../../../src/support/clock.ts';
 import { withResolvers } from '../../../../src/support/backports/backports.ts';
 
@@ -76,4 +76,8 @@ test('kills a drill that does not end after a Ctrl-C: no one presses it again in
     kind: 'died',
     reason: 'the drill was stopped; it did not end within 3 min, and was killed',
   });
+});
+
+test.for([5, 29, 30, 240])('a drill with an RTO of %i minutes has 30 minutes for its other phases', (rto) => {
+  expect(drillLimitOf({ objectives: { rto: minutes(rto) } })).toBe(minutes(rto + 30));
 });
