@@ -82,7 +82,7 @@ function requireFinding(finding: string, { statement }: SealedRun): void {
 
 /**
  * Returns the digest of the run that closes a finding of `sealed`.
- * @throws DrillError a finding if the drill did not recover in it, had to meet less, or it is not later
+ * @throws DrillError a finding if the drill did not recover in it, it was less strict, or it is not later
  */
 export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRun): string {
   const resultIn = ({ report }: SealedRun, called: string) =>
@@ -104,7 +104,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
       : result.startedAt <= sealed.report.endedAt
         ? `it started at ${result.startedAt}, before the finding`
         : less
-          ? `it had to meet less: ${less.retest}, while the finding is about ${less.finding}`
+          ? `it was less strict (${less.retest}), while the finding is about ${less.finding}`
           : null;
   if (got === null) return retest.statement.digest;
   throw new DrillError(`the run ${retest.path} can't close the finding about the drill "${drill}": ${got}`, {
@@ -112,7 +112,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
     blame: 'finding',
     hint:
       result?.verdict === 'recovered' && less
-        ? 'Run the drill again, at least as strictly as in the failed run, and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, the finding cannot be closed: accept it temporarily with --as exception and --until <last day>.'
+        ? 'Run the drill again with the settings of the failed run, or stricter ones, and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, the finding cannot be closed: accept it temporarily with --as exception and --until <last day>.'
         : 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did.',
   });
 }

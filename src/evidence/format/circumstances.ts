@@ -111,7 +111,7 @@ function findLessChecked(result: DrillResult, before: DrillResult | undefined): 
   });
   return [
     ...(gone.length > 0 ? [`no longer made these checks: ${gone.join('; ')}`] : []),
-    ...(less ? [`had to meet less than before: ${less.retest}, before ${less.finding}`] : []),
+    ...(less ? [`was less strict than before: ${less.retest}, previously ${less.finding}`] : []),
   ];
 }
 

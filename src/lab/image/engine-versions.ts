@@ -77,11 +77,11 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
       },
     );
   throw new DrillError(
-    `the drill needs a node with Docker ${version}, but that version was not requested when the lab started`,
+    `the drill needs a node with Docker ${version}, but does not declare that version in the options of \`drill()\``,
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `Add the version to the drill: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. To run all nodes on this version, set \`engineVersion: '${version}'\` instead.`,
+      hint: `Declare the version: \`drill('…', { otherEngineVersions: ['${version}'], … })\`. To run all nodes on this version, write \`drill('…', { engineVersion: '${version}', … })\` instead.`,
     },
   );
 }
@@ -94,7 +94,7 @@ export function requireEngineVersion(node: string, expected: EngineVersion, actu
     {
       code: 'engine-version',
       node,
-      hint: `Delete the node image for Docker ${expected} with \`docker image rm\`, so that the next run fetches it again. The image is named \`docker\` if it was pulled, or \`swarm-drill/node\` if it was built. If the error remains, your registry has the wrong image under that name.`,
+      hint: `Find the node image for Docker ${expected} with \`docker images docker\` or \`docker images swarm-drill/node\`. Delete it with \`docker image rm\`, and run the drill again to get a fresh image. If the error remains, your registry has the wrong image under that name.`,
     },
   );
 }

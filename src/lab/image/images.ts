@@ -211,11 +211,11 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   throw new DrillError(
-    `the lab has no image with the role "${role}" (available roles: ${quoteNames(images.map((known) => known.role))})`,
+    `the drill declares no image called "${role}" (available images: ${quoteNames(images.map((known) => known.role))})`,
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `In the drill file, add the image recipe whose \`role\` is "${role}" to \`images\`. A recipe, such as \`postgresImage\`, says how to pull or build an image.`,
+      hint: `Add the image to the options of \`drill()\`, e.g. \`images: [postgresImage]\`. Each entry says how to pull or build an image, and its \`role\` field is the name by which the drill refers to it.`,
     },
   );
 }

@@ -37,7 +37,7 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
         : [
             {
               sentence:
-                'consistency between files: files that change while the snapshot is copied come from different moments',
+                'consistency between files: if the plugin makes its snapshot by copying the live volume, files that change during the copy may not match each other',
             },
           ]),
     ],

@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup takes the value of a secret or config from ${names.join(', ')}, but a backup may not use variables that control Docker or other programs on this machine`,
-      'In production, use another variable name for that secret or config, and make a new backup. Or set `compose` in the drill file to a copy of the compose file on this machine.',
+      `${file} in the backup reads a secret or config from the variable ${names.join(', ')}, which also controls Docker or another program on this machine`,
+      'A compose file from a backup is not trusted with such variables. Rename the variable in production, and make a new backup. Or review the compose file, save a copy on this machine, and set `compose` in the drill file to that copy.',
     );
 }

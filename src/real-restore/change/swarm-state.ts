@@ -156,10 +156,10 @@ async function stillRunning(machine: Machine, services: readonly string[]): Prom
       dockerOn(machine, 'node', 'update', '--availability', 'active', '--label-rm', PAUSED, ID),
     );
   return labFailure(
-    `the swarm state was restored, but other nodes still run ${services.join(', ')}: the data on those nodes may be newer than the backup`,
+    `the swarm state was restored, but the data was not: other nodes still run ${services.join(', ')}, and their data may be newer than the backup`,
     {
       code: 'nodes-alive',
-      hint: `The data of the services has not been restored yet. To restore it anyway, run the restore command again with --set-aside, which stops these services and moves their data aside. To keep the current data instead, reactivate the nodes that the restore paused: ${resume.join('; ')}`,
+      hint: `The restore has paused those nodes, so they accept no new tasks. To replace their data with the backup, run the restore command again with --set-aside, which stops these services and moves their data aside. To keep their data instead, reactivate the nodes: ${resume.join('; ')}`,
     },
   );
 }

@@ -63,8 +63,8 @@ async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
   const entries = await list7z(zip);
   if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
   throw usage(
-    '7-Zip cannot tell the names of two files in this archive apart, so one file would overwrite the other',
-    'In the drill file, add a `fetch` command under `from` that unpacks the archive, and set `directory` under `from` to the unpacked files.',
+    '7-Zip would unpack two files of this archive under the same name, so one would overwrite the other',
+    'The archive has a name twice, or 7-Zip replaces a character such as a line break in a name. Unpack the archive with another tool: in the drill file, put that command in `from.fetch`, and set `from.directory` to the directory that it unpacks into.',
   );
 }
 

@@ -94,7 +94,10 @@ function readLines(path: string, where: string): { word: string; where: string }
     .map((line, index) => ({ word: line.trim(), where: `${where}, line ${index + 1}` }))
     .filter(({ word }) => word !== '' && !word.startsWith('#'));
   if (words.length === 0)
-    throw usage(`${where}: there is no key in ${path}`, 'Write the keys to that file, one per line.');
+    throw usage(
+      `${where}: there is no key in ${path}`,
+      'Write one age key per line: public keys (age1…) for --recipient-file, private keys (AGE-SECRET-KEY-…) for --identity-file. `age-keygen` creates a key pair.',
+    );
   return words;
 }
 

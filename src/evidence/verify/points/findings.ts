@@ -95,7 +95,7 @@ function judgeClosing(
   );
   if (less)
     return fail(
-      `the finding was closed by a run that had to meet less than ${less.finding}`,
+      `the finding was closed by a run that was less strict than the failed one (${less.finding})`,
       `${name}: ${less.retest}`,
     );
   const retested = find(name);

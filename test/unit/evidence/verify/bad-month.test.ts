@@ -192,7 +192,7 @@ test('only a part is restored from now on', async () => {
   );
   await night(2, { drills: [inParts] });
   expect(await told()).toEqual([
-    '02: shop had to meet less than before: a part of uploads, before all of it',
+    '02: shop was less strict than before: a part of uploads, previously all of it',
   ]);
 });
 

@@ -60,7 +60,7 @@ test('less than the night before is named with the result, also in exports', asy
     startedAt: LATER,
   });
   const expected = [
-    'total-loss had to meet less than before: RTO 900 s, RPO 30 s, before RTO 90 s, RPO 30 s',
+    'total-loss was less strict than before: RTO 900 s, RPO 30 s, previously RTO 90 s, RPO 30 s',
     'tag nightly has to recover every 7d, before every 26h',
     'files are kept for 10d, before for 400d',
   ];
@@ -78,7 +78,7 @@ test('so is an expectation that was dropped or is weaker, and not one that is st
   await reports.addRun({ drills: [expecting(counted, 'at least 500', 'at least 1')], startedAt: day(25) });
   expect(await textsOf(reports.path, reports)).toEqual([
     expect.stringMatching(
-      /had to meet less than before: select count.*: at least 1, before select count.*: at least 900$/,
+      /was less strict than before: select count.*: at least 1, previously select count.*: at least 900$/,
     ),
   ]);
 });

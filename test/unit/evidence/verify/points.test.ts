@@ -235,13 +235,13 @@ test('point 10: finds a finding that was closed by a run that did not recover', 
 test('point 10: a finding is closed only by a run that had to meet as much', async () => {
   expect(await closeFinding('stricter')).toEqual([]);
   expect(await closeFinding('looser')).toEqual([
-    expect.stringMatching(/closed by a run that had to meet less than RTO 90 s, RPO 30 s$/),
+    expect.stringMatching(/closed by a run that was less strict than the failed one \(RTO 90 s, RPO 30 s\)$/),
   ]);
 });
 
 test('point 10: a finding is not closed by a run with less data', async () => {
   expect(await closeFinding('smaller')).toEqual([
-    expect.stringMatching(/closed by a run that had to meet less than size medium$/),
+    expect.stringMatching(/closed by a run that was less strict than the failed one \(size medium\)$/),
   ]);
 });
 
