@@ -228,11 +228,15 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
       detail.code === 'stopped'
         ? 'When you are ready, run the restore again.'
         : `Find out why the restore failed: the log of the Docker engine on ${name} may have details. Fix the cause, then run the restore again.`;
-    const state = `${name} is back in its previous swarm state${locked ? ' (now locked)' : ''}`;
-    return new DrillError(`${state} after a failed restore (${reason})`, {
+    const state = `${name} is back in its previous swarm state${locked ? ', which is now locked' : ''}`;
+    return new DrillError(`the restore failed, and ${state} (restore error: ${reason})`, {
       ...detail,
       hint: [
-        ...(locked ? ['First unlock the previous swarm with `docker swarm unlock`.'] : []),
+        ...(locked
+          ? [
+              'First run `docker swarm unlock`, and enter the unlock key that the swarm had before this restore.',
+            ]
+          : []),
         known?.hint ?? retry,
         ...notes.map((note) => `Also, ${note}.`),
       ].join(' '),

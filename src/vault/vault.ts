@@ -254,7 +254,7 @@ export class Vault {
     if (this.objectStore) return this.objectStore;
     throw new DrillError('the vault (the backup server of the drill) has no S3 object store', {
       code: 'no-object-store',
-      hint: 'In the drill file, add `vault: { objectStore: true }` to the object that you pass to `drill()`.',
+      hint: 'In your TypeScript drill, add `vault: { objectStore: true }` to the options of `drill()`.',
     });
   }
 }

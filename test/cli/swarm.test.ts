@@ -105,7 +105,7 @@ test.each<[string, () => string[], string[]]>([
   [
     'an engine on another host',
     () => backup('--recipient', RECIPIENT, '--engine', 'tcp://192.0.2.1:2376'),
-    ['expected the engine of this host (unix://…)', '--node'],
+    ['expected a local Docker socket (unix://…)', '--node'],
   ],
   [
     'an unknown command',

@@ -135,7 +135,7 @@ function explain({ name, node }: ServiceVolume, cause: unknown): unknown {
   if (logged === undefined && !READS_DATA.test(log))
     return cannotAsk('have a server of this image load the snapshot', cause);
   const reason = logged === undefined ? cause.message : harmlessOfDatabase(logged);
-  return finding(`volume ${name}: the server does not load the snapshot: ${reason}`, {
+  return finding(`the server does not load the snapshot in the volume "${name}": ${reason}`, {
     code: cause.code,
     node: node.name,
     hint: 'Restore another snapshot, or use a server version at least as new as the version that wrote the snapshot.',

@@ -30,12 +30,15 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
     /** Returns an error of the lab for a refusal that is due to the other version. */
     explain: (error: DrillError): DrillError =>
       error.blame === 'finding' && (NEEDS_OTHER.test(error.message) || isNewerThan(software))
-        ? labFailure(`${error.message}; the cause may be that the lab has ${replaced}`, {
-            code: error.code,
-            output: error.output ?? '',
-            isOwnOutput: error.isOwnOutput,
-            hint: 'Give the lab the database image that production runs: write it to a file with `docker save`, and list the file under `images:` in the drill.',
-          })
+        ? labFailure(
+            `${error.message}; possible cause: the image ${image} was not available, so the lab used ${software} instead`,
+            {
+              code: error.code,
+              output: error.output ?? '',
+              isOwnOutput: error.isOwnOutput,
+              hint: 'Give the lab the database image that production runs: write it to a file with `docker save`, and list the file under `images:` in the drill.',
+            },
+          )
         : error,
   };
 }

@@ -31,7 +31,7 @@ export function findRunbookTargets(
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
         `${entryName(name)}: the field \`repository\` needs a restic or borg backup, but \`from\` names another kind of backup`,
-        'In the drill file, set `from.restic` or `from.borg`. Or, if your backup contains the directory that the runbook passes to restic or borg, change this entry to `{ files: <path of that directory in the backup> }`.',
+        'In the drill file, set `from.restic` or `from.borg`. If the restic or borg repository is a directory inside your backup, change this entry to `{ files: <path of the repository in the backup> }` instead.',
       );
     const path = isRepository ? entry.repository : entry.files;
     const forRunbook = { address, isRepository };
@@ -44,9 +44,12 @@ const entryName = (name: string): string => fieldPath('restore', redactPasswords
 function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
+  const change = address
+    ? 'Under `restore`, replace the host in this address with a made-up name, such as `backup-host`.'
+    : 'Under `restore`, replace this address with a path, or with an SSH or S3 address without a password, such as `user@host:/path` or `s3://bucket/path`.';
   throw usage(
-    `${entryName(name)}: the lab cannot simulate backup storage at this address`,
-    'Change this key in `restore` to a path, or to an SSH or S3 address such as `user@host:/path` or `s3://bucket/path`. The address must not contain a password, and its host must not be localhost. Then make the runbook use the new address: add `values: { <old address>: <new address> }` under `runbook`. If the runbook reads the address from a settings file, list an edited copy of that file under `runbook.place` instead.',
+    `${entryName(name)}: the lab cannot simulate backup storage at this address${address ? ', because it points to localhost' : ''}`,
+    `${change} Then make the runbook use the new address: add \`values: { <old address>: <new address> }\` under \`runbook\`. If the runbook reads the address from a settings file, list an edited copy of that file under \`runbook.place\` instead.`,
   );
 }
 

@@ -55,7 +55,7 @@ export function findRecordStorage(
   if (write ?? read)
     throw usage(
       `expected both \`write\` and \`read\`, got only \`${write ? 'write' : 'read'}\``,
-      'In the options of `stack` or `composeProject`, set `write` to a command that stores a test record with the id "$ID", and `read` to a command that prints the ids of all stored records.',
+      'In the options of `stack()` or `composeProject()`, set `write` to a command that stores a test record with the id "$ID", and `read` to a command that prints the ids of all stored records.',
     );
   const server = services.find(runsSql);
   if (server) return { kind: 'rows', service: server };
@@ -70,7 +70,7 @@ export function findRecordStorage(
   }
   throw usage(
     `no service of ${session.stacks.map(({ name }) => name).join(', ')} can store the drill's test records: none is a Postgres, MariaDB or MySQL server, or keeps files in a named volume`,
-    'In the options of `stack` or `composeProject`, add a command that stores a test record, `write: { in: "<service>", command: "… $ID …" }`, and a `read` command that prints the ids of all stored records.',
+    'In your TypeScript drill, pass two more options to `stack()` or `composeProject()`. `write: { in: "<service>", command: "…" }` must store one test record, whose id swarm-drill passes in $ID. `read` has the same form, and must print the ids of all stored records.',
   );
 }
 

@@ -64,7 +64,7 @@ async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
   if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
   throw usage(
     '7-Zip would unpack two files of this archive under the same name, so one would overwrite the other',
-    'The archive has a name twice, or 7-Zip replaces a character such as a line break in a name. Unpack the archive with another tool: in the drill file, put that command in `from.fetch`, and set `from.directory` to the directory that it unpacks into.',
+    'Either the two files have the same path, or their paths become identical when 7-Zip replaces special characters, such as line breaks. Unpack the archive with another tool: in the drill file, put that command in `from.fetch`, and set `from.directory` to the directory that it unpacks into.',
   );
 }
 

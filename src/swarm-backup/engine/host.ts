@@ -40,8 +40,8 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
   const { limit = ENGINE_LIMIT, stops = true } = options;
   if (!address.startsWith('unix://'))
     throw usage(
-      `expected the engine of this host (unix://…), got "${address}"`,
-      `Run swarm-drill on the manager itself, with --engine unix:///var/run/docker.sock. If the manager is a container on ${address}, keep --engine as it is and add --node <container name>.`,
+      `expected a local Docker socket (unix://…), got "${address}"`,
+      `Log in to the manager and run swarm-drill there, with --engine unix:///var/run/docker.sock. If the manager is a Docker-in-Docker container on the engine at ${address}, keep that address and add --node <container name>.`,
     );
   const engine = connect(address).withLimit(ANSWER_LIMIT);
   const path = await dataRootOf(options);

@@ -35,10 +35,10 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
   const twin = await network?.findTwin(address);
   if (!twin) return;
   throw finding(
-    `another machine (MAC address ${twin.hardware}) has the same address as ${name} (${address}): if that machine is the old manager "${backedUp}", a restore would make two swarms with one identity`,
+    `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}): if that machine is the old manager "${backedUp}", a restore would make two swarms with one identity`,
     {
       code: 'address-taken',
-      hint: `Remove the address from ${name} (\`${twin.release}\`) and run the restore again. The restore can then check whether the other machine is a manager of this swarm. If the MAC address belongs to a router (proxy ARP) and no other machine has the address, keep the address and pass --address-is-free.`,
+      hint: `Remove the IP address from ${name} for now (\`${twin.release}\`) and run the restore again. It then checks whether the other machine is a manager of this swarm, and tells you what to do next. If that MAC belongs to a router (proxy ARP) and no other machine uses ${address}, keep the IP address and pass --address-is-free.`,
     },
   );
 }

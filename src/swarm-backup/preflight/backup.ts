@@ -69,9 +69,9 @@ async function requireSameEngine(
 export function requireUnlockKey(nodeKey: string, unlockKey: string | undefined): void {
   if (!isKeyEncrypted(nodeKey)) return;
   if (unlockKey === undefined)
-    throw finding('the swarm is autolocked, and no unlock key was given', {
+    throw finding('the swarm in the backup is autolocked, and no unlock key was given', {
       code: 'no-unlock-key',
-      hint: 'Use --unlock-key-file to pass the unlock key from the time of the backup.',
+      hint: 'To restore this backup, you need the unlock key that the swarm had when the backup was made. Save that key in a file, and pass the file with --unlock-key-file.',
     });
   openPrivateKey(parseKeyFile(nodeKey), unlockKey);
 }

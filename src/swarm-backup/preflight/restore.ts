@@ -153,8 +153,11 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
 async function requireSwarmMode({ engine, name }: Manager): Promise<void> {
   const { Driver = '' } = (await engine.info()).FirewallBackend ?? {};
   if (Driver.startsWith('nftables'))
-    throw finding(`the engine of ${name} uses nftables, which Docker does not support in swarm mode`, {
-      code: 'no-swarm-mode',
-      hint: 'Remove `firewall-backend` from daemon.json or from the dockerd command line, and restart the engine. If the engine has the feature `swarm-nftables` enabled, you can keep nftables instead: run `docker swarm init`, then restore with --yes to replace that empty swarm.',
-    });
+    throw finding(
+      `the engine of ${name} uses nftables, which Docker does not allow in swarm mode by default`,
+      {
+        code: 'no-swarm-mode',
+        hint: 'Remove `firewall-backend` from daemon.json or from the dockerd command line, and restart the engine. Or, if you have enabled the Docker feature `swarm-nftables` (swarm-drill cannot detect it), run `docker swarm init` to show that swarm mode works. Then restore with --yes, which replaces that empty swarm.',
+      },
+    );
 }

@@ -44,7 +44,7 @@ export async function endWhenSilent(
         `${program} hangs: for ${formatSeconds(silence)} it has read no input and printed no output, and its container has used under a tenth of a CPU core`,
         {
           code: 'tool-hangs',
-          hint: `To see what ${program} waits for, start a test copy of the service, and restore the same backup there with ${program} by hand. If it asks a question, add an option such as --force or --yes to the \`with\` command in the drill file.`,
+          hint: `To see what ${program} is waiting for, run it by hand with the same backup on a test copy of the service. If it asks a question, add an option such as --force or --yes to the restore command. In the drill file, you set that command in the \`with\` field of the \`restore\` entry.`,
         },
       ),
     );

@@ -36,7 +36,7 @@ export function sqlOf(service: ServiceFacts): SqlServer {
 export const noSqlServer = ({ name, database }: Pick<ServiceFacts, 'name' | 'database'>): Error =>
   usage(
     `${name}: expected a Postgres, MariaDB or MySQL server, got ${database ?? 'a service without a database'}`,
-    'In `databases` or `app.database(…)`, name the service that runs the database server. To restore the data of another kind of service, pass its volume to `restoreInto` in `volumes`.',
+    'In `app.database(…)` or the `databases` option, name the service that runs the database server. To restore any other service, list its volume in the `volumes` option of `restoreInto()`.',
   );
 
 export interface StackDatabase extends DatabaseContents {

@@ -28,12 +28,12 @@ const open = (): Promise<string> => withManager({ dataRoot: home }, async ({ nam
 
 test('refuses the engine of another host that DOCKER_CONTEXT names', async () => {
   vi.stubEnv('DOCKER_CONTEXT', 'other');
-  await expect(open()).rejects.toThrow(`expected the engine of this host (unix://…), got "${REMOTE}"`);
+  await expect(open()).rejects.toThrow(`expected a local Docker socket (unix://…), got "${REMOTE}"`);
 });
 
 test('refuses the one that `docker context use` chose, also while it does not answer', async () => {
   await writeFile(join(home, 'config.json'), JSON.stringify({ currentContext: 'other' }));
-  await expect(open()).rejects.toThrow(`expected the engine of this host (unix://…), got "${REMOTE}"`);
+  await expect(open()).rejects.toThrow(`expected a local Docker socket (unix://…), got "${REMOTE}"`);
 });
 
 test('takes an empty DOCKER_HOST as not set', async () => {
