@@ -59,7 +59,7 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   if (unknown.length > 0)
     throw usage(
       `${run}: this copy of the run has attestations that are not on the ledger branch: ${unknown.join(', ')}`,
-      'This copy was signed without --ledger-branch, so the branch has no record of the signature. Download a fresh copy of the run, and run `attest` on the fresh copy with --ledger-branch.',
+      'An earlier `attest` signed this copy without --ledger-branch, so the branch has no record of that signature. Download the run from its CI job again. Then have each of those signers repeat `attest` on the new copy, with --ledger-branch.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

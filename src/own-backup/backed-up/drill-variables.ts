@@ -86,8 +86,8 @@ export function requireNotWithheld(
     const reference = new RegExp(String.raw`(?<!\$)\$\{?${name.replaceAll(/\W/g, '.')}\b`);
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
-        `${file} in the backup sets ${name}, but a backup may not set variables that control Docker or other programs on this machine`,
-        `The project depends on ${name}, so set this variable yourself in \`env\` of the drill, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
+        `${file} in the backup sets ${name}, but swarm-drill does not take this variable from a backup, because it could control programs on this machine`,
+        `Your compose files need ${name}. Check that its value in that file is safe, then copy the value into the drill file, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
       );
   }
 }

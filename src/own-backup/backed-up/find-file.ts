@@ -39,7 +39,7 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
   if (item.kind !== 'file')
     throw usage(
       `${item.path} in the backup is a directory, not a file`,
-      'In the drill, change the path after `backup:` so that it names a file inside that directory.',
+      `In the drill file, under \`compose\`, \`stack\` or \`env\`, change \`backup:${pattern}\` so that it names a file inside that directory.`,
     );
   return item;
 }

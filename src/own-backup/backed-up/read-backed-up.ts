@@ -32,8 +32,8 @@ export async function readBackedUp(
 ): Promise<StackFacts> {
   if (![files].flat().every(isInBackup))
     throw usage(
-      'some compose files are in the backup, and some are not',
-      'In `compose` or `stack` of the drill, put `backup:` before every path, or before none of them.',
+      'the drill file mixes local compose files with compose files from the backup (paths that start with `backup:`)',
+      'Under `compose` or `stack` in the drill file, start every path with `backup:`, or none of them.',
     );
   const patterns = [files].flat().map((one) => posix.resolve('/', patternOf(one)));
   const [first = ''] = patterns;
@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup reads a secret or config from the variable ${names.join(', ')}, which also controls Docker or another program on this machine`,
-      'A compose file from a backup is not trusted with such variables. Rename the variable in production, and make a new backup. Or review the compose file, save a copy on this machine, and set `compose` in the drill file to that copy.',
+      `${file} in the backup may not use the environment variable ${names.join(', ')} under \`secrets\` or \`configs\``,
+      'This is refused for security: the variable would let a file from the backup control programs on this machine, such as Docker. Rename the variable in production, and make a new backup. Or review the compose file, save a copy on this machine, and set `compose` in the drill file to that copy.',
     );
 }

@@ -54,7 +54,7 @@ export function referencesIn(
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
     if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)
       throw usage(
-        `${file} in the backup refers to a file that the drill cannot locate, e.g. by a URL, a nested variable, or a ".." that leads out of the backup`,
+        `${file} in the backup refers to a file that the drill cannot locate: the path may be a URL, contain a nested variable, or lead out of the backup with ".."`,
         'In the compose file in production, write plain paths in `include`, `extends`, `env_file`, `secrets` and `configs`, and make a new backup. Or keep the compose file in git, and name that copy in the drill instead of the one in the backup.',
       );
     return { written, path: posix.resolve(base, text), kind };

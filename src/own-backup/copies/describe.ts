@@ -21,5 +21,5 @@ export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
 
 export function adviseOnLost(files: readonly FileWithCopy[]): string {
   const copies = Object.fromEntries(files.map(({ name }) => [name, '<where a copy is>']));
-  return `Add ${files.length === 1 ? 'it' : 'them'} to the backup, or add \`${yamlLine({ copies })}\` to the drill`;
+  return `Add ${files.length === 1 ? files[0]?.name : 'these files'} to the backup, or set \`${yamlLine({ copies })}\` in the drill file`;
 }

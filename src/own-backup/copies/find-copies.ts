@@ -109,8 +109,8 @@ async function lookAtNamed(
   const item = await findItem(from, named.backup, { ...options, rpo: undefined });
   if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
     throw usage(
-      `the \`backup\` field under \`copies\` must name a file of at most ${LARGEST_COPY / 2 ** 20} MiB, but ${item.path} is ${item.kind === 'file' ? 'larger' : 'a directory'}`,
-      'In the drill, under `copies`, change the `backup` field of this entry to the path of a single file within that size limit.',
+      `its entry under \`copies\` points to ${item.path} in the backup, which is ${item.kind === 'file' ? `larger than the limit of ${LARGEST_COPY / 2 ** 20} MiB` : 'a directory, not a file'}`,
+      'In the drill, under `copies`, change the `backup` field of this entry to the path of the copy itself, which must be a single small file.',
     );
   return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);
 }

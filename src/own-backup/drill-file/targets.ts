@@ -160,7 +160,7 @@ function findTarget(
   if ('repository' in entry)
     throw usage(
       `restore.${name}: the field \`repository\` can be used only in a drill that has a \`runbook\``,
-      `To restore files into a volume or bind mount, write { files: ${entry.repository} } instead. To test your own script that runs restic or borg, name the script under \`runbook\`. The field \`repository\` then gives the script a partial copy of the backup source in \`from\`.`,
+      `To restore files into a volume or bind mount, write { files: ${entry.repository} } instead. To test your own script that runs restic or borg, name the script under \`runbook\`. The script then gets a copy of the repository that \`from\` names, reduced to the newest backups.`,
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);

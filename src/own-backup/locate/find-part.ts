@@ -109,12 +109,12 @@ function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNul
   if (inParts) return inParts;
   if (kind === 'file')
     throw usage(
-      `restore.${name}: ${path} is one file, but \`part\` needs a directory`,
-      'Remove `part` from this entry under `restore`. Or, if the file is a tar archive, set `files` to a directory inside it: `/uploads.tar.gz/uploads`, or `/uploads.tar.gz/` for the whole archive.',
+      `restore.${name}: \`part\` works only if \`files\` names a directory, but ${path} is one file`,
+      'If it is a tar archive, add a slash to treat it as a directory (`files: /uploads.tar.gz/`), or name a directory inside it (`files: /uploads.tar.gz/uploads`). Otherwise remove `part`, which restores only some of the files in each run.',
     );
   throw usage(
-    `restore.${name}: \`part\` can't be used, because the backup job saved some files of this directory through a symlink`,
-    'In the drill file, remove `part` from this restore target, or set its `files` to the directory that the symlink points to.',
+    `restore.${name}: can't restore only some files of ${path} (\`part\`), because the backup has both a symlink in this directory and files below that symlink`,
+    'In the drill file, remove `part` from this restore target, or set its `files` to the directory that the symlink points to. To find the symlink, run `find <directory> -type l -ls` in production.',
   );
 }
 

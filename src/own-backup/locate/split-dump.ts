@@ -18,7 +18,7 @@ export async function requireWhole(name: string, item: StoredItem): Promise<void
   );
   if (!first || parts.length < 2) return;
   throw usage(
-    `${name}: ${item.path} is only one of ${parts.length} parts of a dump (the first part is ${posix.basename(first.path)})`,
-    'In the drill, add a `fetch` command that joins the parts with `cat`, in the order of their names. Then change the path of this restore target (its entry under `restore`) to the joined file.',
+    `${name}: ${item.path} is only one of ${parts.length} parts of a dump that was split into several files`,
+    'In the drill file, set `from.fetch` to a command that joins the parts with `cat`, in the order of their names. Set `from.directory` to the directory that the command writes to. Then change the path of this entry under `restore` to the joined file.',
   );
 }

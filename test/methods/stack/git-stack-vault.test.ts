@@ -248,7 +248,9 @@ test.for([
     point.restoreInto({ swarm, secrets: unreadable, remoteAddress: '/nowhere.git' }),
   );
   expect(found.code).toBe('commit-gone');
-  expect(found.message).toMatch(/ or from the git bundle in the backup; remote: .*; bundle: git/);
+  expect(found.message).toMatch(
+    /: branch .* the git remote .*, and the git bundle in the backup is unusable too \(git/,
+  );
   expect(described(found)).toMatch(output);
   expect(await version()).toBe(before);
 });

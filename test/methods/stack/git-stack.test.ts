@@ -373,7 +373,7 @@ describe('a backup', () => {
       await docker(old, 'service rm shop_extra');
     });
     await createExtraService(old);
-    expect(await backupError()).toMatch(/service shop_extra is not in the compose files/);
+    expect(await backupError()).toMatch(/service shop_extra is in the swarm, but not in the compose files/);
   });
 
   test('refuses a service that was removed by hand', async () => {
@@ -510,7 +510,7 @@ describe('a restore', () => {
     expect(origin).toEqual(fromBundle);
     expect(origin).toMatchObject({
       because: expect.stringMatching(
-        /main of the remote was force-pushed: it is at \w+, and the commit is not in its history/,
+        /branch main of the git remote no longer has the commit \(it was force-pushed to \w+\)/,
       ),
     });
     expect(commit).toBe(deployedCommit);
@@ -531,7 +531,7 @@ describe('a restore', () => {
     onTestFinished(() => writeFile(bundle, whole));
     await truncate(bundle, length((await stat(bundle)).size));
     expect(await refusal()).toMatch(
-      /cannot get commit \w+ from the git remote or from the git bundle in the backup; remote: cannot fetch main from the remote .*; bundle: git/,
+      /cannot get commit \w+: branch main can't be fetched from the git remote .*, and the git bundle in the backup is unusable too \(git/,
     );
   });
 
@@ -600,7 +600,7 @@ describe('a restore', () => {
   test('fails when the restored stack has an extra service', async () => {
     await createExtraService(fresh);
     expect(await restore().then(() => 'no error', described)).toMatch(
-      /stack shop differs from its definition in the backup: service shop_extra is not in the backup/,
+      /stack shop differs from its definition in the backup: service shop_extra is in the swarm, but not in that definition/,
     );
   });
 

@@ -328,7 +328,7 @@ describe('a drill', needs('etcd'), () => {
   test('with a program that the image does not have is inconclusive', () => {
     expect(reports.typo).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('does not have the program') as string,
+      reason: expect.stringContaining('calls a program that is not installed in the image') as string,
     });
   });
 });

@@ -58,7 +58,7 @@ export async function fetchCommit(
     await runGit(repository, ['cat-file', '-e', `${commit}^{commit}`]);
   } catch (cause) {
     throw finding(
-      `cannot get commit ${commit.slice(0, 12)} from the git remote or from the git bundle in the backup; remote: ${because}; bundle: ${reasonOf(cause)}`,
+      `cannot get commit ${commit.slice(0, 12)}: ${because}, and the git bundle in the backup is unusable too (${reasonOf(cause)})`,
       {
         code: 'commit-gone',
         hint: 'Find another clone that has this commit, and pass its address to `restoreInto` as `remoteAddress`. The restore needs exactly this commit, because a different commit would deploy a different stack.',
@@ -81,10 +81,10 @@ async function fetchFromRemote(
     const refs = ['--', address, `refs/heads/${branch}`];
     await runGit(repository, [...FETCH, ...refs], { environment, limit: TRANSFER_LIMIT });
   } catch (error) {
-    return `cannot fetch ${branch} from the remote (${reasonOf(error)})`;
+    return `branch ${branch} can't be fetched from the git remote (${reasonOf(error)})`;
   }
   const found = await tryGit(repository, ['merge-base', '--is-ancestor', commit, 'FETCH_HEAD']);
   if (found !== undefined) return undefined;
   const head = await runGit(repository, ['rev-parse', '--short=12', 'FETCH_HEAD']);
-  return `${branch} of the remote was force-pushed: it is at ${head}, and the commit is not in its history`;
+  return `branch ${branch} of the git remote no longer has the commit (it was force-pushed to ${head})`;
 }

@@ -51,9 +51,10 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
   for (const [path, placed] of Object.entries(fields.place)) {
     if (typeof placed !== 'string') continue;
     const where = `${fieldPath('backup.place', path)}: the local path ${placed}`;
-    if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
+    const store = storage.find((one) => isWithin(resolvePath(base, placed), one));
+    if (store !== undefined)
       throw usage(
-        `${where} can't be copied into the lab, because it is inside the storage that the backup job writes to`,
+        `${where} is part of the backup storage (${store}), so it can't be copied into the lab`,
         'Remove this entry from `backup.place`, the list of files to copy into the lab. The job must start with empty backup storage.',
       );
     if (!existsSync(resolvePath(base, placed)))

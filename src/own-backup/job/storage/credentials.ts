@@ -56,8 +56,8 @@ export async function readPassword(
   const values = file === undefined ? {} : await readOwnValues(file);
   const missing = (variable: string): Error =>
     usage(
-      `the drill found no ${variable} for the backup repository in the field \`${where}\``,
-      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`. A drill that runs a backup job does not use password commands, or password files outside the project.`,
+      `the drill found no ${variable} for the backup repository that \`${where}\` names`,
+      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`. A drill that runs a backup job never runs password commands.${field === 'restic' ? ' To use RESTIC_PASSWORD_FILE instead, write its path relative to the env file.' : ''}`,
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;

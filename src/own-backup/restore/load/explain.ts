@@ -49,7 +49,7 @@ export function explainTool(error: DrillError, { name, service, by }: LoadTarget
     );
   if (NO_PROGRAM.test(all))
     return usage(
-      `restore.${name}: the image ${service.image} does not have the program that the command in the field \`with\` runs`,
+      `restore.${name}: the \`with\` command calls a program that is not installed in the image ${service.image}`,
       'In the drill, correct the name of the program in `with`, or use a program that the image has.',
     );
   if (!isTyped(by) && NOT_LET_IN.test(all))
