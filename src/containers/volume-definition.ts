@@ -62,7 +62,7 @@ export function requireSameKind(
   if (isPlain({ driver, options }) || !isPlain(definitionOf(existing))) return;
   const { node, name } = volume;
   throw finding(
-    `volume ${name}: exists on ${node.name} as a plain local volume, but the backed-up volume had ${describeKind({ driver, options })}`,
+    `volume ${name}: already exists on ${node.name} with the driver "local" and no options, but the backed-up volume had ${describeKind({ driver, options })}`,
     {
       code: 'other-volume',
       node: node.name,

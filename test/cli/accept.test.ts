@@ -83,5 +83,7 @@ test('refuses what is not missing, and names what is', async () => {
 test('says where it looked if no drill has found anything', async () => {
   const { exitCode, stderr } = await accept('order_items', '--because', 'x');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('no loss is recorded in reports/contents/shop.json');
+  expect(stderr).toContain(
+    'there is nothing to accept, because no missing data or other problem is recorded in reports/contents/shop.json',
+  );
 });

@@ -67,7 +67,7 @@ test('refuses to remove runs before the time that evidence.yml promised, also af
     await writeFile(evidence, `retention: { keep: ${keep} }\n`);
     const { exitCode, stderr } = await clean('--signing-key', key, '--evidence', evidence);
     expect(exitCode).toBe(64);
-    expect(stderr).toContain(`runs can't be removed after 24 h: ${by}`);
+    expect(stderr).toContain(`24 h is too short a time to keep runs: ${by}`);
   }
   expect(existsSync(join(reports.path, OLD))).toBe(true);
 });

@@ -211,7 +211,7 @@ test.for([
   [
     'the same node on both sides of a cut',
     () => disasters.cutNetwork(lab.swarm, 'worker-1', { from: ['worker-1', 'manager-1'] }),
-    /expected two different groups of nodes/,
+    /cutNetwork: worker-1 cannot be on both sides of the cut/,
   ],
   [
     'to fill a disk that others use',

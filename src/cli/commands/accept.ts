@@ -56,9 +56,9 @@ export const acceptSubcommand = new Command('accept')
     const found = findLosses(known);
     if (found.length === 0)
       throw usage(
-        `${name}: no loss is recorded in ${relative(process.cwd(), file)}`,
+        `${name}: there is nothing to accept, because no missing data or other problem is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
-          ? 'If a check that you wrote has failed, change that check under `expect` in the drill file. Use `accept` only for a loss that swarm-drill finds by itself, such as missing data.'
+          ? 'Use `accept` after a built-in check of a drill has failed, e.g. because a table of an earlier backup is now missing. If one of your own checks failed instead, change it under `expect` in the drill file.'
           : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());

@@ -65,7 +65,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
 function requirePromise(seconds: number, promised: string | undefined, by: string): void {
   if (promised === undefined || seconds >= parseDuration(promised)) return;
   throw usage(
-    `runs can't be removed after ${formatAge(seconds)}: ${by} promises to keep them for ${promised}`,
+    `${formatAge(seconds)} is too short a time to keep runs: ${by} promises to keep them for ${promised}`,
     'Pass a longer period with --keep. Or shorten `retention` in evidence.yml, and then run a drill to record the new period.',
   );
 }

@@ -86,7 +86,7 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
   throw task === 'engine'
     ? usage(
         `${flags} can be used only with --old-runs${suitPublished ? ' or --published' : ''}`,
-        `Add --old-runs to remove the files of old runs${suitPublished ? ', or --published to remove passwords and rows from the reports of older releases' : ''}. Nothing was removed.`,
+        `Add --old-runs to remove the files of old runs${suitPublished ? ', or --published to remove passwords and database rows from reports that older versions of swarm-drill wrote' : ''}. Nothing was removed.`,
       )
     : usage(`${flags} cannot be used with ${task}`, `Omit ${flags}. Nothing was removed.`);
 }

@@ -26,10 +26,16 @@ export async function cutNetwork(
 ): Promise<Reversible<Swarm>> {
   const { nodes: these, others } = splitTargets(swarm, targets, 'cutNetwork');
   const those = from === undefined ? others.nodes : findTargets(swarm, from, 'cutNetwork');
-  if (those.length === 0 || these.some((node) => those.includes(node)))
+  if (those.length === 0)
     throw usage(
-      `cutNetwork: expected two different groups of nodes to separate, got [${namesOf(these)}] and [${namesOf(those)}]`,
-      'Leave at least one node out of the nodes that you cut off. If you set the option `from`, list at least one node in it, and none of the nodes that you cut off.',
+      `cutNetwork: you passed every node of the swarm (${namesOf(these)}), so no node is left on the other side of the cut`,
+      'Leave at least one node out of the nodes that you cut off.',
+    );
+  const shared = these.filter((node) => those.includes(node));
+  if (shared.length > 0)
+    throw usage(
+      `cutNetwork: ${namesOf(shared)} cannot be on both sides of the cut`,
+      'In the option `from`, list only nodes that you do not cut off.',
     );
   const chain = newChain();
   const rules = those.flatMap(({ address }) => [

@@ -73,7 +73,7 @@ export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: E
       `nodes with Docker ${missing.version} can't be created on this machine: ${missing.reason}`,
       {
         code: 'no-image',
-        hint: 'Run this drill without --offline, either on a machine that can reach the registry, or as root on Debian or Ubuntu, so that swarm-drill can build the node image. Or choose another Docker version, in the drill or with --engine-version.',
+        hint: 'Run this drill without --offline, so that swarm-drill can pull or build the node image. Pulling needs access to the registry; building needs root on Debian or Ubuntu. Or choose another Docker version, in the drill or with --engine-version.',
       },
     );
   throw new DrillError(

@@ -117,8 +117,7 @@ export async function ensureImage(
       return await registryImage(engine, recipe);
     } catch (error) {
       failure = error;
-      const reason = reasonOf(error);
-      tried.push(reason.startsWith(doing) ? reason : `${doing}: ${reason}`);
+      tried.push(`${doing} failed (${reasonOf(error).replace(`${doing}: `, '')})`);
     }
   }
   if (canBuildImages()) {
@@ -128,10 +127,10 @@ export async function ensureImage(
       await (prefer === 'registry' ? makeOurs(engine, localReference(recipe), load) : load());
       return await builtImage(engine, recipe);
     } catch (error) {
-      tried.push(`building it from Debian packages: ${reasonOf(error)}`);
+      tried.push(`building it from Debian packages failed (${reasonOf(error)})`);
     }
-  } else tried.push('building it from Debian packages: needs root on Linux');
-  throw new DrillError(`no ${recipe.role} image available: ${tried.join('; ')}`, {
+  } else tried.push('building it from Debian packages needs root on Linux');
+  throw new DrillError(`no ${recipe.role} image is available, because ${tried.join(', and ')}`, {
     code: 'no-image',
     hint: howToGet(pullFailure(failure), [base], [registryReference(recipe)]),
   });
@@ -215,7 +214,7 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `Add the image to the options of \`drill()\`, e.g. \`images: [postgresImage]\`. Each entry says how to pull or build an image, and its \`role\` field is the name by which the drill refers to it.`,
+      hint: `In the options of \`drill()\`, add an entry with \`role: '${role}'\` to \`images\`. Write the entry yourself, or import one from "swarm-drill/workload": for example, \`postgresImage\` has \`role: 'postgres'\`.`,
     },
   );
 }

@@ -112,8 +112,8 @@ async function render(directory: string, { format, from, to, at }: Options): Pro
   if (from === undefined && to === undefined) {
     if (at !== undefined)
       throw usage(
-        '--at needs --from and --to',
-        'Add --from and --to to export a period, or omit --at to export a single run.',
+        '--at sets the time up to which a period is checked for overdue runs, but no period was given',
+        'To export a period, add --from <date> and --to <date>. To export a single run, omit --at.',
       );
     if (existsSync(join(directory, LEDGER_FILE)))
       throw usage(

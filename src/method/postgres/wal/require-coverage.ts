@@ -75,10 +75,10 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
     );
   if (wanted.timeline !== base.end.timeline)
     throw finding(
-      `the archived WAL ends on timeline ${wanted.timeline}, but the base backup was made earlier, on timeline ${base.end.timeline}`,
+      `cannot recover to "latest": the base backup is on timeline ${base.end.timeline}, the archived WAL ends on timeline ${wanted.timeline}, and this backup method does not follow a timeline switch`,
       {
         code: 'other-timeline',
-        hint: 'Restore a base backup from the newer timeline, or set `to` to a time before that timeline began.',
+        hint: `Restore a base backup that was made on timeline ${wanted.timeline}, or set \`to\` to a time before the failover or recovery that ended timeline ${base.end.timeline}.`,
       },
     );
   const segment = segmentBefore(wanted, base.segmentBytes);

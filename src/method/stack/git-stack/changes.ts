@@ -49,7 +49,7 @@ export function findChanges(running: StackObjects, desired: StackObjects, from: 
     }),
     ...running.services
       .filter(({ Name }) => !desired.services.some((spec) => spec.Name === Name))
-      .map(({ Name }) => `service ${Name} is not in ${from}`),
+      .map(({ Name }) => `service ${Name} is in the swarm, but not in ${from}`),
     ...findOtherObjects(running, desired),
   ];
 }

@@ -91,13 +91,13 @@ export async function restoreStack(
   );
   await step('compare the stack with the record', async () => {
     const running = toRunningStack(await readSwarmObjects(swarm), stack);
-    const found = findChanges(running, record, 'the backup');
+    const found = findChanges(running, record, 'that definition');
     if (found.length > 0)
       throw finding(
         `the restored stack ${stack} differs from its definition in the backup: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
-          hint: 'If the stack was already in this swarm before the restore, remove it and restore again. Otherwise, check whether the docker CLI version or the environment variables on the manager have changed since the backup.',
+          hint: `If the stack was already in this swarm before the restore, run \`docker stack rm ${stack}\` and restore again. Otherwise, the same compose files now deploy differently: check whether the docker CLI version or the environment variables on the manager have changed since the backup.`,
         },
       );
   });
@@ -132,13 +132,23 @@ export function deployCommand({
 /** @throws DrillError `bind-sources`, before anything is changed, when other files are there or a mounted path is nowhere */
 async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonly string[]): Promise<void> {
   await using checkout = await Checkout.unpack(swarm, options);
-  const reasons = [...(await checkout.findOtherFiles()), ...(await checkout.findMissing(binds))];
+  const differing = await checkout.findOtherFiles();
+  const missing = await checkout.findMissing(binds);
+  const reasons = [...differing, ...missing];
   if (reasons.length > 0)
     throw finding(
       `cannot copy the bind-mounted files of the stack from git to the nodes (nothing was deployed): ${reasons.join('; ')}`,
       {
         code: 'bind-sources',
-        hint: 'If a bind-mounted path is missing, first restore it to the node from a separate backup, because git does not have it. If a file on a node differs from the commit, move that file to another directory.',
+        hint: [
+          ...(differing.length > 0
+            ? ['On the node, move each file that differs from the commit to another directory.']
+            : []),
+          ...(missing.length > 0
+            ? ['Restore each missing path to the node from a separate backup, because git does not have it.']
+            : []),
+          'Then restore the stack again.',
+        ].join(' '),
       },
     );
   await checkout.place();

@@ -62,7 +62,9 @@ test.for([
   await using engine = await engineWith([], failure);
   await expect(ensureImage(connect(engine.url), TOOLS, 'registry')).rejects.toMatchObject({
     code: 'no-image',
-    message: expect.stringContaining('pulling debian:trixie-slim: toomanyrequests: limit reached') as string,
+    message: expect.stringContaining(
+      'pulling debian:trixie-slim failed (toomanyrequests: limit reached)',
+    ) as string,
     hint: expect.stringMatching(/^Log in with `docker login`/) as string,
   });
   expect(posts(engine)).toEqual(['/images/create']);

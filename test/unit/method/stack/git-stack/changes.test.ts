@@ -66,7 +66,7 @@ test('names what is only in the compose files, and what is only in the swarm', (
   });
   expect(changes(stackOf({ ...web('old'), Name: 'old' }), desired)).toEqual([
     'service web does not run',
-    'service old is not in the compose files',
+    'service old is in the swarm, but not in the compose files',
     'no network front',
     'no config settings',
     'no secret token',
