@@ -22,11 +22,15 @@ export type BaseBackupMetadata = Awaited<ReturnType<typeof takeBaseBackup>>;
 
 /** Limits of every restore that begins with a base backup. */
 export const BASE_BACKUP_LIMITS: readonly Limit[] = [
+  { sentence: 'the rows of unlogged tables: these tables are restored empty' },
+  { sentence: 'replication slots' },
+  {
+    sentence: 'tablespaces outside the data directory: if the server has such a tablespace, the backup fails',
+  },
   {
     sentence:
-      'unlogged tables (they are restored empty), replication slots, and tablespaces outside of the data directory (the backup fails if the server has any)',
+      'the whole backup, if you restore it onto a different major version of Postgres or a different processor architecture',
   },
-  { sentence: 'another major version of Postgres or another processor architecture' },
 ];
 
 /** Copies a running server with `pg_basebackup`. Restores into the volume that the service is going to use, before a label lets it start there. */

@@ -20,10 +20,13 @@ export const postgresPointInTime = (): Method<PostgresService, PointInTimeTarget
   defineMethod({
     name: 'postgres point in time',
     limits: [
-      { sentence: 'a time before the base backup ended, or after the last WAL that was backed up' },
       {
         sentence:
-          'changes made after a recovery or a failover has started a new timeline: the new timeline needs a new base backup',
+          'the data as it was before the base backup ended, or after the last backed-up WAL: you can recover only to a time between the two',
+      },
+      {
+        sentence:
+          'changes on a new timeline (Postgres starts one after a recovery or a failover): make a new base backup to cover them',
       },
       ...BASE_BACKUP_LIMITS,
     ],

@@ -44,7 +44,8 @@ const NOT_IN_RAFT: readonly Limit[] = [
   { sentence: 'the unlock key of an autolocked swarm of several managers: the restored swarm has a new one' },
 ];
 const KEYLESS: Limit = {
-  sentence: 'an autolocked swarm: its unlock key is not kept, and the restore is refused without it',
+  sentence:
+    'an autolocked swarm: this backup does not contain the unlock key, so the restore is always refused',
 };
 
 export interface SwarmStateOptions {

@@ -26,7 +26,10 @@ export const valkeyAof = (): Method<KeyValueService, Volume, LoadedKeys> =>
     limits: [
       { sentence: 'anything written after the AOF files were read' },
       DATA_ONLY,
-      { sentence: 'the AOF of a server older than version 7, which is a single file without a manifest' },
+      {
+        sentence:
+          'the single-file AOF of servers before version 7: this method supports only the multi-file AOF of version 7 and newer',
+      },
     ],
     stores: 'yes',
 

@@ -36,7 +36,7 @@ interface KeyValueMethodDefinition {
 /** Of every copy of a server's data files. */
 export const DATA_ONLY: Limit = {
   sentence:
-    'settings and users of the server that are not in files of its data directory: they come from the command line, the secrets and the image of the service',
+    "server settings and users that are stored outside the data directory: the restored server gets them from the service's command line, secrets and image",
 };
 
 const SETTINGS = 'settings.tar';

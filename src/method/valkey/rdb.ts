@@ -23,7 +23,10 @@ export const valkeyRdb = (): Method<KeyValueService, Volume, LoadedKeys> =>
     limits: [
       { sentence: 'anything written after the snapshot began' },
       DATA_ONLY,
-      { sentence: 'anything, if the server is older than the server that wrote the snapshot' },
+      {
+        sentence:
+          'the whole snapshot, if you restore it into an older server version than the one that wrote it',
+      },
     ],
     stores: 'no',
 

@@ -92,7 +92,7 @@ export const CONCURRENT_WRITES: Limit = {
 export const PLAIN_FILES: readonly Limit[] = [
   { sentence: 'hard links: each name becomes a separate file', loses: ['hard links'] },
   {
-    sentence: 'extended attributes, file capabilities among them, and ACLs',
+    sentence: 'ACLs and extended attributes (including file capabilities)',
     loses: ['extended attributes', 'file capabilities', 'ACLs'],
   },
   { sentence: 'holes in sparse files: they are restored as zeros', loses: ['sparse files'] },

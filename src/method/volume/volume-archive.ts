@@ -20,7 +20,7 @@ export const volumeArchive = (): VolumeMethod =>
       ...TAR_LIMITS,
       {
         sentence:
-          'consistency between files: files that change during the backup come from different moments, and one that shrinks while tar reads it fails the backup',
+          'consistency between files: each file is copied at a different moment, and the backup fails if a file shrinks while tar is reading it',
       },
     ],
     async backup(volume, artifact, { copying }) {

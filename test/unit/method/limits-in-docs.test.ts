@@ -67,15 +67,23 @@ const subjectOf = (sentence: string): string => sentence.split(/[:,]/)[0] ?? '';
 const toList = (sentences: readonly string[]): string =>
   sentences.map((sentence) => `- ${sentence}`).join('\n');
 
+/** A call without options says so if the page also has that method with options. */
+function labelOf({ call }: Variant, variants: readonly Variant[]): string {
+  const isDefault =
+    call.endsWith('()') && variants.some((other) => other.call.startsWith(`${call.slice(0, -1)}{`));
+  return `\`${call}\`${isDefault ? ' with its default options' : ''}`;
+}
+
 /** What no method of the page restores, then what only some of them don't. */
 function listsOf(page: string, variants: readonly Variant[]): string[] {
   const groups = groupBy(limitsOf(variants), (sentence) =>
     variants
       .filter(({ limits }) => limits.includes(sentence))
-      .map(({ call }) => `\`${call}\``)
+      .map((one) => labelOf(one, variants))
       .join(' or '),
   );
-  const all = variants.map(({ call }) => `\`${call}\``).join(' or ');
+  const all = variants.map((one) => labelOf(one, variants)).join(' or ');
+  const also = [...groups].some(([names]) => names === all) ? 'also ' : '';
   return [...groups]
     .sort(([a], [b]) => Number(b === all) - Number(a === all))
     .flatMap(([names, sentences]) => {
@@ -83,7 +91,7 @@ function listsOf(page: string, variants: readonly Variant[]): string[] {
       const own = sentences.filter((one) => !shared.includes(one));
       const links = shared.map((one) => `[${subjectOf(one)}](${SHARED_LINK})`);
       return [
-        ...(names === all ? [] : [`If you use ${names}, the following is not restored:`]),
+        ...(names === all ? [] : [`If you use ${names}, the following is ${also}not restored:`]),
         toList([...own, ...links]),
       ];
     });

@@ -21,7 +21,10 @@ const LIMITS: readonly Limit[] = [
       'anything outside the compose files: node labels, and networks, configs and volumes created outside the stack',
     loses: ['node labels'],
   },
-  { sentence: 'values of external secrets: they come from a sealed file that is kept separately' },
+  {
+    sentence:
+      'values of external secrets: the restore reads them from an age-encrypted file that you keep separately from this backup',
+  },
   {
     sentence:
       'values that Docker assigns (ids, subnets, and published ports without a fixed number), and the cluster itself',
@@ -31,7 +34,7 @@ const LIMITS: readonly Limit[] = [
     sentence: 'images without a digest: their tag may name another image tomorrow',
   },
   {
-    sentence: 'the completion state of a job: the job runs again, on the restored data',
+    sentence: 'whether a Swarm job has already completed: the job runs again on the restored data',
   },
   { sentence: 'submodules and files in LFS: a commit contains only references to them' },
   {
@@ -42,7 +45,7 @@ const LIMITS: readonly Limit[] = [
 const LIMITS_AT_VAULT: readonly Limit[] = [
   {
     sentence:
-      "encryption at rest: git does not encrypt, so the vault's disk holds the repository in plain text",
+      "the confidentiality of the files: git does not encrypt, so the repository is stored in plain text on the vault's disk",
     loses: ['encrypted in the vault'],
   },
 ];

@@ -46,7 +46,7 @@ export interface RebuiltServices {
 const LIMITS: readonly Limit[] = [
   {
     sentence:
-      'values of secrets: no API returns them, so they come from a sealed file that is kept separately',
+      "values of secrets: Docker's API does not return them, so the restore reads them from an age-encrypted file that you keep separately from this backup",
   },
   {
     sentence:
@@ -55,7 +55,7 @@ const LIMITS: readonly Limit[] = [
   },
   {
     sentence:
-      'the completion state of a job: the job runs again, on the restored data, unless `leaveOut` names it',
+      'whether a Swarm job has already completed: the job runs again on the restored data, unless you list it in the `leaveOut` option of `restoreInto`',
   },
   {
     sentence:
