@@ -118,7 +118,7 @@ function isHarmlessWord(
   { before, after, startsSentence, isSecret, isAmongNumbers }: Around,
 ): boolean {
   if (isSecret)
-    return /^(?:yes|no|authentication|is|was|required|needed|missing|file|failed|incorrect|wrong)$/i.test(
+    return /^(?:yes|no|not|authentication|is|was|required|needed|missing|file|failed|incorrect|wrong)$/i.test(
       word,
     );
   if (/^\d+$/.test(word))

@@ -65,3 +65,9 @@ test('a password that consists of usual words is left out once it is known', () 
   knowSecrets(['correct default value']);
   expect(harmless(line)).toBe('login with … failed');
 });
+
+test('a negation after "password is" stays, because the sentence would say the opposite without it', () => {
+  const said = 'Error: Database is uninitialized and superuser password is not specified.';
+  expect(harmless(said)).toBe(said);
+  expect(harmless('login failed: the password is not hunter2')).toBe('login failed: the password is not …');
+});
