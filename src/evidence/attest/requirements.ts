@@ -104,7 +104,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
       : result.startedAt <= sealed.report.endedAt
         ? `it started at ${result.startedAt}, before the finding`
         : less
-          ? `it did not repeat the test that failed (retest: ${less.retest}; failed run: ${less.finding})`
+          ? `it tested ${less.retest}, but the failed run tested ${less.finding}`
           : null;
   if (got === null) return retest.statement.digest;
   const onNewest = result?.stored?.earlier !== undefined && finding?.stored?.earlier === undefined;
@@ -113,7 +113,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
     blame: 'finding',
     hint:
       result?.verdict === 'recovered' && less
-        ? `Run the drill again ${onNewest ? 'on the newest backup, ' : ''}with the settings of the failed run, or stricter ones, and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, the finding cannot be closed: accept it temporarily with --as exception and --until <last day>.`
+        ? `Run the drill again ${onNewest ? 'on the backup that is now the newest, ' : ''}without relaxing any setting of the failed run (such as \`rto\` or --size), and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, the finding cannot be closed: accept it temporarily with --as exception and --until <last day>.`
         : 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did.',
   });
 }

@@ -22,7 +22,7 @@ export const postgresPointInTime = (): Method<PostgresService, PointInTimeTarget
     limits: [
       {
         sentence:
-          'the data as it was before the base backup ended, or after the last backed-up WAL: you can recover only to a time between the two',
+          'any time outside the backed-up range: you can recover only to a time between the end of the base backup and the last backed-up WAL',
       },
       {
         sentence:

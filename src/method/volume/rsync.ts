@@ -35,7 +35,7 @@ const ENV = { RSYNC_RSH: SSH.join(' ') };
 
 const UNENCRYPTED: Limit = {
   sentence:
-    'the confidentiality of the files: they are stored unencrypted in the vault, so put the vault on an encrypted disk, such as a LUKS volume',
+    'encryption: rsync stores the files unencrypted, so give your backup server an encrypted disk, such as a LUKS volume',
   loses: ['encrypted in the vault'],
 };
 

@@ -45,11 +45,11 @@ function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
   const change = address
-    ? 'Under `restore`, replace the host in this address with a made-up name, such as `backup-host`.'
+    ? 'The lab starts its own backup server under the host name in this address, so any other name works. Under `restore`, change the host to e.g. `backup-host`.'
     : 'Under `restore`, replace this address with a path, or with an SSH or S3 address without a password, such as `user@host:/path` or `s3://bucket/path`.';
   throw usage(
     `${entryName(name)}: the lab cannot simulate backup storage at this address${address ? ', because it points to localhost' : ''}`,
-    `${change} Then make the runbook use the new address: add \`values: { <old address>: <new address> }\` under \`runbook\`. If the runbook reads the address from a settings file, list an edited copy of that file under \`runbook.place\` instead.`,
+    `${change} Then add \`values: { <old address>: <new address> }\` under \`runbook\`, which replaces the address in the lab's copy of the runbook. If the runbook reads the address from a settings file, list an edited copy of that file under \`runbook.place\` instead.`,
   );
 }
 

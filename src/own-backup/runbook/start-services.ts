@@ -66,8 +66,8 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `the drill needs the compose files to start the services (\`runbook.${field}: true\`), but \`runbook.place\` does not copy them into the lab`,
-    `Add their directory to \`runbook.place\`. For example, \`place: { /opt/shop: ../deploy }\` copies your local ../deploy to /opt/shop in the lab. Or set \`runbook.${field}\` to your own command that starts the services.`,
+    `\`runbook.${field}: true\` tells the drill to start the services itself, but \`runbook.place\` does not copy their compose files into the lab`,
+    `Add their directory to \`runbook.place\`. For example, \`place: { /opt/shop: ../deploy }\` copies your local ../deploy to /opt/shop in the lab. Or replace \`true\` with your own command that starts the services.`,
   );
 }
 

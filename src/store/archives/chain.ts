@@ -32,7 +32,7 @@ export async function explainChain(error: DrillError, { earlier, list, local }: 
       },
     );
   }
-  return finding(`${error.message}, but the backup contains no earlier full archive`, {
+  return finding(`${error.message}, and the backup contains no earlier full archive to restore them from`, {
     code: error.code,
     hint: 'Take a full backup now: the remaining archives contain only changed files. Make the job keep each full archive as long as it keeps the incremental archives that depend on it.',
   });

@@ -28,7 +28,7 @@ export async function listTar(tar: Readable): Promise<StoredFile[]> {
   const copies = new Map<string, number>();
   for await (const line of linesOf(run(tar, '--list', '--verbose', '--verbose', ...more))) {
     if (line.startsWith('N '))
-      throw finding(`is incremental: ${line.slice(2)} is in an earlier archive`, {
+      throw finding(`is incremental and lacks unchanged files such as ${line.slice(2)}`, {
         code: 'archive-incomplete',
         hint: UNPACK_CHAIN,
       });

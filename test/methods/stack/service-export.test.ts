@@ -262,7 +262,7 @@ test('fails when the swarm accepts a network and gives it no addresses', async (
   expect(message).toMatch(
     /waited 10.0 s for addresses for network wide_\w+: none yet; its subnet may be taken/,
   );
-  expect(message).toMatch(/created before: network wide_\w+, network wide_\w+$/m);
+  expect(message).toMatch(/created before the error: network wide_\w+, network wide_\w+$/m);
 });
 
 test('fails when an older engine drops a setting of a service', async () => {
@@ -306,7 +306,9 @@ test('lists what was created when the engine refuses a service', async () => {
   expect(message).toMatch(
     /cannot create service wide_web: .*port '8090' is already in use by service 'squatter'/,
   );
-  expect(message).toMatch(/created before: network wide_\w+, network wide_\w+, config .*secret wide_token/);
+  expect(message).toMatch(
+    /created before the error: network wide_\w+, network wide_\w+, config .*secret wide_token/,
+  );
 });
 
 /** What the engine adds to a network without being asked. */

@@ -107,7 +107,7 @@ test('does not take an archive of changes for a backup', async () => {
   await expect(pick('changes', '/backup')).rejects.toMatchObject({
     blame: 'finding',
     message: expect.stringMatching(
-      /^shop-2024-12-20\.tar\.gz: is incremental: .* is in an earlier archive/,
+      /^shop-2024-12-20\.tar\.gz: is incremental and lacks unchanged files such as \S+/,
     ) as string,
   });
   expect(await pick('changes', '/backup', { at: '2024-12-19' })).toMatchObject({ kind: 'directory' });

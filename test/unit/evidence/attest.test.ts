@@ -158,7 +158,7 @@ test.each([
     'was less strict',
     '2026-11-24T02:00:00Z',
     withRto(recoveredSample(), 900),
-    'it did not repeat the test that failed (retest: RTO 900 s, RPO 30 s; failed run: RTO 90 s, RPO 30 s)',
+    'it tested RTO 900 s, RPO 30 s, but the failed run tested RTO 90 s, RPO 30 s',
   ],
 ])('refuses to close a finding by a run that %s', async (_, startedAt, events, reason) => {
   const { directory } = await failed();
@@ -180,7 +180,7 @@ test('refuses to close a finding by a run with less data', async () => {
     return attest(review(directory, { role: 'closed-by', finding: 'total-loss', retest }));
   };
   await expect(close('small', '2026-11-24T02:00:00Z')).rejects.toThrow(
-    'it did not repeat the test that failed (retest: size small; failed run: size medium)',
+    'it tested size small, but the failed run tested size medium',
   );
   await expect(close('large', '2026-11-25T02:00:00Z')).resolves.toMatchObject({ warnings: [] });
 });
@@ -199,7 +199,7 @@ test('refuses to close a finding of the newest backup by a run that restored an 
   });
   const closing = review(directory, { role: 'closed-by', finding: 'shop', retest });
   await expect(attest(closing)).rejects.toThrow(
-    'it did not repeat the test that failed (retest: an earlier backup; failed run: the newest backup)',
+    'it tested an earlier backup, but the failed run tested the newest backup',
   );
 });
 

@@ -44,8 +44,7 @@ const LIMITS: readonly Limit[] = [
 ];
 const LIMITS_AT_VAULT: readonly Limit[] = [
   {
-    sentence:
-      "the confidentiality of the files: git does not encrypt, so the repository is stored in plain text on the vault's disk",
+    sentence: 'encryption: git does not encrypt, so the backup server stores the repository in plain text',
     loses: ['encrypted in the vault'],
   },
 ];

@@ -33,9 +33,12 @@ export function swarmBuilder(
   const stopped = (reason: string, cause?: unknown): Error =>
     finding(`rebuild stopped: ${reason}`, {
       code: 'rebuild-stopped',
-      output: `created before: ${created.join(', ') || 'nothing'}`,
+      output: `created before the error: ${created.join(', ') || 'nothing'}`,
       isOwnOutput: true,
-      hint: 'Fix the cause, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that the output lists after "created before". A retry fails if one of the secrets still exists.',
+      hint:
+        created.length === 0
+          ? 'Fix the cause, then run the restore again.'
+          : 'Fix the cause, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that this restore has already created. The output lists them.',
       cause,
     });
   const refuseDifferences = (what: string, found: readonly string[]): void => {

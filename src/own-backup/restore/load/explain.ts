@@ -45,7 +45,7 @@ export function explainTool(error: DrillError, { name, service, by }: LoadTarget
   if (NO_SHELL.test(all))
     return usage(
       `restore.${name}: the image ${service.image} has no shell`,
-      'In the drill, write the command in `with` as a list, which runs without a shell: [program, argument, …]. Arguments may contain $BACKUP.',
+      'In the drill file, change the `with` field from a string to a list, which runs without a shell: `with: [<program>, <argument>, $BACKUP]`. swarm-drill replaces $BACKUP with the path of the backup file.',
     );
   if (NO_PROGRAM.test(all))
     return usage(
