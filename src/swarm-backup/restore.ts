@@ -228,26 +228,28 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
       detail.code === 'stopped'
         ? 'When you are ready, run the restore again.'
         : `Find out why the restore failed: the log of the Docker engine on ${name} may have details. Fix the cause, then run the restore again.`;
-    const state = `${name} is back in its previous swarm state${locked ? ', which is now locked' : ''}`;
-    return new DrillError(`the restore failed, and ${state} (restore error: ${reason})`, {
-      ...detail,
-      hint: [
-        ...(locked
-          ? [
-              'First run `docker swarm unlock`, and enter the unlock key that the swarm had before this restore.',
-            ]
-          : []),
-        known?.hint ?? retry,
-        ...notes.map((note) => `Also, ${note}.`),
-      ].join(' '),
-    });
+    return new DrillError(
+      `the restore failed, and ${name} is back in its previous swarm state (restore error: ${reason})`,
+      {
+        ...detail,
+        hint: [
+          ...(locked
+            ? [
+                'First run `docker swarm unlock`, and enter the unlock key of the previous swarm. That swarm uses autolock, so it is locked after every restart of Docker.',
+              ]
+            : []),
+          known?.hint ?? retry,
+          ...notes.map((note) => `Also, ${note}.`),
+        ].join(' '),
+      },
+    );
   } catch (second) {
     const { operation } = await readIntentLog(manager.root).catch(() => ({ operation: undefined }));
     const isBack = operation?.what === 'restore' && !(await manager.root.has(operation.previous));
     const causes = `first the restore failed (${reason}), then the rollback did not finish (${reasonOf(second)})`;
     if (isBack)
       return new DrillError(
-        `the Docker engine of ${name} does not work after a failed restore, but the old swarm directory is back in its place (restore error: ${reason}; rollback error: ${reasonOf(second)})`,
+        `the restore failed, and the rollback did not finish: the old swarm directory is back in its place, but Docker did not start on ${name} (restore error: ${reason}; rollback error: ${reasonOf(second)})`,
         {
           ...detail,
           code: 'not-rolled-back',

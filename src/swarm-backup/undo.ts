@@ -154,10 +154,10 @@ async function requireNotInUse({ engine, root, name }: Manager, operation: Opera
   const { state } = await probeSwarm(engine);
   if (state === 'silent' || state === 'none') return;
   throw finding(
-    `a restore on ${name} was interrupted on ${operation.since}, and the engine now runs the restored swarm, which has not been checked against the backup`,
+    `cannot make a backup: ${name} runs a swarm from an interrupted restore (started ${operation.since}), which may be incomplete`,
     {
       code: 'restore-in-use',
-      hint: `To keep that swarm, remove ${root.path}/${INTENT_LOG}. Otherwise run the restore again, which first puts the old swarm directory back from ${root.path}/${operation.previous}.`,
+      hint: `Run the restore again: it starts over, and replaces the running swarm. Or, to keep the running swarm as it is, remove ${root.path}/${INTENT_LOG}. The swarm from before the restore is saved in ${root.path}/${operation.previous}.`,
     },
   );
 }

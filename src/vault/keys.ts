@@ -14,7 +14,7 @@ export async function makeKeys() {
 
     /** Returns the age identity that decrypts what was encrypted for `recipient`. @throws DrillError `key-lost` */
     get identity(): string {
-      if (own === undefined) throw keyLost('the age identity of the vault');
+      if (own === undefined) throw keyLost('the private key of the vault');
       return own;
     },
 
@@ -47,5 +47,5 @@ export async function makeKeys() {
 const keyLost = (what: string) =>
   finding(`${what} is lost, and the backup can't be decrypted without it`, {
     code: 'key-lost',
-    hint: 'Keep a copy of the keys and passwords that decrypt the backups. Store it outside both the swarm and the vault (the backup server).',
+    hint: 'To prevent this in production, keep a copy of the keys and passwords that decrypt the backups. Store it outside both the swarm and the vault (the backup server).',
   });

@@ -53,7 +53,7 @@ test.each<[string, () => string[], string[]]>([
   [
     'an identity given as a recipient',
     () => backup('--recipient', IDENTITY),
-    ['an identity, which is secret', 'age-keygen -y'],
+    ['expected a public key (age1…), got a private key', 'age-keygen -y'],
   ],
   [
     'an identity in the recipient file',

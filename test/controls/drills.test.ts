@@ -57,7 +57,7 @@ test.for<[Ending, RegExp]>([
   ['vault unreachable', /^send \S+ to the vault: /],
   ['bit flipped', /is damaged: SHA-256 differs/],
   ['truncated', /is damaged: expected \d+ bytes, got 1000/],
-  ['key lost', /the age identity of the vault is lost/],
+  ['key lost', /the private key of the vault is lost/],
 ])('ends with a finding: %s', ([ending, reason]) => {
   expect(errors.get(ending), report.reason).toMatchObject({
     blame: 'finding',

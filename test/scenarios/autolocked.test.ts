@@ -113,9 +113,7 @@ test('keeps only the newest unlock key', async () => {
     verdict: 'not-recovered',
     failure: {
       phase: 'restore',
-      reason: expect.stringContaining(
-        'the unlock key does not match the key that this manager is locked with',
-      ),
+      reason: expect.stringContaining('the unlock key does not unlock the swarm in the backup'),
     },
   });
   expect(JSON.stringify(report)).not.toContain(newest.slice('SWMKEY-1-'.length));

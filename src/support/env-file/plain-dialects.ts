@@ -32,11 +32,21 @@ export const parseLiterally = (text: string): Values =>
 
 const PORTABLE_LINE = /^(?:export\s+)?([A-Za-z_]\w*)=(?:'([^']*)'|"([^"$`\\]*)"|([^\s'"$`\\#]*))(?:\s+#.*)?$/;
 
+const QUOTE_IT = "Write the line as NAME='a value', with single quotes.";
+
 /** Only some tools drop or keep these, so a stack that a shell deployed would have other values. */
-const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string])[] = [
-  [/^\uFEFF/, 'begins with a byte-order mark, which a shell takes for a part of the name'],
-  [/\r$/, 'ends with a carriage return (CRLF), which a shell treats as part of the value'],
-  [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'has a character that means something to a shell'],
+const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string, hint: string])[] = [
+  [
+    /^\uFEFF/,
+    'begins with a byte-order mark, which a shell takes for a part of the name',
+    'Save the file as UTF-8 without a byte-order mark.',
+  ],
+  [
+    /\r$/,
+    'ends with a carriage return (CRLF), which a shell treats as part of the value',
+    'Save the file with Unix line endings (LF).',
+  ],
+  [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'has a character that means something to a shell', QUOTE_IT],
 ];
 
 /** @throws DrillError `env-file`, a finding with the number of the line and nothing of its value */
@@ -46,11 +56,11 @@ export function parsePortable(text: string, file: string): Values {
     const line = raw.trim();
     if (line === '' || line.startsWith('#')) continue;
     const [, name, single, double, plain] = PORTABLE_LINE.exec(line) ?? [];
-    const [, other] = READ_DIFFERENTLY.find(([pattern]) => pattern.test(raw)) ?? [];
+    const [, other, hint = QUOTE_IT] = READ_DIFFERENTLY.find(([pattern]) => pattern.test(raw)) ?? [];
     if (name === undefined || other !== undefined)
-      throw finding(`${file}: line ${index + 1} ${other ?? 'is not a plain NAME=value'}`, {
+      throw finding(`${file}: line ${index + 1} ${other ?? 'is not in a supported format'}`, {
         code: 'env-file',
-        hint: "Write each variable as NAME='a value', with single quotes. Save the file as UTF-8 without a byte-order mark, and with Unix line endings.",
+        hint,
       });
     values[name] = single ?? double ?? plain ?? '';
   }

@@ -50,8 +50,22 @@ export const formatKeyFile = ({ label, headers, body }: KeyFile): string =>
 export const engineHeaders = ({ headers }: KeyFile): Map<string, string> =>
   new Map([...headers].filter(([name]) => !ENCRYPTION_HEADERS.includes(name)));
 
+/** What an unlock key is meant to open: the swarm as it is now, or as it was backed up. */
+export type Locked = 'swarm' | 'backup';
+
+const WRONG_KEY = {
+  swarm: {
+    message: 'the unlock key does not unlock this manager',
+    hint: 'Use the current unlock key of the swarm: it may have been rotated.',
+  },
+  backup: {
+    message: 'the unlock key does not unlock the swarm in the backup',
+    hint: 'Use the unlock key from the time of the backup: the key may have been rotated since.',
+  },
+} as const;
+
 /** Decrypts the private key. @throws DrillError `wrong-unlock-key` */
-export function openPrivateKey(file: KeyFile, unlockKey: string): KeyObject {
+export function openPrivateKey(file: KeyFile, unlockKey: string, locked: Locked = 'swarm'): KeyObject {
   const headers = new Map([...file.headers].filter(([name]) => ENCRYPTION_HEADERS.includes(name)));
   try {
     return createPrivateKey({
@@ -59,11 +73,9 @@ export function openPrivateKey(file: KeyFile, unlockKey: string): KeyObject {
       passphrase: unlockKeyBytes(unlockKey),
     });
   } catch {
+    const { message, hint } = WRONG_KEY[locked];
     // The cause is left out: it may quote what it could not read.
-    throw finding('the unlock key does not match the key that this manager is locked with', {
-      code: 'wrong-unlock-key',
-      hint: 'If you are making a backup, use the current unlock key. If you are restoring, use the unlock key from the time of the backup: the key may have been rotated since.',
-    });
+    throw finding(message, { code: 'wrong-unlock-key', hint });
   }
 }
 

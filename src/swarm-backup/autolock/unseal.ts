@@ -19,7 +19,7 @@ const VERSION = 'kek-version';
  */
 export function unsealKeyFile(text: string, unlockKey: string): string {
   const sealed = parseKeyFile(text);
-  const privateKey = openPrivateKey(sealed, unlockKey);
+  const privateKey = openPrivateKey(sealed, unlockKey, 'backup');
   const headers = engineHeaders(sealed);
   requireKnownHeaders(headers);
   const kek = unlockKeyBytes(unlockKey);

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { usage, reasonOf } from '../../support/errors.ts';
+import type { Locked } from '../autolock/key-file.ts';
 import { checkIdentity, checkRecipient, type OpeningKey, type SealingKey } from './seal.ts';
 
 interface PassphraseOptions {
@@ -49,13 +50,15 @@ export async function readOpeningKey({ identityFile, ...words }: OpeningOptions)
 }
 
 /** The unlock key of an autolocked swarm. @throws DrillError of usage */
-export function readUnlockKey(path: string): string {
+export function readUnlockKey(path: string, locked: Locked = 'backup'): string {
   // `docker swarm unlock-key` without -q prints text around it.
   const key = /\bSWMKEY-1-[A-Za-z0-9+/]{43}/.exec(readText(path, '--unlock-key-file'))?.[0];
   if (key === undefined)
     throw usage(
       `--unlock-key-file: ${path} contains no valid unlock key (an unlock key begins with SWMKEY-1-)`,
-      'Write the output of `docker swarm unlock-key -q` to that file.',
+      locked === 'swarm'
+        ? 'Run `docker swarm unlock-key -q` on this manager, and write its output to that file.'
+        : 'Put the unlock key that the swarm had at the time of the backup into that file.',
     );
   return key;
 }

@@ -105,8 +105,8 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
 export function checkRecipient(word: string, where: string): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
-      `${where}: expected a recipient (a public key), got an identity, which is secret (a private key)`,
-      'This private key may have been exposed, so create a new key pair with `age-keygen`. Then pass the new public key (age1…), which `age-keygen -y` prints.',
+      `${where}: expected a public key (age1…), got a private key`,
+      'Create a new key with `age-keygen -o new-key.txt`, and pass the public key that `age-keygen -y new-key.txt` prints. Others may have seen the old private key, because recipients are usually not kept secret.',
     );
   const plugin = pluginOf(word);
   if (plugin !== undefined) {

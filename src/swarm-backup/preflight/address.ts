@@ -35,10 +35,10 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
   const twin = await network?.findTwin(address);
   if (!twin) return;
   throw finding(
-    `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}): if that machine is the old manager "${backedUp}", a restore would make two swarms with one identity`,
+    `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}), and may be the old manager "${backedUp}"`,
     {
       code: 'address-taken',
-      hint: `Remove the IP address from ${name} for now (\`${twin.release}\`) and run the restore again. It then checks whether the other machine is a manager of this swarm, and tells you what to do next. If that MAC belongs to a router (proxy ARP) and no other machine uses ${address}, keep the IP address and pass --address-is-free.`,
+      hint: `Remove the address from ${name} for now (\`${twin.release}\`), and run the restore again. Only then can the restore contact that machine, to check whether the old manager still runs. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
     },
   );
 }

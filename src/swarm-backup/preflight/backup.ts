@@ -1,6 +1,6 @@
 // Checks that a manager can be backed up: a working swarm, the right directory, the right unlock key.
 import { DrillError, finding } from '../../support/errors.ts';
-import { openPrivateKey, parseKeyFile } from '../autolock/key-file.ts';
+import { type Locked, openPrivateKey, parseKeyFile } from '../autolock/key-file.ts';
 import type { RunningManager } from '../engine/manager.ts';
 import { type ManagerProbe, probeSwarm } from '../engine/probe.ts';
 import { isKeyEncrypted, NODE_CERTIFICATE, NODE_KEY, parseNodeId } from '../file/node-key.ts';
@@ -28,7 +28,7 @@ export async function requireManager(
       hint: `Run this command on one of the managers (${probe.managers.join(', ')}).`,
     });
   const requireKey = async (): Promise<void> => {
-    if (unlockKey !== undefined) requireUnlockKey((await root.read(NODE_KEY)) ?? '', unlockKey);
+    if (unlockKey !== undefined) requireUnlockKey((await root.read(NODE_KEY)) ?? '', unlockKey, 'swarm');
   };
   // A wrong key is why it could not be unlocked after an interrupted restore was undone.
   if (probe.state === 'locked') await requireKey();
@@ -55,23 +55,31 @@ async function requireSameEngine(
   const owner = certificate === undefined ? undefined : parseNodeId(certificate);
   if (owner !== nodeId) {
     const { DockerRootDir } = await engine.info();
+    const evidence =
+      owner === undefined
+        ? 'it has no valid node certificate'
+        : `it belongs to node ${owner}, but the engine is node ${nodeId}`;
     throw new DrillError(
-      `the selected engine is node ${nodeId}, but ${root.path}/swarm belongs to ${owner === undefined ? 'no node' : `node ${owner}`}`,
+      `${root.path}/swarm is not the swarm directory of the selected Docker engine: ${evidence}`,
       {
         code: 'data-root',
-        hint: `Pass --data-root ${DockerRootDir}, or use --engine to select the engine that keeps its data in ${root.path}.`,
+        hint: `Pass --data-root ${DockerRootDir}, which is where that engine keeps its data. To back up a different engine, select it with --engine.`,
       },
     );
   }
 }
 
 /** @throws DrillError `no-unlock-key`, `wrong-unlock-key`; nothing when the key is not locked */
-export function requireUnlockKey(nodeKey: string, unlockKey: string | undefined): void {
+export function requireUnlockKey(
+  nodeKey: string,
+  unlockKey: string | undefined,
+  locked: Locked = 'backup',
+): void {
   if (!isKeyEncrypted(nodeKey)) return;
   if (unlockKey === undefined)
     throw finding('the swarm in the backup is autolocked, and no unlock key was given', {
       code: 'no-unlock-key',
       hint: 'To restore this backup, you need the unlock key that the swarm had when the backup was made. Save that key in a file, and pass the file with --unlock-key-file.',
     });
-  openPrivateKey(parseKeyFile(nodeKey), unlockKey);
+  openPrivateKey(parseKeyFile(nodeKey), unlockKey, locked);
 }

@@ -140,11 +140,11 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
         },
       )
     : finding(
-        `${name} is a manager of a different swarm than the one in the backup, and the other managers of that swarm are running (${names.join(', ')})`,
+        `${name} and other managers (${names.join(', ')}) are running a swarm, but the backup is from a different swarm`,
         {
           code: 'others-alive',
           // A demoted manager is refused for a moment.
-          hint: `Restore on a machine that is not part of a swarm. To use this one, leave the swarm first: docker node demote ${self} && until docker swarm leave; do sleep 1; done`,
+          hint: `Restore on a machine that is not part of a swarm. To use this machine, first leave its current swarm: docker node demote ${self} && until docker swarm leave; do sleep 1; done`,
         },
       );
 }
@@ -157,7 +157,7 @@ async function requireSwarmMode({ engine, name }: Manager): Promise<void> {
       `the engine of ${name} uses nftables, which Docker does not allow in swarm mode by default`,
       {
         code: 'no-swarm-mode',
-        hint: 'Remove `firewall-backend` from daemon.json or from the dockerd command line, and restart the engine. Or, if you have enabled the Docker feature `swarm-nftables` (swarm-drill cannot detect it), run `docker swarm init` to show that swarm mode works. Then restore with --yes, which replaces that empty swarm.',
+        hint: 'Remove `firewall-backend` from daemon.json or from the dockerd command line, and restart the engine. To keep nftables, see "Version compatibility" in docs/reference/engine-versions.md.',
       },
     );
 }

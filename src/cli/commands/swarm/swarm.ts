@@ -77,7 +77,7 @@ const backupCommand = new Command('backup')
       const { recoverInterrupted } = await import('../../../swarm-backup/undo.ts');
       const sealWith = readSealingKey(options);
       const unlockKey =
-        options.unlockKeyFile === undefined ? undefined : readUnlockKey(options.unlockKeyFile);
+        options.unlockKeyFile === undefined ? undefined : readUnlockKey(options.unlockKeyFile, 'swarm');
       const { output, overwrite = false } = options;
       return withManager({ ...options, stops: false }, async (manager) => {
         const target = fileTarget(await resolveOutput({ output, overwrite }, manager.root));

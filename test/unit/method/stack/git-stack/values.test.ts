@@ -35,7 +35,7 @@ test('refuses a line that shells and compose tools read differently, without sho
     'A = b',
   ])
     expect(() => parseEnvFile(`FINE=1\n${line}\n`, 'web.env')).toThrow(
-      /^web\.env: line 2 is not a plain NAME=value$/,
+      /^web\.env: line 2 is not in a supported format$/,
     );
 });
 
