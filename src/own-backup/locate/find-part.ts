@@ -11,6 +11,7 @@ import { readTurns, rememberTurns, type Turns } from '../../contents/parts/memor
 import { estimateWhole, measureProgress } from '../../contents/parts/progress.ts';
 import type { Counted } from '../../model/contents.ts';
 import type { PartFact } from '../../model/part.ts';
+import { splitAtTar } from '../../store/archives/inside.ts';
 import { matches, partsOf } from '../../store/find.ts';
 import { missing } from '../../store/match.ts';
 import type { StoredFile, StoredItem } from '../../store/store.ts';
@@ -50,12 +51,12 @@ const DATABASE_FILE = /(?<!(?:^|\/)thumbs)\.(?:db|sqlite3?)(?:-wal|-shm|-journal
 
 /** @throws DrillError `usage` for what can't come back in parts; a finding if the backup has nothing for a pattern in `always` */
 export async function findPart(
-  { name, part }: FilesTarget,
+  { name, part, path: written }: FilesTarget,
   whole: StoredItem,
   { file, isKept }: PartMemory,
 ): Promise<FoundPart | undefined> {
   if (!part) return undefined;
-  const { files, take } = requireParts(name, whole);
+  const { files, take } = requireParts(name, written, whole);
   const patterns = part.always.map(partsOf);
   const isNamed = (path: string): boolean => patterns.some((pattern) => isBelow(pattern, path));
   const folders = checkListing(name, files, part.always).filter(isNamed);
@@ -105,16 +106,23 @@ function isBelow(pattern: readonly string[], path: string): boolean {
   );
 }
 
-function requireParts(name: string, { inParts, kind, path }: StoredItem): NonNullable<StoredItem['inParts']> {
+/** @param written the value of `files` in the drill file */
+function requireParts(
+  name: string,
+  written: string,
+  { inParts, kind, path }: StoredItem,
+): NonNullable<StoredItem['inParts']> {
   if (inParts) return inParts;
   if (kind === 'file')
     throw usage(
-      `restore.${name}: \`part\` works only if \`files\` names a directory, but ${path} is one file`,
-      'If it is a tar archive, add a slash to treat it as a directory (`files: /uploads.tar.gz/`), or name a directory inside it (`files: /uploads.tar.gz/uploads`). Otherwise remove `part`, which restores only some of the files in each run.',
+      `restore.${name}: \`part\` needs a directory to choose files from, but ${path} is one file`,
+      splitAtTar(`${written}/`)?.inside === '/'
+        ? `To choose from the files inside this archive, add a slash to the path in the drill file: \`files: ${written}/\`.`
+        : 'In the drill file, remove `part` from this entry, or set `files` to a directory.',
     );
   throw usage(
-    `restore.${name}: can't restore only some files of ${path} (\`part\`), because the backup has both a symlink in this directory and files below that symlink`,
-    'In the drill file, remove `part` from this restore target, or set its `files` to the directory that the symlink points to. To find the symlink, run `find <directory> -type l -ls` in production.',
+    `restore.${name}: \`part\` can't be used, because some files in ${path} were backed up through a symlink`,
+    'In the drill file, remove `part` from this entry. A partial restore could follow the symlink and write to the wrong place on this machine.',
   );
 }
 

@@ -66,10 +66,10 @@ async function resolve(
 ): Promise<string> {
   const isAllowed = (one: string): boolean => allowed.some((root) => isWithin(one, root));
   const followed: string[] = [];
-  const refusal = (): Error =>
+  const refusal = (problem = 'leads out of the directory that is being restored'): Error =>
     usage(
-      `the restore needs the path ${path}, but the symlink ${followed[0]} in the backup does not resolve inside the restored directory`,
-      `In production, run \`realpath ${path}\`, and use the result in both the compose file and the drill file. Or replace the symlink in production with the file or directory that it points to, and make a new backup.`,
+      `can't use the path ${path}, because the symlink ${followed[0]} in the backup ${problem}`,
+      `In production, run \`realpath ${path}\` to get the path without symlinks. Use that path in both the compose file and the drill file.`,
     );
   const rest = partsOf(path);
   let current = path.startsWith('/') ? '/' : '.';
@@ -81,7 +81,9 @@ async function resolve(
     const [target, conflicting] = await linkTargetsAt(next, restored);
     if (target === undefined) current = next;
     else {
-      if (followed.push(next) > MAX_LINKS || conflicting !== undefined) throw refusal();
+      if (followed.push(next) > MAX_LINKS) throw refusal('leads into a loop of symlinks');
+      if (conflicting !== undefined)
+        throw refusal('leads to different places in two entries under `restore`');
       if (target.startsWith('/')) current = '/';
       rest.unshift(...partsOf(target));
     }

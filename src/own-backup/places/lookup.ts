@@ -38,7 +38,7 @@ export function findNamed<T extends { readonly name: string; readonly fullName: 
   if (names.length > 1)
     throw usage(
       `${where}: several stacks have a ${what} named "${name}"`,
-      `In the drill, use the full name instead, one of: ${names.join(', ')}.`,
+      `In the drill, ${where.endsWith('.in') ? `set the field \`${where}\` to` : `replace "${name}" with`} the full name of the ${what}: ${names.join(' or ')}.`,
     );
   if (found[0]) return found[0];
   const known = all.flatMap((one) => [one.name, one.fullName]);

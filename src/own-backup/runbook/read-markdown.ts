@@ -17,8 +17,8 @@ export function* readMarkdown(lines: readonly string[]): Generator<Part> {
     const line = lines[start] ?? '';
     if (level >= MOST_LEVELS - 1)
       throw usage(
-        `runbook, line ${start + 1}: more than ${MOST_LEVELS} levels of lists and quotes`,
-        'Check that `runbook` names the right file, or nest its lists and quotes less deeply.',
+        `runbook, line ${start + 1}: Markdown lists or block quotes (>) are nested more than ${MOST_LEVELS} levels deep`,
+        'Check that `runbook` names the right file. If it does, reduce the nesting.',
       );
     if (type === 'heading_open')
       yield { level: Number(tag.slice(1)) - 1, title: tokens[index + 1]?.content ?? '' };

@@ -5,7 +5,7 @@ import { storeKindOf } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
 import type { StackFacts } from '../compose/facts.ts';
-import { type Address, isLoopback, parseAddress } from '../drill-file/address.ts';
+import { type Address, hostOf, isLoopback, parseAddress } from '../drill-file/address.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { findTargets, type Target } from '../drill-file/targets.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
@@ -21,8 +21,8 @@ export function findRunbookTargets(
     const isRepository = 'repository' in entry;
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
-        `${entryName(name)}: this entry is not allowed in a drill with a \`runbook\`, because the runbook restores the data`,
-        'Remove this entry from `restore`. In a drill with a `runbook`, `restore` only copies backup files to the path where the runbook expects them, e.g. { /srv/backup: { files: … } }.',
+        `${entryName(name)}: this entry restores data itself, but in a drill with a \`runbook\`, that is the runbook's job`,
+        'Remove this entry. If the runbook needs a file from the backup, add an entry under `restore` that only copies the file: `<absolute path that the runbook reads>: { files: <path in the backup> }`.',
       );
     const address = requireAddress(name);
     const source = entry.from ?? from;
@@ -30,8 +30,8 @@ export function findRunbookTargets(
     if (!source || 'swarm-state' in source) return findTargets({ restore: { [name]: entry }, from }, stacks);
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
-        `${entryName(name)}: the field \`repository\` needs a restic or borg backup, but \`from\` names another kind of backup`,
-        'In the drill file, set `from.restic` or `from.borg`. If the restic or borg repository is a directory inside your backup, change this entry to `{ files: <path of the repository in the backup> }` instead.',
+        `${entryName(name)}: the field \`repository\` needs a restic or borg backup, but the backup source is \`from.${storeKindOf(source).field}\``,
+        'In this entry, replace `repository` with `files`, which copies a path from any kind of backup. Or, if the backup source is itself a restic or borg repository, name it with `from.restic` or `from.borg`.',
       );
     const path = isRepository ? entry.repository : entry.files;
     const forRunbook = { address, isRepository };
@@ -45,11 +45,11 @@ function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
   const change = address
-    ? 'The lab starts its own backup server under the host name in this address, so any other name works. Under `restore`, change the host to e.g. `backup-host`.'
+    ? `Under \`restore\`, replace ${hostOf(address)} with another host name, such as \`backup-host\`.`
     : 'Under `restore`, replace this address with a path, or with an SSH or S3 address without a password, such as `user@host:/path` or `s3://bucket/path`.';
   throw usage(
     `${entryName(name)}: the lab cannot simulate backup storage at this address${address ? ', because it points to localhost' : ''}`,
-    `${change} Then add \`values: { <old address>: <new address> }\` under \`runbook\`, which replaces the address in the lab's copy of the runbook. If the runbook reads the address from a settings file, list an edited copy of that file under \`runbook.place\` instead.`,
+    `${change} Then make the runbook use the new address in the lab: add \`values: { <old address>: <new address> }\` under \`runbook\`. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
   );
 }
 

@@ -66,8 +66,8 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `\`runbook.${field}: true\` tells the drill to start the services itself, but \`runbook.place\` does not copy their compose files into the lab`,
-    `Add their directory to \`runbook.place\`. For example, \`place: { /opt/shop: ../deploy }\` copies your local ../deploy to /opt/shop in the lab. Or replace \`true\` with your own command that starts the services.`,
+    `can't start the services ${field === 'starts-empty' ? 'before' : 'after'} the runbook, because their compose files are not copied into the lab`,
+    `In the drill file, add the directory with the compose files to \`runbook.place\`. For example, \`place: { /opt/shop: ../deploy }\` copies your local ../deploy to /opt/shop in the lab. Or set \`runbook.${field}\` to your own command that starts the services.`,
   );
 }
 

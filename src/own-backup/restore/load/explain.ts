@@ -1,6 +1,7 @@
 // Says why a tool has not restored a backup.
 import { DrillError, finding, usage } from '../../../support/errors.ts';
 import { commandReason } from '../../../support/program/command-reason.ts';
+import { isProgram } from '../../../support/redaction/programs.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { dataStoreOf } from '../../../databases/recognise.ts';
 import { isTyped, type LoadTarget } from '../../drill-file/load-target.ts';
@@ -20,6 +21,11 @@ export const isNotReady = (error: unknown, service: ServiceFacts): boolean =>
 const NO_PROGRAM =
   /executable file not found|stat \S+: no such file or directory|^(?:\S*sh|exec|env): (?:line )?(?:\d+: )?(?:eval: )?\S+: (?:command )?not found$/im;
 const NO_SHELL = /"(?:\/bin\/)?sh": (?:executable file not found|stat)/;
+const MISSING_NAME = /([\w.-]+)"?: (?:executable file not found|stat |(?:command )?not found$)/gm;
+
+/** Returns only a known name: any other word in the output may be data. */
+const missingProgramIn = (output: string): string | undefined =>
+  [...output.matchAll(MISSING_NAME)].map(([, word = '']) => word).find(isProgram);
 
 /** What servers say of the account that the drill has found in the variables of their image. */
 const NOT_LET_IN =
@@ -30,18 +36,22 @@ export const notLoaded = (program: string, exitCode: number, printed: string): D
   finding(commandReason(program, exitCode, printed), { code: 'not-loaded', output: printed });
 
 /** Nothing of what the tool printed is kept but its reason. */
-export function explainTool(error: DrillError, { name, service, by }: LoadTarget): DrillError {
+export function explainTool(error: DrillError, { name, service, by, path }: LoadTarget): DrillError {
   const { code, blame, message, output = '' } = error;
   const all = `${message}\n${output}`;
   const known = isTyped(by) ? dataStoreOf(service)?.tool?.(service) : undefined;
   const hint =
     error.hint ??
     (known && `If the backup is good, remove \`with\`: swarm-drill then runs ${known.name} itself.`);
-  if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all)))
+  if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all))) {
+    const program = missingProgramIn(all);
     return usage(
-      `restore.${name}: the image ${service.image} lacks a program that the built-in restore command needs (${message})`,
-      `In the drill file, add \`with\` to give your own restore command: \`${name}: { load: <path in the backup>, with: <command> }\`. Use only programs that the image has.`,
+      program === undefined
+        ? `restore.${name}: the image ${service.image} lacks a program that the built-in restore command needs (${message})`
+        : `restore.${name}: the image ${service.image} has no \`${program}\`, which the built-in restore command needs`,
+      `Write your own restore command, using only programs that the image has. In the drill file, replace this entry with \`${name}: { load: ${path}, with: <your command> }\`.`,
     );
+  }
   if (NO_SHELL.test(all))
     return usage(
       `restore.${name}: the image ${service.image} has no shell`,
