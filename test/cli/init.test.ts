@@ -49,7 +49,7 @@ test('the drill does not start until each of these lines is filled in, except fo
   const file = join(project, 'shop.drill.yml');
   const marked = DRILL.split('\n').flatMap((line, index) =>
     [...line.replace(/^ {2}- .*/, '').matchAll(/TODO-[a-z]+/g)].map(
-      ([word]) => `line ${index + 1}: .*: fill in ${word}`,
+      ([word]) => `line ${index + 1}: .* still has the placeholder ${word}`,
     ),
   );
   expect(marked.length).toBeGreaterThan(3);

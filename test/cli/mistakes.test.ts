@@ -49,7 +49,7 @@ test.for([
   [
     'a placeholder of `init`',
     'restore: { db: { postgres: TODO-dump } }',
-    'restore.db.postgres: fill in TODO-dump',
+    'restore.db.postgres still has the placeholder TODO-dump',
   ],
   ['what Docker refuses', 'env: ../missing.env', 'missing.env: no such file'],
 ] as const)('%s stops only its own drill', async ([, more, reason]) => {
@@ -70,7 +70,7 @@ test('a drill that `init` has begun is listed as unfinished, also if there is no
   const { exitCode, stdout, stderr } = await swarmDrill('list');
   expect(exitCode).toBe(2);
   expect(stdout).toMatch(/shop +│ unfinished/);
-  expect(stderr).toContain('fill in TODO-time');
+  expect(stderr).toContain('rto still has the placeholder TODO-time');
 });
 
 test('a run whose only drill has a mistake starts nothing, and leaves no report', async () => {
@@ -95,7 +95,7 @@ test('lists what is left to fill in line by line', async () => {
   expect(exitCode).toBe(64);
   expect(stderr).toContain('2 values to fill in; there is no restore target yet for db\n');
   expect(stderr).toContain(
-    '  line 4: restore.db.postgres: fill in TODO-dump\n  line 5: rto: fill in TODO-time\n',
+    '  line 4: restore.db.postgres still has the placeholder TODO-dump\n  line 5: rto still has the placeholder TODO-time\n',
   );
 });
 

@@ -256,7 +256,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       const files = { 'stack.env': 'LD_PRELOAD=/x.so\nDOCKER_HOST=unix:///none\nTAG=2' };
       expect(readOf(await load({ ...withWeb({}), ...files }, fields))?.env).toEqual({ TAG: '2' });
       expect(await outcome({ ...withWeb({ image: 'web:${LD_PRELOAD:-1}' }), ...files }, fields)).toMatch(
-        /sets LD_PRELOAD/,
+        /need LD_PRELOAD, but swarm-drill ignores this variable/,
       );
     });
 

@@ -86,8 +86,8 @@ export function requireNotWithheld(
     const reference = new RegExp(String.raw`(?<!\$)\$\{?${name.replaceAll(/\W/g, '.')}\b`);
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
-        `${file} in the backup sets ${name}, but swarm-drill does not take this variable from a backup, because it could control programs on this machine`,
-        `Your compose files need ${name}. Check that its value in that file is safe, then copy the value into the drill file, after the entry for that file: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
+        `your compose files need ${name}, but swarm-drill ignores this variable in the backed-up file ${file}`,
+        `If you trust the backed-up value, add it at the end of \`env\` in the drill file: \`env: [backup:${file}, { ${name}: <value> }]\`. A backup is not allowed to set ${name}, because the variable also changes how programs on this machine behave.`,
       );
   }
 }

@@ -25,8 +25,8 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     );
   if (from.fetch !== undefined)
     throw usage(
-      `${pattern} can't be read from a backup that \`fetch\` downloads: swarm-drill needs this file before it runs \`fetch\``,
-      'In the drill file, remove `fetch` and keep the rest of `from`. Before you start swarm-drill, run the `fetch` command yourself, in the directory of the drill file.',
+      `a drill that has \`from.fetch\` can't read ${pattern} from the backup`,
+      'Remove the `fetch` field from the drill file. Before each run, download the backup yourself to the location that `from` names. The drill needs this file before it would start its own download.',
     );
   const item = await findItem(from, pattern, {
     base,

@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup may not use the environment variable ${names.join(', ')} under \`secrets\` or \`configs\``,
-      'This is refused for security: the variable would let a file from the backup control programs on this machine, such as Docker. Rename the variable in production, and make a new backup. Or review the compose file, save a copy on this machine, and set `compose` in the drill file to that copy.',
+      `${file} in the backup takes a secret or config from the environment variable ${names.join(', ')}, which is not allowed`,
+      'Rename the variable in production, because a variable with this name could change how programs on this machine behave. Then make a new backup. Or review the compose file, copy it to this machine, and set `compose` in the drill file to that copy.',
     );
 }

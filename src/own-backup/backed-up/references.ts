@@ -19,6 +19,24 @@ export interface Reference {
 /** Compose would expand it once more, or fetch it from a server. */
 const NO_PLAIN_PATH = /[$:@#\\\0]|^~|^github\.com\//;
 
+const FIELDS: Readonly<Record<Reference['kind'], string>> = {
+  compose: '`include` or `extends`',
+  variables: '`env_file` or `label_file`',
+  value: '`secrets` or `configs`',
+  folder: '`project_directory`',
+};
+
+/** Says why a path was refused. Does not quote it: a URL may contain a password. */
+function describeFlaw(text: string, refusal: string | undefined): string {
+  if (refusal !== undefined || text.includes('$')) return 'has a variable that cannot be expanded';
+  if (text === '') return 'is empty';
+  if (/:\/\/|^git@|^github\.com\//.test(text)) return 'is a URL';
+  const [sign] = NO_PLAIN_PATH.exec(text) ?? [];
+  return sign === undefined
+    ? 'leads out of the backup with ".."'
+    : `has the unsupported character ${JSON.stringify(sign)}`;
+}
+
 /** Returns the paths of all references as they are written. Never fails. */
 export function writtenReferences(content: unknown): string[] {
   const to = (value: unknown, kind: Reference['kind']): Reference => ({
@@ -54,8 +72,8 @@ export function referencesIn(
     const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
     if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)
       throw usage(
-        `${file} in the backup refers to a file that the drill cannot locate: the path may be a URL, contain a nested variable, or lead out of the backup with ".."`,
-        'In the compose file in production, write plain paths in `include`, `extends`, `env_file`, `secrets` and `configs`, and make a new backup. Or keep the compose file in git, and name that copy in the drill instead of the one in the backup.',
+        `${file} in the backup refers to a file that the drill cannot locate: a path under ${FIELDS[kind]} ${describeFlaw(text, refusal)}`,
+        'In production, replace that path with a simple path to a backed-up file, such as `./conf/app.yml`. Then make a new backup. Or copy the compose file to this machine, and name that copy in the drill file.',
       );
     return { written, path: posix.resolve(base, text), kind };
   };

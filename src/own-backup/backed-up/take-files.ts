@@ -51,8 +51,8 @@ export async function takeFiles(
     );
     if (taken.size + fresh.length > LIMITS.files)
       throw usage(
-        `${item.path} refers to more than ${LIMITS.files} files`,
-        'This limit applies only to a compose file in a backup. Commit the compose file and the files that it refers to. Then set `compose` in the drill file to the committed compose file instead of the one in the backup.',
+        `${item.path} in the backup refers to too many files (the limit is ${LIMITS.files})`,
+        `Copy the compose file and the files that it refers to onto this machine. Then set \`${isProject ? 'compose' : 'stack'}\` in the drill file to that copy. A local compose file has no such limit.`,
       );
     const found = await item.lookNear(fresh.map(({ path }) => posix.relative(folder, path)));
     const take = async ({ path, kind, isOptional }: (typeof fresh)[number], index: number): Promise<void> => {

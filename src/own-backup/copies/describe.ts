@@ -19,7 +19,18 @@ export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
   return `${name} differs from its copy ${where}${names}`;
 }
 
+const ownAdvice = ({ copy }: FileWithCopy): string | undefined =>
+  copy.is === 'missing' ? copy.advice : undefined;
+
 export function adviseOnLost(files: readonly FileWithCopy[]): string {
+  const others = files.filter((file) => ownAdvice(file) === undefined);
+  return [
+    ...files.flatMap((file) => ownAdvice(file) ?? []),
+    ...(others.length > 0 ? [usualAdvice(others)] : []),
+  ].join('. ');
+}
+
+function usualAdvice(files: readonly FileWithCopy[]): string {
   const copies = Object.fromEntries(files.map(({ name }) => [name, '<where a copy is>']));
   return `Add ${files.length === 1 ? files[0]?.name : 'these files'} to the backup, or set \`${yamlLine({ copies })}\` in the drill file`;
 }

@@ -21,7 +21,8 @@ export type Copy =
   | { readonly is: 'stated'; readonly where: string }
   /** `variables` is empty unless the file has variables. */
   | { readonly is: 'other'; readonly where: string; readonly variables: readonly string[] }
-  | { readonly is: 'missing'; readonly reason?: string };
+  /** `advice` replaces the usual one, and has no full stop. */
+  | { readonly is: 'missing'; readonly reason?: string; readonly advice?: string };
 
 export type FileWithCopy = Pick<NeededFile, 'name' | 'hasSecrets'> & { readonly copy: Copy };
 
@@ -108,9 +109,13 @@ async function lookAtNamed(
   // A key stays the same for years.
   const item = await findItem(from, named.backup, { ...options, rpo: undefined });
   if (item.kind !== 'file' || item.bytes > LARGEST_COPY)
-    throw usage(
-      `its entry under \`copies\` points to ${item.path} in the backup, which is ${item.kind === 'file' ? `larger than the limit of ${LARGEST_COPY / 2 ** 20} MiB` : 'a directory, not a file'}`,
-      'In the drill, under `copies`, change the `backup` field of this entry to the path of the copy itself, which must be a single small file.',
-    );
+    return {
+      is: 'missing',
+      reason:
+        item.kind === 'file'
+          ? `\`copies\` names a file that is larger than the limit of ${LARGEST_COPY / 2 ** 20} MiB (${item.path} in the backup)`
+          : `\`copies\` names a directory instead of a file (${item.path} in the backup)`,
+      advice: `Under \`copies\` in the drill file, set \`backup\` to the full path of the backed-up copy of ${file.name}`,
+    };
   return compare(file, await buffer(await openDecrypted(item)), `in the backup as ${item.path}`);
 }

@@ -140,8 +140,8 @@ function findTarget(
   if ('project' in entry) {
     if (!name.startsWith('/'))
       throw usage(
-        `restore.${name}: \`project\` (copy from the project directory instead of the backup) works only for a bind mount`,
-        'If you mean a bind mount, use its host path from the compose file as the name under `restore`, e.g. `./conf`. For a volume, replace `project` with `files` or `empty`.',
+        `restore.${name}: \`project\` works only for a bind mount, but ${name} is not the host path of a bind mount`,
+        `If ${name} is a volume, replace \`project\` with \`files: <path inside the backup>\`. If you mean a bind mount, replace the key \`${name}\` with the host path from the compose file, e.g. \`./conf\`.`,
       );
     sourceOf(name, stacks);
     return { kind: 'project', name, reason: entry.project, services: usersOf(name, stacks) };
@@ -155,12 +155,12 @@ function findTarget(
   if (!from)
     throw usage(
       `restore.${name}: no backup source is set`,
-      `Add \`from:\` to the drill, or to this restore target: ${OR.format(STORE_KINDS.map(({ field }) => `{ ${field}: … }`))}.`,
+      `Add \`from\` at the top level of the drill file, to say where the backup is. Set it to ${OR.format(STORE_KINDS.map(({ field }) => `{ ${field}: … }`))}.`,
     );
   if ('repository' in entry)
     throw usage(
       `restore.${name}: the field \`repository\` can be used only in a drill that has a \`runbook\``,
-      `To restore files into a volume or bind mount, write { files: ${entry.repository} } instead. To test your own script that runs restic or borg, name the script under \`runbook\`. The script then gets a copy of the repository that \`from\` names, reduced to the newest backups.`,
+      'To restore files, replace `repository` with `files: <path inside the backup>`. The location of the restic or borg repository belongs in `from`. To test your own restore script instead, see "Runbook" in docs/reference/drill-file.md.',
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);

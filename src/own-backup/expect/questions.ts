@@ -313,7 +313,7 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
   const service = findService(name, session.stacks, `expect: count ${pattern}`);
   if (!isCountable(service))
     throw usage(
-      `expect: count ${pattern}: swarm-drill has no built-in way to count the data of ${service.image}`,
+      `a \`count\` expectation can't be checked: swarm-drill does not know how to count records in the service ${service.name} (image ${service.image})`,
       'In the drill file, replace this `count` expectation with a `command` expectation that queries the service.',
     );
   const { unit = 'rows', kind = 'tables' } = databaseOf(service)?.count ?? {};

@@ -26,7 +26,7 @@ export async function requireFinished(file: string): Promise<void> {
     for (const word of words)
       unfilled.push({
         line: lineOf(path),
-        text: `${path.join('.')}: fill in ${word}`,
+        text: `${path.join('.')} still has the placeholder ${word}`,
         place: path[0] === 'restore' ? String(path[1]) : undefined,
       });
   }
@@ -44,7 +44,10 @@ export async function requireFinished(file: string): Promise<void> {
     code: 'unfinished',
     blame: 'usage',
     ...(others.length > 0 && { output: list, isOwnOutput: true }),
-    hint: 'Fill in these fields. The comment on each line says what it needs.',
+    hint:
+      others.length === 0
+        ? 'Replace the placeholder with the real value. The comment on that line says what is needed.'
+        : 'Replace each placeholder with the real value. The comment on its line says what is needed.',
   });
 }
 

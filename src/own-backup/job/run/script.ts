@@ -50,16 +50,15 @@ export async function planScript(fields: ScriptFields, context: ScriptContext): 
   });
   for (const [path, placed] of Object.entries(fields.place)) {
     if (typeof placed !== 'string') continue;
-    const where = `${fieldPath('backup.place', path)}: the local path ${placed}`;
-    const store = storage.find((one) => isWithin(resolvePath(base, placed), one));
-    if (store !== undefined)
+    const where = fieldPath('backup.place', path);
+    if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
       throw usage(
-        `${where} is part of the backup storage (${store}), so it can't be copied into the lab`,
-        'Remove this entry from `backup.place`, the list of files to copy into the lab. The job must start with empty backup storage.',
+        `${where}: this entry would copy existing backups from ${placed} on this machine into the lab`,
+        'Remove the entry from `backup.place` in the drill file. In the lab, the backup job must start with empty backup storage.',
       );
     if (!existsSync(resolvePath(base, placed)))
       throw usage(
-        `${where} does not exist`,
+        `${where}: the local path ${placed} does not exist`,
         'Correct the local path in this entry of `backup.place`. A relative path starts at the directory of the drill file.',
       );
   }

@@ -54,10 +54,11 @@ export async function readPassword(
 ): Promise<Pick<Collected, 'env' | 'files'>> {
   const file = 'env' in source && source.env !== undefined ? resolvePath(base, source.env) : undefined;
   const values = file === undefined ? {} : await readOwnValues(file);
+  const command = field === 'borg' ? 'BORG_PASSCOMMAND' : 'RESTIC_PASSWORD_COMMAND';
   const missing = (variable: string): Error =>
     usage(
       `the drill found no ${variable} for the backup repository that \`${where}\` names`,
-      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`. A drill that runs a backup job never runs password commands.${field === 'restic' ? ' To use RESTIC_PASSWORD_FILE instead, write its path relative to the env file.' : ''}`,
+      `Put \`${variable}=<test password>\` in an env file, and name that file in the drill file: \`from: { ${field}: …, env: backup.env }\`.${values[command] ? ` Your env file sets ${command}, but a drill that runs a backup job ignores it.` : ''}${field === 'restic' ? ' To use a password file instead, see docs/reference/job-storage.md.' : ''}`,
     );
   if (field === 'borg') {
     const { BORG_PASSPHRASE, BORG_PASSCOMMAND } = values;
