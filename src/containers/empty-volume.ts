@@ -1,10 +1,10 @@
 // Restores into a volume before any service uses it. A restore that fails leaves nothing in it: no service may start on half of it.
 import { isDeepStrictEqual } from 'node:util';
 import type { VolumeInspection } from '../lab/engine/api.ts';
-import { EngineError, ignoreNotFound } from '../lab/engine/errors.ts';
+import { EngineError, ignoreNotFound, isConflict } from '../lab/engine/errors.ts';
 import { seconds } from '../support/clock.ts';
 import { finding } from '../support/errors.ts';
-import { waitUntil } from '../support/poll.ts';
+import { isWaitTimeout, waitUntil } from '../support/poll.ts';
 import { withRollback } from '../support/with-cleanup.ts';
 import {
   createDefined,
@@ -106,11 +106,14 @@ export async function removeVolume({ node, name }: Volume, code = 'volume-in-use
     },
     { limit: REMOVE_LIMIT },
   ).catch((cause: unknown) => {
-    throw finding(`volume ${name}: can't be removed from ${node.name}`, {
+    const isInUse = isWaitTimeout(cause) && isConflict(cause.cause);
+    const why = isInUse ? ', because a container still uses it' : '';
+    throw finding(`volume ${name}: can't be removed from ${node.name}${why}`, {
       code,
       node: node.name,
       hint: `On ${node.name}, remove the containers that use the volume: \`docker ps --all --quiet --filter volume=${name} | xargs -r docker rm --force\`. Then run \`docker volume rm ${name}\`.`,
-      cause,
+      // The wait and the engine would only say the same again.
+      cause: isInUse ? undefined : cause,
     });
   });
 }

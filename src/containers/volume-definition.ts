@@ -66,7 +66,7 @@ export function requireSameKind(
     {
       code: 'other-volume',
       node: node.name,
-      hint: `Run \`docker volume rm ${name}\` on ${node.name}, which also deletes any data in the volume. Then restore again: the restore creates the volume with its original driver and options. To use other options, create the volume yourself before the restore.`,
+      hint: `Run \`docker volume rm ${name}\` on ${node.name}, which also deletes any data in the volume. Then restore again: the restore creates the volume with its original driver and options.`,
     },
   );
 }

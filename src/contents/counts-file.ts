@@ -54,8 +54,8 @@ export function parseCounts(
 ): Counts {
   if (text.trim() === '')
     throw usage(
-      `${file} is empty: the counting commands of the backup job failed`,
-      'Run the counting commands of the backup job by hand to see the error. These are the commands that `swarm-drill init --counts` prints.',
+      `${file} is empty: the backup job failed to write the row counts to it`,
+      'Run that part of the backup job by hand to see the error. `swarm-drill init --counts` prints the commands that write this file.',
     );
   const lines = text
     .split(/\r?\n/)

@@ -69,7 +69,7 @@ function validate(name: string, plan: Conditions): void {
   if (typeof topology !== 'object')
     throw usage(
       `drill ${name}: \`topology\` is missing`,
-      'Set `topology` and `images` in the object that you pass to `drill()`. You can omit them only if the drill file calls `stack` or `composeProject` exactly once. Calls in imported files do not count.',
+      'Set `topology` and `images` in the object that you pass to `drill()`. swarm-drill derives them from your stack only if the drill file itself loads exactly one, with `stack()` or `composeProject()`.',
     );
   if (typeof objectives !== 'object') throw usage(`drill ${name}: \`objectives\` is missing`, hint);
   const { managers, workers } = topology;

@@ -60,14 +60,17 @@ test('warns if the ledger is signed and no key is passed, since the removals are
 test('refuses to remove runs before the time that evidence.yml promised, also after it was changed', async () => {
   await reports.addRun({ startedAt: '2026-11-24T02:15:07.120Z', facts: 'retention: { keep: 400d }\n' });
   const evidence = join(reports.path, '..', 'evidence.yml');
-  for (const [keep, by] of [
-    ['400d', 'evidence.yml promises to keep them for 400d'],
-    ['1d', 'the plan of the last run, 2026-11-24T02-15-07Z, promises to keep them for 400d'],
+  for (const [keep, reason] of [
+    ['400d', '--keep 1d is shorter than the retention period of 400d in evidence.yml'],
+    [
+      '1d',
+      "can't keep runs for only 1d: the last run (2026-11-24T02-15-07Z) recorded a retention period of 400d",
+    ],
   ]) {
     await writeFile(evidence, `retention: { keep: ${keep} }\n`);
     const { exitCode, stderr } = await clean('--signing-key', key, '--evidence', evidence);
     expect(exitCode).toBe(64);
-    expect(stderr).toContain(`24 h is too short a time to keep runs: ${by}`);
+    expect(stderr).toContain(reason);
   }
   expect(existsSync(join(reports.path, OLD))).toBe(true);
 });

@@ -137,7 +137,7 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
     await swarmDrill('clean', '--lab', lab, '--engine', 'embedded');
     expect(await opened.program).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringContaining(`the lab ${lab} was removed`) as string,
+      stderr: expect.stringContaining(`the lab "${lab}" was removed`) as string,
     });
   });
 });

@@ -404,7 +404,7 @@ describe('counts', () => {
     await write({ 'store/gitea.sql.counts': '1 ./gitea/2026\n' });
     await init();
     expect(await validate()).toMatch(
-      /^unproven counts of db: .* the counting commands of the backup job failed/m,
+      /^unproven counts of db: .* the backup job failed to write the row counts to it/m,
     );
   });
 });

@@ -10,7 +10,7 @@ import { type History, readHistory } from '../../history/history.ts';
 import { counts } from '../../history/past-run.ts';
 import { updateHistory } from '../../nights/overview/update.ts';
 import { loadRules } from '../../nights/overview/status/rules.ts';
-import { formatAge, utcNow } from '../../support/clock.ts';
+import { utcNow } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import type { EvidenceOptions } from '../../runner/evidence.ts';
 
@@ -25,7 +25,7 @@ const UNSIGNED =
   'warning: the ledger is signed, but these removals are not: `verify` names them, and ends undecided\n' +
   'what to do: Run the same command again with --signing-key and the key of the runs: it signs the removals.';
 
-/** @throws DrillError `usage` without a retention time */
+/** @throws DrillError `usage` without a retention time, and if runs would be removed sooner than promised */
 export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   const { reports, evidence, dryRun = false, signingKey: file, signingKeyFd: descriptor } = options;
   const history = await readHistory(reports);
@@ -37,9 +37,18 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
       'Pass e.g. --keep 400d, or set `retention: { keep: 400d }` in evidence.yml.',
     );
   const seconds = parseKeep(keep);
-  requirePromise(seconds, promised, 'evidence.yml');
+  if (isShorter(seconds, promised))
+    throw usage(
+      `--keep ${keep} is shorter than the retention period of ${promised} in evidence.yml`,
+      `Pass --keep ${promised} or longer. Or shorten \`retention\` in evidence.yml.`,
+    );
   const last = await findLastPlan(history);
-  requirePromise(seconds, last?.facts?.retention?.keep, `the plan of the last run, ${last?.directory},`);
+  const recorded = last?.facts?.retention?.keep;
+  if (isShorter(seconds, recorded))
+    throw usage(
+      `can't keep runs for only ${keep}: the last run (${last?.directory}) recorded a retention period of ${recorded}`,
+      `Pass --keep ${recorded} or longer. Or run a drill first: a shorter \`retention\` in evidence.yml applies only after a run has recorded it.`,
+    );
   const plan = planRetention(history, seconds, utcNow());
   const loaded = await readSigningKey({ file, descriptor });
   for (const warning of loaded?.warnings ?? []) console.error(`warning: ${warning}`);
@@ -61,14 +70,8 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   );
 }
 
-/** @param by who promises it @throws DrillError `usage` if runs would be removed sooner */
-function requirePromise(seconds: number, promised: string | undefined, by: string): void {
-  if (promised === undefined || seconds >= parseDuration(promised)) return;
-  throw usage(
-    `${formatAge(seconds)} is too short a time to keep runs: ${by} promises to keep them for ${promised}`,
-    'Pass a longer period with --keep. Or shorten `retention` in evidence.yml, and then run a drill to record the new period.',
-  );
-}
+const isShorter = (seconds: number, promised: string | undefined): boolean =>
+  promised !== undefined && seconds < parseDuration(promised);
 
 async function findLastPlan(history: History): Promise<Plan | undefined> {
   for (const { directory } of history.runs().filter(counts)) {

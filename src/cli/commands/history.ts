@@ -50,8 +50,8 @@ export const historySubcommand = new Command('history')
   .action(async (drill: string | undefined, given: Options) => {
     if (given.ledgerBranch !== undefined && (given.page || given.saveBaseline))
       throw usage(
-        'the ledger branch has only the list of runs, but --page and --save-baseline also need the reports',
-        'Download the reports from CI, and run `swarm-drill export <downloads> --format reports --ledger-branch <branch> --output <directory>`. Then run `swarm-drill history` again, with `--reports <directory>` instead of --ledger-branch.',
+        `${given.saveBaseline ? '--save-baseline' : '--page'} needs the reports, but the ledger branch has only the list of runs`,
+        'Download the reports from CI and combine them into one directory, as in step 5 of docs/evidence.md. Then pass `--reports <directory>` instead of --ledger-branch.',
       );
     await using place = await findLedger(given);
     const options = { ...given, reports: place.reports };

@@ -48,9 +48,9 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
     ].join('\n'),
   );
   if ((await end.promise) === 'gone')
-    throw labFailure(`the lab ${drill.lab} was removed, or its engine no longer answers`, {
+    throw labFailure(`the lab "${drill.lab}" was removed, or its Docker engine no longer answers`, {
       code: 'lab-gone',
-      hint: 'Run `swarm-drill open` again with the same arguments. If that fails, run the drill again with --keep to get a new lab.',
+      hint: 'To get a new lab, run the drill again with --keep. If the engine was only briefly unreachable, repeat this command instead.',
     });
 }
 

@@ -43,11 +43,14 @@ export async function selectToRestore(
   if (!all) return drills;
 
   const restorable = drills.filter((drill) => readOf(drill) && drill.plan.isRestorable);
-  if (restorable.length === 0)
+  if (restorable.length === 0) {
+    const [first] = drills;
+    const why = first ? ` The drill "${first.name}" can't be used: it ${whySkipped(first)}.` : '';
     throw usage(
       '--all found no drill that `swarm-drill restore` can use',
-      'This command needs a drill that restores a stored backup of a project, without a runbook or custom code. Run `swarm-drill init` to write one.',
+      `Run \`swarm-drill init\` to write a drill that restores one of your existing backups.${why}`,
     );
+  }
   for (const drill of drills.filter((one) => !restorable.includes(one)))
     console.log(`skipped ${drill.name}: it ${whySkipped(drill)}`);
   return restorable;
@@ -57,7 +60,9 @@ const TESTS_JOB = 'tests a backup job with fixtures, and its backup exists only 
 
 function whySkipped(drill: Drill): string {
   if (isJobPlan(drill.plan)) return TESTS_JOB;
-  return readOf(drill)?.runbook
+  const read = readOf(drill);
+  if (!read) return 'restores with custom code, which runs only in a lab';
+  return read.runbook
     ? 'rehearses a runbook, which you have to follow yourself'
-    : 'restores no stored backup of a project';
+    : 'has neither `stack` nor `compose`, so there is no application to restore';
 }

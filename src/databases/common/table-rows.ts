@@ -19,11 +19,11 @@ export function findMissingRows(
     .filter(([table, rows]) => (now[table] ?? -1) < rows)
     .map(([table, rows]) => `${table}: expected ${rows} rows, got ${now[table] ?? 'no table'}`);
   if (missing.length === 0) return undefined;
-  return finding(`${where}: fewer rows than were dumped (${missing[0]})`, {
+  return finding(`${where}: fewer rows were restored than were dumped (${missing[0]})`, {
     code: 'rows-missing',
     node,
     output: missing.join('\n'),
     isOwnOutput: true,
-    hint: 'Restore into an empty database that no application uses, or restore another dump.',
+    hint: 'An application may have deleted rows during the restore. Keep the application stopped, and restore again. If rows are still missing, the dump did not load completely: restore another dump.',
   });
 }

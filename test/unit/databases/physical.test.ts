@@ -46,7 +46,7 @@ describe('the backups of mariadb-backup', () => {
     `part = ${name}\nbackup_type = ${from > 0 ? 'incremental' : 'full-backuped'}\nfrom_lsn = ${from}\nto_lsn = ${to}\nlast_lsn = ${to + 5}\n` +
     `tool_command = --backup ${base && `--incremental-basedir=/backup/${base}`}\n`;
   const chain = (...parts: readonly string[]): string[] =>
-    chainOf(readParts(parts.join(''))).map(({ name }) => name);
+    chainOf(readParts(parts.join('')), '/backup').map(({ name }) => name);
   const [old, full, first, second] = [
     part('old', 0, 50),
     part('full', 0, 100),

@@ -119,7 +119,7 @@ test('a backup that is older than the RPO is found before a drill fails because 
 
 test.for([
   ['12 orders\n', 'ok', '/shop.dump.counts: 1 table and 0 folders will be compared'],
-  ['', 'missing', '/shop.dump.counts is empty: the counting commands of the backup job failed'],
+  ['', 'missing', '/shop.dump.counts is empty: the backup job failed to write the row counts to it'],
   ['orders: 12', 'missing', '/shop.dump.counts, line 1: expected a number and a name'],
 ] as const)('looks at the counts beside a dump: %j', async ([counts, state, detail]) => {
   const fields = {

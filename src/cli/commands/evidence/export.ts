@@ -112,8 +112,8 @@ async function render(directory: string, { format, from, to, at }: Options): Pro
   if (from === undefined && to === undefined) {
     if (at !== undefined)
       throw usage(
-        '--at sets the time up to which a period is checked for overdue runs, but no period was given',
-        'To export a period, add --from <date> and --to <date>. To export a single run, omit --at.',
+        '--at works only together with --from and --to',
+        'To export a single run, omit --at. To export all runs between two dates, add --from <date> and --to <date>.',
       );
     if (existsSync(join(directory, LEDGER_FILE)))
       throw usage(

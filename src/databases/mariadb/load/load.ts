@@ -54,11 +54,11 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
   const where = `(service ${task.service})`;
   if (notes.message !== undefined)
     return finding(
-      `the dump contains an error message from the dump program: ${harmlessOfDatabase(notes.message)} ${where}`,
+      `the dump contains a message from the dump program, which is not valid SQL: ${harmlessOfDatabase(notes.message)} ${where}`,
       {
         node,
         code: 'dump-has-message',
-        hint: 'No client can load this dump. In the backup job, redirect standard error of the dump program to a separate file, and make a new backup.',
+        hint: 'In the backup job, send standard error of the dump program to a separate file (no `2>&1`). Then make a new backup. The drill continued past this message, but a normal restore stops at it.',
       },
     );
   if (!notes.isCutOff) return undefined;

@@ -32,19 +32,19 @@ export const readParts = (printed: string): Part[] =>
       };
     });
 
-/** Returns the full one first. @throws DrillError `increment-missing`, `not-loaded`: findings */
-export function chainOf(parts: readonly Part[]): Part[] {
+/** Returns the full one first. @param path of their folder, for messages @throws DrillError `increment-missing`, `not-loaded`: findings */
+export function chainOf(parts: readonly Part[], path: string): Part[] {
   const [newest, ...older] = parts.toSorted(
     (a, b) => Number(b.last - a.last) || b.name.localeCompare(a.name),
   );
   if (!newest)
-    throw finding('the directory contains no completed mariadb-backup backup', {
+    throw finding(`${path} contains no completed backup made by mariadb-backup`, {
       code: 'not-loaded',
       hint: 'In the drill file, set `mariadb-backup` to the directory that contains the full backup and its incremental backups. If that path is already correct, check the log of the backup job.',
     });
   if (newest.isFull) return [newest];
   const before = older.findIndex(({ to }) => to === newest.from);
-  if (before >= 0) return [...chainOf(older.slice(before)), newest];
+  if (before >= 0) return [...chainOf(older.slice(before), path), newest];
   throw finding(
     `${newest.base ?? 'a backup'} is missing: the incremental backup ${newest.name} depends on it (${newest.name} starts at LSN ${newest.from}, and no backup ends there)`,
     {

@@ -38,7 +38,7 @@ export const MARIADB_BACKUP: Tool = {
     const { path, owner } = await findServerFolder(restoring, { path: '/var/lib/mysql', user: 'mysql' });
     await copy();
     const listed = await run({ program: 'mbstream', command: LIST, user: '0:0' });
-    const [full = '', ...increments] = chainOf(readParts(listed)).map(({ name }) => name);
+    const [full = '', ...increments] = chainOf(readParts(listed), restoring.path).map(({ name }) => name);
     const env = {
       FULL: full,
       INCREMENTS: increments.map((name) => `${name}\n`).join(''),

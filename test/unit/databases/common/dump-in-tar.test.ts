@@ -32,7 +32,8 @@ test('is not guessed among several', async () => {
   const { stream } = await open(await tar({ 'blog.sql': SQL, 'shop.sql': SQL }));
   await expect(text(stream)).rejects.toMatchObject({
     blame: 'usage',
-    message: '/db.tgz: contains several files: blog.sql, shop.sql',
+    message:
+      "/db.tgz: contains several files (blog.sql, shop.sql), so swarm-drill can't tell which one to load",
   });
 });
 
