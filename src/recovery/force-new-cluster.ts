@@ -41,8 +41,8 @@ export async function forceNewCluster(swarm: Swarm, { on, settings }: ForceOptio
   const node = (typeof on === 'string' ? swarm.node(on) : on) ?? swarm.managers[0];
   if (!node)
     throw usage(
-      'forceNewCluster: expected a surviving manager, got none',
-      'If every manager is lost, restore a backup of the swarm state instead: make it with `methods.swarmState()`, and call its `restoreInto`.',
+      'forceNewCluster: needs a surviving manager, but the swarm has none left',
+      'Make the drill back up the swarm state with `methods.swarmState()` before the disaster. After the disaster, call `restoreInto` on that backup instead of `forceNewCluster`.',
     );
   const info = (await node.engine.info()).Swarm;
   // From another machine, because a manager that is cut off reaches nobody.

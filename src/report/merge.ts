@@ -83,7 +83,7 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
     if (first && second)
       throw usage(
         `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,
-        'Merge only one of the two directories. If they come from shards, start every shard next time with the same arguments (apart from --shard) and an identical copy of the reports directory. Otherwise two shards may pick the same drill.',
+        'Leave one of these directories out of the merge. If you split a run with --shard, select the same drills on every machine, and start each with a copy of the same reports directory. The drills are divided by the run times recorded there.',
       );
 }
 

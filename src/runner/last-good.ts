@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../contents/remembered.ts';
 import { describeNewer } from '../contents/describe.ts';
+import { isJobPlan } from '../drill/job-plan.ts';
 import type { BackupPlan, StoredBackup } from '../drill/plan.ts';
 import type { Contents } from '../model/contents.ts';
 import { isOfKind, nameInLedger, type StoredCheck } from '../model/released-words.ts';
@@ -23,10 +24,15 @@ const ONE_NIGHT_MS = 12 * 3_600_000;
  */
 export async function findLastGood(selection: Selection, request: RunRequest): Promise<number> {
   const [drill, ...others] = selection.drills;
-  if (!drill || others.length > 0 || !('find' in drill.plan))
+  if (!drill || others.length > 0)
     throw usage(
-      '--last-good works only with a single drill, and that drill must restore an existing backup',
-      'Name exactly one drill, e.g. `swarm-drill run shop --last-good`. The drill must be defined in a *.drill.yml file or with `backupDrill`, and must have no `backup` field.',
+      `--last-good needs exactly one drill, but ${selection.drills.length} are selected`,
+      'Name one drill, e.g. `swarm-drill run shop --last-good`.',
+    );
+  if (!('find' in drill.plan))
+    throw usage(
+      `--last-good cannot be used with the drill ${drill.name}, because this drill ${isJobPlan(drill.plan) ? 'makes its own backup' : 'has its own restore steps in TypeScript'}`,
+      'Name a *.drill.yml drill that restores your existing backups. To create one, run `swarm-drill init`.',
     );
   const plan = drill.plan as unknown as BackupPlan;
   const reports = resolve(request.reports);

@@ -74,10 +74,10 @@ export async function readStoredLink(directory: StoredItem, path: string): Promi
   }
   if (target) return target;
   throw finding(
-    `swarm-drill cannot read the target of the symlink ${posix.join(directory.path, path)} in ${directory.pointName}`,
+    `${posix.join(directory.path, path)} is a symlink in ${directory.pointName}, and swarm-drill cannot read where it points`,
     {
       code: 'not-in-store',
-      hint: 'Find the path in the compose file or the drill file that goes through this symlink. In production, run `realpath` on that path. Then use the resolved path in the compose file, the drill file and the backup job.',
+      hint: 'In production, run `realpath` on the symlink. Use the result instead of the symlink in the compose file, the drill file and the backup job. The restore then does not have to follow the symlink.',
     },
   );
 }

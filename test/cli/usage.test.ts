@@ -56,16 +56,15 @@ test.each([
     'a tag that no selected drill has',
     ['run', 'single-manager', '--tag', 'weekly'],
     [
-      'no selected drill has the tag weekly',
-      '1 with smoke',
-      '0 with weekly',
+      'none of the drills that you named has the tag weekly',
+      'Choose another tag: smoke (1 drill), nightly (1 drill).',
       '`node src/cli/start.mjs list`',
     ],
   ],
   [
     '--last-failed without an earlier result',
     ['run', '--last-failed', '--reports', 'nowhere'],
-    ['has a result in nowhere', 'Omit --last-failed'],
+    ['has a result in the directory nowhere', 'Omit --last-failed'],
   ],
   [
     'an option of old runs that would be ignored',

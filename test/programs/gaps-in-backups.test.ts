@@ -305,7 +305,7 @@ test(
     expect(await validate(restore, { from: { directory: 'unpacked' } })).toBe('');
     await rm(at(`bk/uploads-${day(3)}.tar.gz`));
     expect(await validate(restore, { from: { archives: '../bk' } })).toContain(
-      'the backup contains no earlier full archive',
+      'is an incremental archive, but there is no earlier full archive',
     );
   },
 );

@@ -48,10 +48,13 @@ export async function findMounted(
       ...cloned,
     ];
   const names = needed.map((one) => nameInDrill(one, stacks));
-  const entries = names.map((name) => `${JSON.stringify(name)}: { project: "<why>" }`).join(', ');
+  const entries = names
+    .map((name) => `${JSON.stringify(name)}: { project: "<why it is not in git>" }`)
+    .join(', ');
+  const paths = names.length === 1 ? 'the path' : 'the paths';
   throw usage(
-    `the stack mounts ${quoteNames(names)}, which a fresh git clone of the project would not contain`,
-    `Commit these paths to git, or have the drill copy them from the project directory on this machine: write \`${field}: { ${entries} }\` in ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. For a path whose contents the services do not need, write \`{ empty: "<why>" }\` instead. Replace <why> with a reason in your own words.`,
+    `the stack mounts ${quoteNames(names)}, which would be missing if you had to recover from a fresh git clone`,
+    `Commit ${paths} to git. Or let the drill copy ${paths} from this machine: add \`${field}: { ${entries} }\` to ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. If a path may be empty, write \`empty\` instead of \`project\`.`,
   );
 }
 

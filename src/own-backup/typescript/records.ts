@@ -69,8 +69,8 @@ export function findRecordStorage(
     if (volume && mount.disposable === undefined) return { kind: 'files', volume, service, path };
   }
   throw usage(
-    `no service of ${session.stacks.map(({ name }) => name).join(', ')} can store the drill's test records: none is a Postgres, MariaDB or MySQL server, or keeps files in a named volume`,
-    'In your TypeScript drill, pass two more options to `stack()` or `composeProject()`. `write: { in: "<service>", command: "…" }` must store one test record, whose id swarm-drill passes in $ID. `read` has the same form, and must print the ids of all stored records.',
+    `the drill has nowhere to write its test records: it found no Postgres, MariaDB or MySQL service and no named volume for files in ${session.stacks.map(({ name }) => name).join(', ')}`,
+    'Add `write: { in: "<service>", command: "…" }` and a `read` of the same form to the options of `stack()` or `composeProject()`. The `write` command must store one record with the id in $ID. The `read` command must print all stored ids, so that the drill can see which records survived.',
   );
 }
 

@@ -43,7 +43,7 @@ export async function select(selectors: Selectors): Promise<Selection> {
   // Drills that ran with this tag must not be lost unnoticed.
   const hadTag = [...history.values()].some(({ result }) => tags.some((tag) => result.tags.includes(tag)));
   if (tagged.length === 0 && selectors.passWithNoDrills && !hadTag) return { drills: [], history };
-  if (tagged.length === 0) throw noneTagged(tags, named);
+  if (tagged.length === 0) throw noneTagged(selectors, named);
   requireStartable(tagged);
   const chosen = lastFailed ? tagged.filter(({ name }) => failedLast(history.get(name))) : tagged;
   if (chosen.length === 0) throw noneFailed(tagged, history, reports);
@@ -59,11 +59,14 @@ const hasTag = (drill: Drill, tags: readonly Tag[]): boolean =>
 const failedLast = (past: Occurrence | undefined): boolean =>
   past !== undefined && past.result.verdict !== 'recovered';
 
-function noneTagged(tags: readonly Tag[], drills: readonly Drill[]): Error {
-  const counts = TAGS.map((tag) => `${drills.filter((drill) => hasTag(drill, [tag])).length} with ${tag}`);
+function noneTagged({ names, tags }: Selectors, drills: readonly Drill[]): Error {
+  const inUse = TAGS.flatMap((tag) => {
+    const { length } = drills.filter((drill) => hasTag(drill, [tag]));
+    return length === 0 ? [] : `${tag} (${length} ${length === 1 ? 'drill' : 'drills'})`;
+  });
   return usage(
-    `no selected drill has the tag ${tags.join(' or ')} (number of selected drills per tag: ${counts.join(', ')})`,
-    'Choose another tag, or list the drills and their tags with `swarm-drill list`.',
+    `${names.length === 0 ? 'no drill' : 'none of the drills that you named'} has the tag ${tags.join(' or ')}`,
+    `${inUse.length === 0 ? 'Omit --tag' : `Choose another tag: ${inUse.join(', ')}`}. To see the tags of each drill, run \`swarm-drill list\`.`,
   );
 }
 
@@ -71,8 +74,8 @@ function noneFailed(drills: readonly Drill[], history: LastResults, reports: str
   const ran = drills.filter(({ name }) => history.has(name));
   return usage(
     ran.length === 0
-      ? `none of the ${drills.length} selected drills has a result in ${reports}`
-      : `no selected drill failed in its last run, according to the results in ${reports}`,
-    'Omit --last-failed to run the drills anyway. If the results that you mean are in another directory, pass that directory with --reports.',
+      ? `none of the ${drills.length} selected drills has a result in the directory ${reports}`
+      : `no selected drill failed in its last run, according to the results in the directory ${reports}`,
+    'Omit --last-failed to run the drills anyway. If the results are in another directory, pass it with --reports.',
   );
 }

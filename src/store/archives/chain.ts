@@ -32,9 +32,9 @@ export async function explainChain(error: DrillError, { earlier, list, local }: 
       },
     );
   }
-  return finding(`${error.message}, and the backup contains no earlier full archive to restore them from`, {
+  return finding('is an incremental archive, but there is no earlier full archive', {
     code: error.code,
-    hint: 'Take a full backup now: the remaining archives contain only changed files. Make the job keep each full archive as long as it keeps the incremental archives that depend on it.',
+    hint: 'Take a full backup now, because unchanged files cannot be restored without one. Make the backup job keep each full archive as long as an incremental archive depends on it.',
   });
 }
 

@@ -35,6 +35,9 @@ const run = async ({ file, password }: Zip, ...args: string[]): Promise<Readable
     translate: (error) => explain(error, password),
   });
 
+export const UNPACK_WITH_FETCH =
+  'In the drill file, set `from.fetch` to a command that unpacks it, and `from.directory` to the directory that it unpacks into.';
+
 const REASON =
   /Unexpected end of (?:archive|data)|CRC Failed|Data Error|Headers Error|Unsupported Method|Missing volume|Is not archive|Cannot open the file as/i;
 
@@ -49,14 +52,19 @@ function explain(error: unknown, password: string | undefined): unknown {
       : finding('the password is wrong, or the file is damaged', { code: 'archive-damaged', hint });
   const [reason] = REASON.exec(output) ?? [];
   if (reason === undefined) return error;
-  return /Unsupported|volume/i.test(reason)
-    ? usage(
-        `7-Zip can't read the archive: ${reason.toLowerCase()}`,
-        'In the drill file, add a `fetch` command under `from` that unpacks the archive, and set `directory` under `from` to the unpacked files.',
-      )
-    : finding(`is damaged or truncated (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {
-        code: 'archive-damaged',
-      });
+  if (/Unsupported/i.test(reason))
+    return usage(
+      'uses a compression or encryption method that the installed 7-Zip does not support',
+      `Unpack the archive with another tool. ${UNPACK_WITH_FETCH}`,
+    );
+  if (/volume/i.test(reason))
+    return usage(
+      "is one part of a split archive, and 7-Zip can't find all the other parts",
+      `Unpack the archive from a directory that has all its parts. ${UNPACK_WITH_FETCH}`,
+    );
+  return finding(`is damaged or truncated (7-Zip: ${reason.toLowerCase().replace(/ as$/, '')})`, {
+    code: 'archive-damaged',
+  });
 }
 
 /** Returns the contents of all entries, one after the other, in the order of the list. The stream fails at its end if one is damaged. */

@@ -62,7 +62,7 @@ async function decryptAge(
     if (keyFile !== undefined) return decryptByProgram(input, keyFile);
     throw isForSsh
       ? usage(
-          'is encrypted with age for an SSH key',
+          'is encrypted with age, and the drill names no private SSH key to decrypt it',
           'In the drill file, add `key: <path of the private SSH key>` under `from`.',
         )
       : usage('is encrypted with age', NAME_KEY);

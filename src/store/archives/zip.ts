@@ -11,7 +11,7 @@ import { cacheDirectory } from '../../support/cache-directory.mjs';
 import { type DrillError, finding, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { partsOf } from '../find.ts';
-import { list7z, readZip, testZip, type Zip, type ZipEntry } from './seven-zip.ts';
+import { list7z, readZip, testZip, UNPACK_WITH_FETCH, type Zip, type ZipEntry } from './seven-zip.ts';
 import { listZipDirectory } from './zip-directory.ts';
 
 /** @param start the first bytes, one character each */
@@ -63,8 +63,8 @@ async function listDistinct(zip: Zip): Promise<ZipEntry[]> {
   const entries = await list7z(zip);
   if (new Set(entries.map(({ path }) => path)).size === entries.length) return entries;
   throw usage(
-    '7-Zip would unpack two files of this archive under the same name, so one would overwrite the other',
-    'Either the two files have the same path, or their paths become identical when 7-Zip replaces special characters, such as line breaks. Unpack the archive with another tool: in the drill file, put that command in `from.fetch`, and set `from.directory` to the directory that it unpacks into.',
+    'contains two files that 7-Zip would unpack to the same path, so one would overwrite the other',
+    `Unpack the archive with another tool. ${UNPACK_WITH_FETCH}`,
   );
 }
 

@@ -259,7 +259,9 @@ describe('encrypted with age for an SSH key', needs('age', 'ssh'), () => {
     expect(await readText(await pick(archives, '/backup/shop.dump', { key: `ssh-${type}` }))).toBe('dump');
     await expect(pick(archives, '/backup/shop.dump')).rejects.toMatchObject({
       blame: 'usage',
-      message: expect.stringMatching(/\.age: is encrypted with age for an SSH key \(archives in /) as string,
+      message: expect.stringMatching(
+        /\.age: is encrypted with age, and the drill names no private SSH key to decrypt it \(archives in /,
+      ) as string,
     });
   });
 });

@@ -33,8 +33,8 @@ test('settings and files that a service may write to are named, until the drill 
   await expect(find(volumes)).rejects.toMatchObject({
     blame: 'usage',
     message:
-      'the stack mounts "./conf", "./users.db", which a fresh git clone of the project would not contain',
-    hint: expect.stringContaining('mounts: { "./conf": { project: "<why>" }') as string,
+      'the stack mounts "./conf", "./users.db", which would be missing if you had to recover from a fresh git clone',
+    hint: expect.stringContaining('mounts: { "./conf": { project: "<why it is not in git>" }') as string,
   });
   const answers = { './conf': { project: 'settings' }, './users.db': { empty: 'the drill fills it' } };
   expect(await find(volumes, answers)).toEqual(['conf']);

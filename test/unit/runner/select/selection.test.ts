@@ -57,7 +57,7 @@ test('a schedule without drills selects none, unless one had the tag when it las
   const selectors = { names: ['single-manager'], tags: ['weekly'], passWithNoDrills: true } as const;
   expect(await selected(selectors)).toEqual([]);
   await remember(...night(MONDAY, [drillResult({ drill: 'single-manager', tags: ['weekly'] })]));
-  await expect(selected(selectors)).rejects.toThrow('no selected drill has the tag weekly');
+  await expect(selected(selectors)).rejects.toThrow('none of the drills that you named has the tag weekly');
 });
 
 test('--last-failed selects what did not recover when it last ran, in any run that the ledger has', async () => {
@@ -77,7 +77,7 @@ test('refuses --last-failed when everything recovered', async () => {
   await remember(...night(MONDAY, [recovered('single-manager')]));
   await expect(selected({ lastFailed: true })).rejects.toMatchObject({
     blame: 'usage',
-    message: `no selected drill failed in its last run, according to the results in ${reports}`,
+    message: `no selected drill failed in its last run, according to the results in the directory ${reports}`,
   });
 });
 
