@@ -168,8 +168,8 @@ export function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
     const { role } = recipe;
     if (recipes.has(role) && !isDeepStrictEqual(recipes.get(role), recipe))
       throw usage(
-        `two different images have the role "${role}"`,
-        '`role` is the name by which drills refer to an image, so it must be unique across all the drills of a run. Look at `images` in your drill files, and change the `role` of one of the two image recipes.',
+        `the drills of this run use the role "${role}" for two different images`,
+        `Search your drill files for \`role: '${role}'\`, and give one of the two images another role. Drills find an image by its role, so each image needs its own.`,
       );
     recipes.set(role, recipe);
   }

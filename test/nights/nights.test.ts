@@ -354,7 +354,7 @@ describe('two nights that overlap', () => {
     await writeFile(ahead, `${await readFile(ahead, 'utf8')}{"entry":2}\n`);
     const damaged = await night('one');
     expect(damaged.exitCode).toBe(2);
-    expect(damaged.all).toContain("can't be merged: entry 2 of this machine's ledger can't be read");
+    expect(damaged.all).toContain("can't be merged: entry 2 of the local ledger can't be read");
     expect(stored()).toHaveLength(3);
   });
 });

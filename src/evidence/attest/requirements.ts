@@ -97,25 +97,32 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
       { ...taskOf(result), expected: listPassed(result.checks) },
       { ...taskOf(finding), expected: listFailed(finding.checks) },
     );
+  const onNewest = result?.stored?.earlier !== undefined && finding?.stored?.earlier === undefined;
   const got = !result
     ? 'the drill was not part of that run'
     : result.verdict !== 'recovered'
       ? `the drill has the verdict "${result.verdict}" in that run`
       : result.startedAt <= sealed.report.endedAt
         ? `it started at ${result.startedAt}, before the finding`
-        : less
-          ? `it tested ${less.retest}, but the failed run tested ${less.finding}`
-          : null;
+        : less && onNewest
+          ? 'it restored an older backup instead of the newest one'
+          : less
+            ? `it tested ${less.retest}, but the failed run tested ${less.finding}`
+            : null;
   if (got === null) return retest.statement.digest;
-  const onNewest = result?.stored?.earlier !== undefined && finding?.stored?.earlier === undefined;
-  throw new DrillError(`the run ${retest.path} can't close the finding about the drill "${drill}": ${got}`, {
-    code: 'no-retest',
-    blame: 'finding',
-    hint:
-      result?.verdict === 'recovered' && less
-        ? `Run the drill again ${onNewest ? 'on the backup that is now the newest, ' : ''}without relaxing any setting of the failed run (such as \`rto\` or --size), and pass the new run with --retest. Every check that failed must now pass; "unproven" or "not checked" is not enough. If such a check no longer applies, the finding cannot be closed: accept it temporarily with --as exception and --until <last day>.`
-        : 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did.',
-  });
+  throw new DrillError(
+    `the retest ${retest.path} can't close the finding about the drill "${drill}": ${got}`,
+    {
+      code: 'no-retest',
+      blame: 'finding',
+      hint:
+        result?.verdict === 'recovered' && less
+          ? onNewest
+            ? 'Run the drill again on the newest backup (without --at), and pass that run with --retest.'
+            : 'Run the drill again with the settings of the failed run, and pass that run with --retest. Every check that failed must now pass. If one of them no longer applies, see "Attestations" in docs/reference/evidence-files.md.'
+          : 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did.',
+    },
+  );
 }
 
 const taskOf = ({ objectives, size, stored }: Report) => ({

@@ -38,8 +38,8 @@ export async function gatherReports(
   // The end of a killed run that was sealed in this folder is taken from its statement again.
   if ((await listUnshared(output, stored.directory)).some(({ event }) => event !== 'end'))
     throw usage(
-      `the ledger (list of runs) in the output directory "${output}" has runs that are not in the ledger on the branch "${where.branch}"`,
-      'Pass a new directory with --output.',
+      `the export would overwrite the ledger (list of runs) in "${output}", which has runs that are missing from the branch "${where.branch}"`,
+      'Export into a new directory with --output. The export will contain only the runs on the branch.',
     );
   for (const name of filesIn(stored.directory)) await cp(join(stored.directory, name), join(output, name));
   const { entries } = await readLedger(output);

@@ -62,7 +62,7 @@ function linesOnlyIn(ours: readonly string[], theirs: readonly string[]): Ledger
     .map((line, index) => {
       const entry = parseEntry(line);
       if (entry) return entry;
-      throw new DrillError(`entry ${first + index + 1} of this machine's ledger can't be read`, {
+      throw new DrillError(`entry ${first + index + 1} of the local ledger can't be read`, {
         code: 'ledger-changed',
       });
     })

@@ -34,17 +34,17 @@ export async function requireSignedEntries(directory: string, known?: string): P
     if (got !== head.head)
       throw changed(
         directory,
-        `its signed head file ${LEDGER_HEAD_FILE} records entry ${head.entries} with the hash ${head.head}, but ${got === undefined ? `the ledger ends at entry ${parseLedger(text).lines}` : `that entry now has the hash ${got}`}`,
+        got === undefined
+          ? `it ends at entry ${parseLedger(text).lines}, but its signature file ${LEDGER_HEAD_FILE} says that it ended at entry ${head.entries}`
+          : `entry ${head.entries} does not match the signature file ${LEDGER_HEAD_FILE} (expected the hash ${head.head}, got ${got})`,
       );
   } else if (parseLedger(text).entries.some((entry) => 'verdict' in entry && entry.key !== null))
-    throw changed(directory, `it has signed runs, and its signed head ${LEDGER_HEAD_FILE} is missing`);
+    throw changed(directory, `it has signed runs, but its signature file ${LEDGER_HEAD_FILE} is missing`);
 }
 
 const changed = (directory: string, what: string): DrillError =>
   new DrillError(`the ledger ${join(directory, LEDGER_FILE)} was truncated or modified: ${what}`, {
     code: 'ledger-changed',
     blame: 'finding',
-    hint:
-      'Keep the ledger and its signed head file as evidence, then restore a complete copy of the ledger. If you have none, rename the reports directory: the next ' +
-      'run begins a new ledger.',
+    hint: `Copy ${LEDGER_FILE} and ${LEDGER_HEAD_FILE} to a safe place, to investigate later. Then replace both with intact copies, for example from a backup. If you have none, rename the reports directory: the next run starts a new ledger.`,
   });

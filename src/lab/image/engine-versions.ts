@@ -1,6 +1,7 @@
 // Node images for each engine version: pulled by digest, or built from the Debian release that has the version.
 import { DrillError, labFailure } from '../../support/errors.ts';
 import { type DebianRecipe, type EngineVersion, type ImageRecipe, type LabFacts } from '../lab.ts';
+import { isOffline } from '../named/offline.ts';
 
 const OTHER_PACKAGES = ['iptables', 'iproute2', 'procps', 'mount', 'netcat-openbsd', 'openssl'];
 const changes = ['VOLUME /var/lib/docker'];
@@ -62,20 +63,26 @@ export const nodeRecipeOf = (version: EngineVersion): ImageRecipe => ({ role: 'n
 export const nodeRole = (version: EngineVersion | undefined): string =>
   version === undefined ? nodeRecipe.role : `${nodeRecipe.role}-${version}`;
 
+/** The embedded lab builds its images, and never pulls them. */
+function howToGetNodeImage(kind: LabFacts['kind']): string {
+  if (kind === 'embedded')
+    return 'Check that this machine can download Debian packages, and run the drill again.';
+  return isOffline()
+    ? 'Run the drill without --offline, so that swarm-drill can pull the image.'
+    : 'Check that the Docker engine can pull from the registry, and run the drill again.';
+}
+
 /** @returns the reference of the node image @throws DrillError `no-image` */
-export function nodeImage({ images, missingEngines = [] }: LabFacts, version?: EngineVersion): string {
+export function nodeImage({ kind, images, missingEngines = [] }: LabFacts, version?: EngineVersion): string {
   const role = nodeRole(version);
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   const missing = missingEngines.find((one) => one.version === version);
   if (missing)
-    throw labFailure(
-      `nodes with Docker ${missing.version} can't be created on this machine: ${missing.reason}`,
-      {
-        code: 'no-image',
-        hint: 'Run this drill without --offline, so that swarm-drill can pull or build the node image. Pulling needs access to the registry; building needs root on Debian or Ubuntu. Or choose another Docker version, in the drill or with --engine-version.',
-      },
-    );
+    throw labFailure(`this machine has no node image for Docker ${missing.version}: ${missing.reason}`, {
+      code: 'no-image',
+      hint: `${howToGetNodeImage(kind)} Or choose another Docker version, in the drill or with --engine-version.`,
+    });
   throw new DrillError(
     `the drill needs a node with Docker ${version}, but does not declare that version in the options of \`drill()\``,
     {

@@ -117,7 +117,7 @@ export async function ensureImage(
       return await registryImage(engine, recipe);
     } catch (error) {
       failure = error;
-      tried.push(`${doing} failed (${reasonOf(error).replace(`${doing}: `, '')})`);
+      tried.push(`${doing.replace(/@sha256:\w+/, '')} failed (${reasonOf(error).replace(`${doing}: `, '')})`);
     }
   }
   if (canBuildImages()) {
@@ -127,10 +127,10 @@ export async function ensureImage(
       await (prefer === 'registry' ? makeOurs(engine, localReference(recipe), load) : load());
       return await builtImage(engine, recipe);
     } catch (error) {
-      tried.push(`building it from Debian packages failed (${reasonOf(error)})`);
+      tried.push(`building the ${recipe.role} image from Debian packages failed (${reasonOf(error)})`);
     }
-  } else tried.push('building it from Debian packages needs root on Linux');
-  throw new DrillError(`no ${recipe.role} image is available, because ${tried.join(', and ')}`, {
+  } else tried.push(`building the ${recipe.role} image from packages needs root on Debian or Ubuntu`);
+  throw new DrillError(tried.join(', and '), {
     code: 'no-image',
     hint: howToGet(pullFailure(failure), [base], [registryReference(recipe)]),
   });
@@ -205,16 +205,21 @@ async function buildOn(engine: Engine, base: string, { debian, ...recipe }: Imag
   await engine.images.build(registryReference({ ...recipe, debian }), Readable.from(context));
 }
 
+/** Roles for which "swarm-drill/workload" exports `<role>Image`. */
+const WORKLOAD_ROLES = ['mariadb', 'mysql', 'postgres', 'valkey'];
+
 /** @returns the reference of the image with that role @throws DrillError `no-image` */
 export function imageReference({ images }: Pick<LabFacts, 'images'>, role: string): string {
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   throw new DrillError(
-    `the drill declares no image called "${role}" (available images: ${quoteNames(images.map((known) => known.role))})`,
+    `the drill has no image with the role "${role}" (available roles: ${quoteNames(images.map((known) => known.role))})`,
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `In the options of \`drill()\`, add an entry with \`role: '${role}'\` to \`images\`. Write the entry yourself, or import one from "swarm-drill/workload": for example, \`postgresImage\` has \`role: 'postgres'\`.`,
+      hint: WORKLOAD_ROLES.includes(role)
+        ? `Import \`${role}Image\` from "swarm-drill/workload", and add it to \`images\` in the options of \`drill()\`.`
+        : `In the options of \`drill()\`, add an entry with \`role: '${role}'\` to \`images\`.`,
     },
   );
 }

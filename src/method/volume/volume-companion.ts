@@ -111,10 +111,10 @@ function refuseEnded(labelled: readonly ServiceInspection[], running: readonly R
   );
   if (ended)
     throw finding(
-      `service ${ended.Spec.Name}: its tasks have already ended, but the backup sidecar would run them again when it restarts the service after the backup`,
+      `service ${ended.Spec.Name} has already finished, but the backup would run it a second time`,
       {
         code: 'not-pausable',
-        hint: `Remove the label ${STOP_LABEL} from the service.`,
+        hint: `Remove the label ${STOP_LABEL} from the service. The backup sidecar restarts every service that has this label.`,
       },
     );
 }

@@ -58,8 +58,8 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   const unknown = globSync(`${ATTESTATIONS}/*`, { cwd: run }).filter((name) => !isKnown(name));
   if (unknown.length > 0)
     throw usage(
-      `${run}: this copy of the run has attestations that are not on the ledger branch: ${unknown.join(', ')}`,
-      'An earlier `attest` signed this copy without --ledger-branch, so the branch has no record of that signature. Download the run from its CI job again. Then have each of those signers repeat `attest` on the new copy, with --ledger-branch.',
+      `the run directory ${run} has ${unknown.length === 1 ? 'a signature that is' : 'signatures that are'} missing from the Git branch that stores the ledger: ${unknown.join(', ')}`,
+      'Someone signed this run with `attest`, but without --ledger-branch. Download the run from its CI job into a new directory. Then ask that person to repeat `attest` there, with --ledger-branch.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

@@ -106,15 +106,24 @@ async function mergeContents(
   return !memoriesIn(reports).every(isStored);
 }
 
+/** `mergeLedger` reports a changed shared ledger as a finding, and an unreadable entry of this machine without that blame. */
+function howToRepair({ code, blame }: DrillError): string {
+  if (code !== 'ledger-changed')
+    return 'One of the two ledgers may be damaged. Save a copy of both. Then replace the damaged ledger with the intact one, and try again.';
+  return blame === 'finding'
+    ? 'The ledger on the branch was modified or damaged. Find the commit that did this with `git log`, revert it, and try again.'
+    : 'The local ledger is damaged. Copy it to a safe place, to investigate later. Then replace ledger.jsonl and ledger.sigstore.json with the files from the branch, and try again.';
+}
+
 const mergeEntries = ({ reports, branch, key }: LedgerBranch, directory: string): Promise<boolean> =>
   mergeLedger(reports, directory, key).catch((error: unknown) => {
     if (!(error instanceof DrillError)) throw error;
     throw labFailure(
-      `the ledger in the directory ${reports} and the one on the branch ${branch} can't be merged: ${reasonOf(error)}`,
+      `the local ledger in ${reports} and the ledger on the branch ${branch} can't be merged: ${reasonOf(error)}`,
       {
         code: 'ledger-fork',
         cause: error,
-        hint: 'One of the two ledgers was modified or damaged. First save a copy of each as evidence. Then replace the modified or damaged ledger with the intact one, and try again.',
+        hint: howToRepair(error),
       },
     );
   });

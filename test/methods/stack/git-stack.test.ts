@@ -313,7 +313,9 @@ describe('a backup', () => {
     onTestFinished(() => deploy(old));
     await docker(old, 'service update --quiet --detach --env-add GREETING=hello --replicas 2 shop_web');
     const message = await backupError();
-    expect(message).toMatch(/stack shop differs from commit \w+: /);
+    expect(message).toMatch(
+      /stack shop differs from commit \w+ \("was" = in the commit, "is" = in the swarm\): /,
+    );
     expect(message).toMatch(
       /shop_web\.TaskTemplate\.ContainerSpec\.Env: was .*GREETING=….*, is .*GREETING=… \(changed\)/,
     );
@@ -349,7 +351,7 @@ describe('a backup', () => {
     onTestFinished(() => deploy(old));
     await (await old.manager()).exec(['sh', '-c', 'echo by hand >/srv/tree/shop/html/index.html']);
     expect(await backupError()).toMatch(
-      /manager-1: Files commit:\/shop\/html\/index.html and \/srv\/tree\/shop\/html\/index.html differ/,
+      /\/srv\/tree\/shop\/html\/index.html on manager-1 differs from the file in the commit/,
     );
   });
 
@@ -486,7 +488,9 @@ describe('a restore', () => {
       await manager.exec(['rm', '-rf', '/srv/tree']);
     });
     await manager.exec(['sh', '-euc', script, 'sh', 'by hand']);
-    expect(await refusal()).toMatch(/manager-1: Files .* and \/srv\/tree\/shop\/html\/index.html differ/);
+    expect(await refusal()).toMatch(
+      /\/srv\/tree\/shop\/html\/index.html on manager-1 differs from the file in the commit/,
+    );
     expect(await manager.exec(['cat', '/srv/tree/shop/html/index.html'])).toBe('by hand\n');
   });
 

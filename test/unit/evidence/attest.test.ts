@@ -198,9 +198,7 @@ test('refuses to close a finding of the newest backup by a run that restored an 
     startedAt: '2026-12-21T03:00:00Z',
   });
   const closing = review(directory, { role: 'closed-by', finding: 'shop', retest });
-  await expect(attest(closing)).rejects.toThrow(
-    'it tested an earlier backup, but the failed run tested the newest backup',
-  );
+  await expect(attest(closing)).rejects.toThrow('it restored an older backup instead of the newest one');
 });
 
 test('asks for what an exception needs, and for a drill that did not recover', async () => {

@@ -92,8 +92,10 @@ test.each<[string, (file: string, first: string) => Promise<void>]>([
     for (const by of [key, undefined])
       await expect(appendEntry(reports, removed('three'), by)).rejects.toMatchObject({
         code: 'ledger-changed',
-        message: expect.stringContaining('ledger.sigstore.json records entry 2 with the hash') as string,
-        hint: expect.stringContaining('Keep the ledger and its signed head file as evidence') as string,
+        message: expect.stringMatching(
+          /ledger\.sigstore\.json says that it ended at entry 2$|entry 2 does not match the signature file ledger\.sigstore\.json \(expected the hash/,
+        ) as string,
+        hint: expect.stringContaining('Copy ledger.jsonl and ledger.sigstore.json to a safe place') as string,
       });
     expect(await text()).toBe(before);
     expect(await readFile(signed, 'utf8')).toBe(head);

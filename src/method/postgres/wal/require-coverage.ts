@@ -32,7 +32,9 @@ export function requireOneArchive(
   for (const one of wal) {
     if (one.volume !== archive || one.path !== path)
       throw usage(
-        `archived WAL was restored to ${describePlace(one.volume, one.path)}, but the recovery reads only ${describePlace(archive, path)}`,
+        one.path === path
+          ? `the archived WAL was restored into the volume ${one.volume}, but the recovery reads WAL from the volume ${archive}`
+          : `archived WAL was restored to ${describePlace(one.volume, one.path)}, but the recovery reads only ${describePlace(archive, path)}`,
         one.path === path
           ? `Set the restore option \`archive\` to "${one.volume}", or restore the WAL into the volume ${archive}. All WAL must be in one volume.`
           : 'In the restore, use only WAL backups that were made from one archive directory.',
@@ -67,10 +69,10 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
   const wanted = lastPosition(wal, base);
   if (wal.length === 0 && contiguous.length === 0 && unreachable.length === 0)
     throw finding(
-      `recovery target: there is no archived WAL after the base backup, which ends at ${base.ended}`,
+      `cannot recover to "latest": the restore has no archived WAL from after the end of the base backup (${base.ended})`,
       {
         code: 'no-wal',
-        hint: 'Restore archived WAL first, or set `to` to "base" to recover only to the end of the base backup.',
+        hint: 'Pass your WAL backups, made with `postgresWalArchive`, to `combineWithWal`. If you have none, set `to` to "base" to recover only to the end of the base backup.',
       },
     );
   if (wanted.timeline !== base.end.timeline)

@@ -91,9 +91,13 @@ export async function backUpStack(
   }
   if (changes.length > 0) {
     const shown = redactValues(files.values, changes.join('; ')).replaceAll(unpacked.tree, '.');
-    throw finding(`stack ${stack} differs from commit ${commit.slice(0, 12)}: ${shown}`, {
+    const legend = shown.includes(': was ') ? ' ("was" = in the commit, "is" = in the swarm)' : '';
+    const scaling = shown.includes('.Replicated.Replicas')
+      ? ' If an autoscaler sets the replicas of a service, list that service in the backup option `scaled`.'
+      : '';
+    throw finding(`stack ${stack} differs from commit ${commit.slice(0, 12)}${legend}: ${shown}`, {
       code: 'not-from-commit',
-      hint: 'Deploy the commit again, or add the manual changes to the compose files and commit and push them. Then back up again. If an autoscaler sets the replicas of a service, list that service in the backup option `scaled`. In a listed difference, "was" is the value in the commit, and "is" is the value in the swarm.',
+      hint: `Deploy the commit again, or put the manual changes into the compose files, commit and push. Then back up again.${scaling}`,
     });
   }
   await put('stack.json', Readable.from([JSON.stringify(createStackRecord(desired, objects), null, 2)]));

@@ -68,7 +68,7 @@ export class Checkout implements AsyncDisposable {
         return lines
           .split('\n')
           .filter(Boolean)
-          .map((line) => `${staging.node.name}: ${line.replaceAll(staging.files, 'commit:')}`);
+          .map((line) => describeDifference(line, staging, theirs));
       }),
     );
     return lists.flat();
@@ -102,6 +102,14 @@ export class Checkout implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.#unpacked.disposeAsync();
   }
+}
+
+/** Rewords `Files A and B differ`. Other lines of diff, e.g. about a directory in place of a file, are kept. @param place begins B */
+function describeDifference(line: string, { node, files }: Staging, place: string): string {
+  const at = line.lastIndexOf(` and ${place}`);
+  return at > 0 && /^Files .* differ$/.test(line)
+    ? `${line.slice(at + ' and '.length, -' differ'.length)} on ${node.name} differs from the file in the commit`
+    : `${node.name}: ${line.replaceAll(files, 'commit:')}`;
 }
 
 const exists = async (node: Node, paths: readonly string[]): Promise<boolean> =>

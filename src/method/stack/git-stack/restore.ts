@@ -137,12 +137,14 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   const reasons = [...differing, ...missing];
   if (reasons.length > 0)
     throw finding(
-      `cannot copy the bind-mounted files of the stack from git to the nodes (nothing was deployed): ${reasons.join('; ')}`,
+      `cannot restore the stack's bind-mounted files from git, so nothing was deployed: ${reasons.join('; ')}`,
       {
         code: 'bind-sources',
         hint: [
           ...(differing.length > 0
-            ? ['On the node, move each file that differs from the commit to another directory.']
+            ? [
+                'The restore does not overwrite a file that differs. On the node, move each such file to another directory.',
+              ]
             : []),
           ...(missing.length > 0
             ? ['Restore each missing path to the node from a separate backup, because git does not have it.']
