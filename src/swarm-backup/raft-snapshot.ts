@@ -3,9 +3,9 @@
 // N since there are still 2 pending configuration changes to apply"): the new leader then has to wait for raft's election time-out
 // of 10 to 20 s. Managers take snapshots only every 10,000 entries, so nearly every cluster is in that state.
 import type { Engine } from '../lab/engine/engine.ts';
-import { formatSeconds, monotonic, type Seconds, seconds } from '../support/clock.ts';
+import { monotonic, type Seconds, seconds } from '../support/clock.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
-import { isWaitTimeout, waitUntil } from '../support/poll.ts';
+import { waitUntil } from '../support/poll.ts';
 import { withCleanup } from '../support/with-cleanup.ts';
 import { SNAPSHOTS } from './raft/read-raft.ts';
 import { type Manager, undoLimit } from './engine/manager.ts';
@@ -95,9 +95,7 @@ async function waitForSnapshot({ engine, root, name, limit }: Manager): Promise<
       { limit },
     );
   } catch (cause) {
-    const onlyLate = isWaitTimeout(cause) && cause.cause === undefined;
-    const detail = onlyLate ? `within ${formatSeconds(limit)}` : `(${reasonOf(cause)})`;
-    throw new DrillError(`${name} did not write a new raft snapshot ${detail}`, {
+    throw new DrillError(`${name} did not write a new raft snapshot (${reasonOf(cause)})`, {
       code: 'no-raft-snapshot',
       cause,
       hint: "Look for raft errors in the log of this manager's Docker engine. Or back up without --raft-snapshot: a restore then takes up to 20 s longer.",
