@@ -94,7 +94,7 @@ async function makeTemplate(
   await ignoreNotFound(engine.volumes.remove(markerOf(template)));
   await ignoreNotFound(engine.volumes.remove(template, { force: true })).catch((cause: unknown) => {
     throw new DrillError(
-      `the volume that caches images for the lab's nodes can't be replaced: ${reasonOf(cause)}`,
+      `the volume that caches images for the lab's nodes can't be replaced (the engine says: ${reasonOf(cause)})`,
       {
         code: 'template-in-use',
         hint: 'Another swarm-drill run on the same Docker engine may be using this volume: wait until that run ends. Otherwise run `swarm-drill clean --all`, which also removes the cached images and the labs that `run --keep` kept.',

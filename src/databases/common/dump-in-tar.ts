@@ -62,7 +62,7 @@ async function* onlyFile(tar: Readable, name: string): AsyncGenerator<Buffer> {
       if (type === 'file') {
         if (first !== undefined)
           throw usage(
-            `${name}: contains several files (${first}, ${file}), so swarm-drill can't tell which one to load`,
+            `${name}: is a tar archive with several files (${first}, ${file}), so swarm-drill can't tell which one to load`,
             'In the drill file, set `from: { archives: <directory of the tar file> }`. Then, under `restore`, give the path of one dump inside the tar file, e.g. `db: { postgres: /shop.sql }`. If all files belong to one dump, as with mydumper, see "Use your own command" in docs/reference/drill-file.md.',
           );
         first = file;

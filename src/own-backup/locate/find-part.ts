@@ -121,7 +121,7 @@ function requireParts(
         : 'In the drill file, remove `part` from this entry, or set `files` to a directory.',
     );
   throw usage(
-    `restore.${name}: \`part\` can't be used, because some files in ${path} were backed up through a symlink`,
+    `restore.${name}: \`part\` can't be used, because the backup of ${path} contains a symlink and also files below that symlink`,
     'In the drill file, remove `part` from this entry. A partial restore could follow the symlink and write to the wrong place on this machine.',
   );
 }

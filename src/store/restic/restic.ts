@@ -69,8 +69,8 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
     (!labels || labels.includes(snapshot.label ?? ''));
   if (labels && isRemote)
     throw usage(
-      `${tool.store}: the drill file selects snapshots with \`from.labels\`, but swarm-drill can read labels only in a local repository`,
-      'Mount the repository on this machine, or copy it here with a command in `from.fetch`. Then set `from.restic` to the local path.',
+      `${tool.store}: the drill file selects snapshots by their rustic labels (\`from.labels\`), but swarm-drill can read such labels only in a local repository`,
+      'Mount the remote storage as a directory, or copy the repository to this machine with a command in `from.fetch`. Then set `from.restic` to the local path.',
     );
   // Without a cache, a remote repository would send its index for each command.
   const run = ['--no-lock', '--cache-dir', await cacheOf(repository)];

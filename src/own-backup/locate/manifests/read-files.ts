@@ -42,10 +42,13 @@ export async function readClosest(candidates: readonly Candidate[], time: number
     return files.filter((one) => distance(one) < closest + SAME_RUN);
   });
   if (chosen.length > MAX_FILES)
-    throw finding(`${chosen.length} files are named like a manifest, and the limit is ${MAX_FILES}`, {
-      code: 'manifest-refused',
-      hint: 'Set `manifest` in the drill to the path of the right manifest, or to false to use no manifest.',
-    });
+    throw finding(
+      `the backup has ${chosen.length} files that could be the production manifest, but swarm-drill examines at most ${MAX_FILES}`,
+      {
+        code: 'manifest-refused',
+        hint: 'Set `manifest` in the drill to the path of the right manifest, or to false to use no manifest.',
+      },
+    );
   const read: ReadFile[] = [];
   for (const { point, prefix, file, takenAt, writtenAt } of chosen) {
     const path = prefix + file.path;
