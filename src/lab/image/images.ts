@@ -205,9 +205,6 @@ async function buildOn(engine: Engine, base: string, { debian, ...recipe }: Imag
   await engine.images.build(registryReference({ ...recipe, debian }), Readable.from(context));
 }
 
-/** Roles for which "swarm-drill/workload" exports `<role>Image`. */
-const WORKLOAD_ROLES = ['mariadb', 'mysql', 'postgres', 'valkey'];
-
 /** @returns the reference of the image with that role @throws DrillError `no-image` */
 export function imageReference({ images }: Pick<LabFacts, 'images'>, role: string): string {
   const image = images.find((candidate) => candidate.role === role);
@@ -217,9 +214,7 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
     {
       code: 'no-image',
       blame: 'usage',
-      hint: WORKLOAD_ROLES.includes(role)
-        ? `Import \`${role}Image\` from "swarm-drill/workload", and add it to \`images\` in the options of \`drill()\`.`
-        : `In the options of \`drill()\`, add an entry with \`role: '${role}'\` to \`images\`.`,
+      hint: `In the options of \`drill()\`, add an entry with \`role: '${role}'\` to \`images\`. For common databases, you can import a ready-made entry from "swarm-drill/workload", such as \`postgresImage\`.`,
     },
   );
 }

@@ -131,7 +131,7 @@ async function findAlone(target: StoredKind, options: FindOptions): Promise<Stor
   if (target.kind === 'dump' && item.kind === 'directory' && !DUMPS[target.database].isFolder?.(item.entries))
     throw usage(
       `${target.name}: ${item.path} is a directory, not a dump`,
-      `In the drill file, change the path of this entry to a single dump file.${DUMPS[target.database].family === 'mysql' ? ` If mydumper wrote the directory, replace the entry with \`{ load: ${target.path}, with: <myloader command> }\`. In that command, write $BACKUP for the directory.` : ''}`,
+      `In the drill file, change the path of this entry to a single dump file. If a tool such as mydumper wrote the directory, replace the entry with \`{ load: ${target.path}, with: <command that loads it> }\`. In that command, write $BACKUP for the directory.`,
     );
   if (target.kind !== 'files') await requireWhole(target.name, item);
   const pattern = target.kind === 'dump' ? target.roles : undefined;

@@ -36,7 +36,11 @@ test('a service that runs for a moment between two crashes is given up with the 
   const [answered] = await ask(async (time) => {
     throw new Error(time % 2 === 0 ? 'no running container' : `container ${time} is not running`);
   }, "Traceback\nKeyError: 'SHOP_KEY'\n");
-  expect(answered?.reply).toEqual({ holds: false, found: "KeyError: 'SHOP_KEY' (web)", missing: 'service' });
+  expect(answered?.reply).toEqual({
+    holds: false,
+    found: "KeyError: 'SHOP_KEY' (service web)",
+    missing: 'service',
+  });
 });
 
 test('a service that never answers is given up, however its silence is described', async () => {

@@ -106,16 +106,16 @@ describe('a failure', () => {
     explainTool(notLoaded(message.split(':')[0] ?? '', 1, message), target).message;
 
   test.for([
-    ['slapadd: bad password very-secret', 'slapadd: bad password … (people)'],
+    ['slapadd: bad password very-secret', 'slapadd: bad password … (service people)'],
     [
       'slapadd: str2entry: invalid value "Anna Smith" (line=12)',
-      'slapadd: …: invalid value … (line=12) (people)',
+      'slapadd: …: invalid value … (line=12) (service people)',
     ],
     [
       'mongorestore: E11000 duplicate key { email: "anna@shop.example" }',
-      'mongorestore: E11000 duplicate key { email: … } (people)',
+      'mongorestore: E11000 duplicate key { email: … } (service people)',
     ],
-    ["slapadd: can't open the database", "slapadd: can't open the database (people)"],
+    ["slapadd: can't open the database", "slapadd: can't open the database (service people)"],
   ] as const)('is told without values: %s', ([message, shown]) => {
     expect(said(message)).toBe(shown);
   });
