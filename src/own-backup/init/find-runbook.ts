@@ -11,7 +11,7 @@ import { findStartFolder, foldersUpTo } from '../runbook/start-folder.ts';
 import type { Choice, Choices, Question } from './choices.ts';
 import { chooseCommands, type Chosen } from './page-entries.ts';
 import { isBackup, readScript, type ScriptFacts } from './read-script.ts';
-import { listCalls, OWN_FOLDER } from '../runbook/calls.ts';
+import { listCalls, OWN_FOLDER, OWN_SCRIPT } from '../runbook/calls.ts';
 import { dockerCallsIn } from '../runbook/docker-call.ts';
 
 export interface FoundRunbook extends Chosen {
@@ -173,8 +173,9 @@ function placeBesideScript(
     [...read.projects, ...Object.values(read.stacks)].map(existing).find(({ length }) => length > 0) ?? [];
   const isNeeded = composeFiles.length > 0 || start !== dirname(file) || read.reads.some(isBeside);
   const stacks = Object.entries(read.stacks).map(([name, paths]) => [name, paths.map(there)] as const);
+  const reads = read.reads.filter((path) => path !== OWN_SCRIPT).map(there);
   return {
-    script: { ...read, reads: read.reads.map(there), stacks: Object.fromEntries(stacks) },
+    script: { ...read, reads, stacks: Object.fromEntries(stacks) },
     place: (isNeeded ? { [root]: folder } : {}) as Record<string, string>,
     composeFiles: [...new Set(composeFiles)],
   };

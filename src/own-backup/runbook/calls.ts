@@ -6,6 +6,8 @@ import { enclosing, type Located, nameOf, ShellScript } from '../../support/shel
 
 /** Stands for the directory of the script. It is deep, so that a path stays below it with `..`. */
 export const OWN_FOLDER = '/@script/4/3/2/1';
+/** Stands for `$0`. No file has this name. */
+export const OWN_SCRIPT = `${OWN_FOLDER}/script`;
 
 /** A simple command. In its words, `$?` stands for what only a run would tell. */
 export interface Call {
@@ -68,7 +70,7 @@ class CallReader {
   readonly calls: Call[] = [];
   readonly #values = new Map([
     ['HOME', '/root'],
-    ['0', `${OWN_FOLDER}/script`],
+    ['0', OWN_SCRIPT],
   ]);
   #folder: string;
 

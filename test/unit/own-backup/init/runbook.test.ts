@@ -215,3 +215,15 @@ test('what a script uses of an answer is left to fill in', () => {
   ];
   expect(readScript(script.join('\n')).typed).toEqual(['TODO-answer', undefined]);
 });
+
+test('a script in backup/ that looks for its own directory does not read itself from the backup', async () => {
+  await write({
+    'compose.yml': 'services: { web: { image: nginx } }',
+    'backup/restore.sh': 'cd "$(dirname "$0")/.."\ncp -a /srv/dumps/site ./site\ndocker compose up -d',
+    'stored/site/index.html': 'page',
+  });
+  const runbook = join(home, 'backup/restore.sh');
+  const { file } = await initDrill([], { project: home, runbook, from: `directory:${join(home, 'stored')}` });
+  const drill = parseYaml(BackupDrill, await readFile(file, 'utf8'), { name: file, hint: '' });
+  expect(Object.keys(drill.restore)).toEqual(['/srv/dumps/site']);
+});
