@@ -19,31 +19,37 @@ const chosen = process.env['ONLY']?.split(',');
 const shop = await Shop.open();
 afterAll(() => shop[Symbol.asyncDispose]());
 
-describe.for([
+const SUITES = [
   ['runbooks', RUNBOOKS],
   ['jobs', JOBS],
-] as const)('%s', needs('sqlite3', 'Postgres', 'MariaDB'), ([, all]) => {
-  const cases = Object.entries(all).filter(([name]) => chosen?.includes(name) ?? true);
-  const questions: number[] = [];
-  let reports: Readonly<Record<string, Report>>;
+] as const;
 
-  beforeAll(async () => {
-    const drills: Record<string, string> = {};
-    for (const [name, one] of cases) {
-      const { file, asked } = await answerInit(shop, name, one);
-      drills[name] = file;
-      questions.push(asked.length);
-    }
-    if (process.env['SHOW']) console.log(`questions: ${questions.join(' ')}`);
-    if (cases.length > 0) reports = await runDrills(drills);
-  });
+describe.for(SUITES.filter(([, all]) => chosen?.some((name) => name in all) ?? true))(
+  '%s',
+  needs('sqlite3', 'Postgres', 'MariaDB'),
+  ([, all]) => {
+    const cases = Object.entries(all).filter(([name]) => chosen?.includes(name) ?? true);
+    const questions: number[] = [];
+    let reports: Readonly<Record<string, Report>>;
 
-  if (!chosen)
-    test('get at most two questions in the median', () => {
-      expect(questions.filter((number) => number <= 2).length).toBeGreaterThan(cases.length / 2);
+    beforeAll(async () => {
+      const drills: Record<string, string> = {};
+      for (const [name, one] of cases) {
+        const { file, asked } = await answerInit(shop, name, one);
+        drills[name] = file;
+        questions.push(asked.length);
+      }
+      if (process.env['SHOW']) console.log(`questions: ${questions.join(' ')}`);
+      reports = await runDrills(drills);
     });
 
-  test.for(cases.map(([name]) => name))('%s', (name) => {
-    expect(outcome(reports[name] as Report)).toMatch(NOT_RECOVERED[name] ?? /^recovered/);
-  });
-});
+    if (!chosen)
+      test('get at most two questions in the median', () => {
+        expect(questions.filter((number) => number <= 2).length).toBeGreaterThan(cases.length / 2);
+      });
+
+    test.for(cases.map(([name]) => name))('%s', (name) => {
+      expect(outcome(reports[name] as Report)).toMatch(NOT_RECOVERED[name] ?? /^recovered/);
+    });
+  },
+);

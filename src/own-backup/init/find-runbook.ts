@@ -12,6 +12,7 @@ import type { Choice, Choices, Question } from './choices.ts';
 import { chooseCommands, type Chosen } from './page-entries.ts';
 import { isBackup, readScript, type ScriptFacts } from './read-script.ts';
 import { listCalls, OWN_FOLDER, OWN_SCRIPT } from '../runbook/calls.ts';
+import { withCalledScripts } from '../runbook/called-scripts.ts';
 import { dockerCallsIn } from '../runbook/docker-call.ts';
 
 export interface FoundRunbook extends Chosen {
@@ -43,7 +44,7 @@ export async function findRunbook(
   const { runbook, entries, questions } = chooseCommands(name, text, choices);
   const files = await listProject(project);
   const start = findStartFolder(runbook.script, foldersUpTo(dirname(file), project)) ?? project;
-  const whole = await withSourced(runbook.script, start);
+  const whole = await withCalledScripts(runbook.script, start);
   const read = readScript(whole, posix.join(OWN_FOLDER, relative(dirname(file), start)));
   const { script, place, composeFiles } = placeBesideScript(read, { file, start }, project);
   const others: string[] = [];
@@ -94,19 +95,6 @@ export async function findRunbook(
     stack: Object.keys(script.stacks)[0] ?? stackOfServices(whole),
     others: others.filter((path) => !isOfProject(path)),
   };
-}
-
-/** Returns the script with the text of each file of the project that it sources or calls. @param depth a file may source itself */
-async function withSourced(script: string, folder: string, depth = 3): Promise<string> {
-  const lines = script.split('\n');
-  for (const { line, program, words, folder: here } of depth === 0 ? [] : listCalls(script, folder)) {
-    const path = /^(?:source|\.|(?:ba)?sh)$/.test(program) ? words[1] : words[0];
-    if (path === undefined || !/^[\w.][\w./-]*\.(?:ba)?sh$/.test(path) || !existsSync(join(here, path)))
-      continue;
-    const sourced = await withSourced(await readText(join(here, path)), here, depth - 1);
-    lines[line - 1] = `${lines[line - 1] ?? ''}\n${sourced}`;
-  }
-  return lines.join('\n');
 }
 
 /** Returns `shop` for `docker service scale shop_web=0`. */

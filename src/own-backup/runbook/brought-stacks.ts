@@ -9,6 +9,7 @@ import { isUsualName } from '../compose/project/project-files.ts';
 import { readComposeProject } from '../compose/project/read-project.ts';
 import { placeholdersOf, readStack } from '../compose/read-stack.ts';
 import type { PlannedRunbook } from './plan.ts';
+import { withCalledScripts } from './called-scripts.ts';
 import { type Call, listCalls, OWN_FOLDER } from './calls.ts';
 import { composeFilesOf, deploysStack, dockerCallOf, dockerCallsIn, valuesOf } from './docker-call.ts';
 
@@ -20,7 +21,7 @@ type Values = Readonly<Record<string, string>>;
  * @param base directory of the drill file
  */
 export async function readBroughtStacks(
-  { fields, script }: Pick<PlannedRunbook, 'fields' | 'script'>,
+  { fields, script, localFolder }: Pick<PlannedRunbook, 'fields' | 'script' | 'localFolder'>,
   base: string,
   env: Values,
 ): Promise<StackFacts[]> {
@@ -29,7 +30,8 @@ export async function readBroughtStacks(
   );
   const files = [...new Set((await Promise.all(sources.map((source) => listYaml(source)))).flat())];
   const starts = [fields['starts-empty'], fields['starts-after']];
-  const calls = [script, ...starts].flatMap((text) => (typeof text === 'string' ? listCalls(text) : []));
+  const whole = await withCalledScripts(script, localFolder);
+  const calls = [whole, ...starts].flatMap((text) => (typeof text === 'string' ? listCalls(text) : []));
   const composing = dockerCallsIn(calls).filter(({ isCompose }) => isCompose);
   const composes = composing.length > 0 || starts.includes(true);
   const [envFile] = composing

@@ -23,6 +23,8 @@ export interface PlannedRunbook extends Runbook {
   readonly argv: readonly string[];
   /** Where it runs, on the manager. Default: the folder of `path`. */
   readonly folder?: string | undefined;
+  /** The directory of this machine that corresponds to where it runs. */
+  readonly localFolder: string;
 }
 
 /** @param base directory of the drill file @throws DrillError `usage` for a file that can't be read, and for a page without commands */
@@ -38,6 +40,7 @@ export async function planRunbook(fields: RunbookFields, base: string): Promise<
   const text = isPage && bytes.includes(0) ? decodeText(bytes, fields.run) : bytes.toString();
   const runbook = readRunbook(name, text, fields);
   const path = isPage ? `/root/${name}.sh` : ((await findPlaced(file, fields, base)) ?? `/root/${name}`);
+  const start = await findFolder(file, runbook, fields, base);
   return {
     ...runbook,
     fields,
@@ -45,7 +48,8 @@ export async function planRunbook(fields: RunbookFields, base: string): Promise<
     name,
     path,
     argv: [...(isPage ? ['bash'] : interpreterOf(name, text)), path],
-    folder: await findFolder(file, runbook, fields, base),
+    folder: start === undefined ? undefined : await findPlaced(start, fields, base),
+    localFolder: start ?? posix.dirname(file),
   };
 }
 
@@ -60,8 +64,7 @@ async function findFolder(
   const placed = (await listPlaced(fields, base)).map(({ source }) => source);
   const top = placed.find((source) => isWithin(own, source));
   const others = steps.length > 0 ? placed : [];
-  const found = findStartFolder(script, top === undefined ? [own, ...others] : foldersUpTo(own, top));
-  return found === undefined ? undefined : findPlaced(found, fields, base);
+  return findStartFolder(script, top === undefined ? [own, ...others] : foldersUpTo(own, top));
 }
 
 /** Returns what runs a script, as the kernel reads its first line: a program, and all the rest as one argument. */

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { readStack } from '../../../../src/own-backup/compose/read-stack.ts';
 import { readBroughtAlong, storesOf } from '../../../../src/own-backup/runbook/brought-along.ts';
+import { readBroughtStacks } from '../../../../src/own-backup/runbook/brought-stacks.ts';
 import { planRunbook, type RunbookFields } from '../../../../src/own-backup/runbook/plan.ts';
 import { findRunbookTargets, intoFolder } from '../../../../src/own-backup/runbook/runbook-targets.ts';
 import type { StoredTarget } from '../../../../src/own-backup/locate/find-stored.ts';
@@ -98,4 +99,12 @@ test.for([
     await writeFile(join(home, name), text);
   const planned = await planRunbook(fieldsOf({ run, place: { '/opt/shop': 'deploy' } }), home);
   expect(planned.folder).toBe(folder);
+});
+
+test('the images of a compose file are known if only a script that the runbook calls starts it', async () => {
+  await writeFile(join(home, 'deploy/restore.sh'), './start.sh\n');
+  await writeFile(join(home, 'deploy/start.sh'), 'docker stack deploy -c shop.yml shop\n');
+  const runbook = await planRunbook(fieldsOf({ place: { '/opt/shop': 'deploy' } }), home);
+  const stacks = await readBroughtStacks(runbook, home, {});
+  expect(stacks.flatMap(({ services }) => services.map(({ image }) => image))).toEqual(['web:1']);
 });

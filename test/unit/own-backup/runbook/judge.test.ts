@@ -20,6 +20,7 @@ const runbook: PlannedRunbook = {
   file: '',
   name: 'restore.sh',
   path: '/root/restore.sh',
+  localFolder: '/srv/shop',
   argv: [],
   fields: { run: '', place: {}, pulls: [], answers: [], 'may-fail': ['network create'] },
 };
