@@ -151,6 +151,7 @@ test('validate says what the page leaves to people', () => {
     name: 'a.md',
     file: '',
     path: '',
+    localFolder: '/srv/shop',
     argv: [],
   });
   expect(needs.map(({ subject, detail }) => `${subject}: ${detail}`)).toEqual([
