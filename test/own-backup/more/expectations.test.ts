@@ -72,7 +72,10 @@ describe('a drill', needs('restic'), () => {
   });
 
   test('with a service that crashes is not recovered, and begins with the last line of its log', () => {
-    expect(reports.crash).toMatchObject({ verdict: 'not-recovered', reason: "KeyError: 'SHOP_KEY' (service web)" });
+    expect(reports.crash).toMatchObject({
+      verdict: 'not-recovered',
+      reason: "KeyError: 'SHOP_KEY' (service web)",
+    });
   });
 
   test('shows nothing of what a failed command printed, which may be a row', () => {
