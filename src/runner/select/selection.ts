@@ -4,6 +4,7 @@ import type { ShardFact } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { type LastResults, readLastResults } from '../../history/drill-history.ts';
 import type { Occurrence } from '../../history/past-run.ts';
+import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { findDrills, requireStartable } from './drill-files.ts';
 import { type Shard, splitForShard } from './shard.ts';
@@ -62,7 +63,7 @@ const failedLast = (past: Occurrence | undefined): boolean =>
 function noneTagged({ names, tags }: Selectors, drills: readonly Drill[]): Error {
   const inUse = TAGS.flatMap((tag) => {
     const { length } = drills.filter((drill) => hasTag(drill, [tag]));
-    return length === 0 ? [] : `${tag} (${length} ${length === 1 ? 'drill' : 'drills'})`;
+    return length === 0 ? [] : `${tag} (${count(length, 'drill')})`;
   });
   return usage(
     `${names.length === 0 ? 'no drill' : 'none of the drills that you named'} has the tag ${tags.join(' or ')}`,
