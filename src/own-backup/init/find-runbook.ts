@@ -44,7 +44,7 @@ export async function findRunbook(
   const { runbook, entries, questions } = chooseCommands(name, text, choices);
   const files = await listProject(project);
   const start = findStartFolder(runbook.script, foldersUpTo(dirname(file), project)) ?? project;
-  const whole = await withCalledScripts(runbook.script, start);
+  const whole = await withCalledScripts(runbook.script, start, readText);
   const read = readScript(whole, posix.join(OWN_FOLDER, relative(dirname(file), start)));
   const { script, place, composeFiles } = placeBesideScript(read, { file, start }, project);
   const others: string[] = [];

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { resolvePath } from '../../store/tool.ts';
+import { readText } from '../../support/read-text.ts';
 import { readVariablesFile } from '../compose/variables-file.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import { isUsualName } from '../compose/project/project-files.ts';
@@ -17,7 +18,7 @@ type Values = Readonly<Record<string, string>>;
 
 /**
  * Reads each file as the runbook's command does. The stacks have no names: the runbook gives them.
- * Files that can't be read are left out: Docker says why when the runbook starts them.
+ * Files that can't be read are left out: Docker or the shell says why when the runbook uses them.
  * @param base directory of the drill file
  */
 export async function readBroughtStacks(
@@ -30,7 +31,7 @@ export async function readBroughtStacks(
   );
   const files = [...new Set((await Promise.all(sources.map((source) => listYaml(source)))).flat())];
   const starts = [fields['starts-empty'], fields['starts-after']];
-  const whole = await withCalledScripts(script, localFolder);
+  const whole = await withCalledScripts(script, localFolder, (file) => readText(file).catch(() => ''));
   const calls = [whole, ...starts].flatMap((text) => (typeof text === 'string' ? listCalls(text) : []));
   const composing = dockerCallsIn(calls).filter(({ isCompose }) => isCompose);
   const composes = composing.length > 0 || starts.includes(true);

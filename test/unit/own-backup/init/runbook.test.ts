@@ -227,3 +227,10 @@ test('a script in backup/ that looks for its own directory does not read itself 
   const drill = parseYaml(BackupDrill, await readFile(file, 'utf8'), { name: file, hint: '' });
   expect(Object.keys(drill.restore)).toEqual(['/srv/dumps/site']);
 });
+
+test('a called script that is not valid text is named, and one that does not exist is left out', async () => {
+  await write({ 'ops/steps.sh': '' });
+  await writeFile(join(home, 'ops/steps.sh'), Buffer.from('echo caf\xe9\n', 'latin1'));
+  await expect(propose('./steps.sh\n')).rejects.toThrow(/steps\.sh, line 1, column 9: not valid UTF-8/);
+  await expect(propose('./downloaded.sh\n')).resolves.toHaveProperty('drill');
+});

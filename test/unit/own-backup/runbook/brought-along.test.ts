@@ -108,3 +108,10 @@ test('the images of a compose file are known if only a script that the runbook c
   const stacks = await readBroughtStacks(runbook, home, {});
   expect(stacks.flatMap(({ services }) => services.map(({ image }) => image))).toEqual(['web:1']);
 });
+
+test('a called script that is not valid UTF-8 does not stop the drill: the shell can run it', async () => {
+  await writeFile(join(home, 'deploy/restore.sh'), './greet.sh\ndocker stack deploy -c shop.yml shop\n');
+  await writeFile(join(home, 'deploy/greet.sh'), Buffer.from('echo caf\xe9\n', 'latin1'));
+  const runbook = await planRunbook(fieldsOf({ place: { '/opt/shop': 'deploy' } }), home);
+  expect(await readBroughtStacks(runbook, home, {})).toHaveLength(1);
+});
