@@ -17,7 +17,7 @@ export interface Reference {
 }
 
 /** Compose would expand it once more, or fetch it from a server. */
-const NO_PLAIN_PATH = /[$:@#\\\0]|^~|^github\.com\//;
+const NO_PLAIN_PATH = /[:@#\\\0]|^~/;
 
 const FIELDS: Readonly<Record<Reference['kind'], string>> = {
   compose: '`include` or `extends`',
@@ -26,15 +26,15 @@ const FIELDS: Readonly<Record<Reference['kind'], string>> = {
   folder: '`project_directory`',
 };
 
-/** Says why a path was refused. Does not quote it: a URL may contain a password. */
-function describeFlaw(text: string, refusal: string | undefined): string {
+/** Returns why the drill cannot use a path, if it cannot. Does not quote the path: a URL may contain a password. */
+function findFlaw(text: string, refusal: string | undefined, base: string): string | undefined {
   if (refusal !== undefined || text.includes('$')) return 'has a variable that cannot be expanded';
   if (text === '') return 'is empty';
   if (/:\/\/|^git@|^github\.com\//.test(text)) return 'is a URL';
   const [sign] = NO_PLAIN_PATH.exec(text) ?? [];
-  return sign === undefined
-    ? 'leads out of the backup with ".."'
-    : `has the unsupported character ${JSON.stringify(sign)}`;
+  if (sign !== undefined) return `has the unsupported character ${JSON.stringify(sign)}`;
+  const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
+  return climbsOut ? 'leads out of the backup with ".."' : undefined;
 }
 
 /** Returns the paths of all references as they are written. Never fails. */
@@ -69,10 +69,10 @@ export function referencesIn(
         `${file} in the backup has a file path that uses ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
         'Set the missing variables in `env` of the drill. Or change your backup job so that it also backs up the `.env` file that sets them.',
       );
-    const climbsOut = posix.join(base.slice(1), text).startsWith('../') && !text.startsWith('/');
-    if (text === '' || refusal !== undefined || NO_PLAIN_PATH.test(text) || climbsOut)
+    const flaw = findFlaw(text, refusal, base);
+    if (flaw !== undefined)
       throw usage(
-        `${file} in the backup refers to a file that the drill cannot locate: a path under ${FIELDS[kind]} ${describeFlaw(text, refusal)}`,
+        `${file} in the backup refers to a file that the drill cannot locate: a path under ${FIELDS[kind]} ${flaw}`,
         'In production, replace that path with a simple path to a backed-up file, such as `./conf/app.yml`. Then make a new backup. Or copy the compose file to this machine, and name that copy in the drill file.',
       );
     return { written, path: posix.resolve(base, text), kind };
