@@ -65,7 +65,7 @@ const WRONG_KEY = {
 } as const;
 
 /** Decrypts the private key. @throws DrillError `wrong-unlock-key` */
-export function openPrivateKey(file: KeyFile, unlockKey: string, locked: Locked = 'swarm'): KeyObject {
+export function openPrivateKey(file: KeyFile, unlockKey: string, locked: Locked): KeyObject {
   const headers = new Map([...file.headers].filter(([name]) => ENCRYPTION_HEADERS.includes(name)));
   try {
     return createPrivateKey({

@@ -12,7 +12,7 @@ import { openRaftKey, openRecord, RAFT_KEYS } from './raft-key.ts';
  */
 export function raftKeysIn(nodeKey: string, unlockKey: string): Uint8Array[] {
   const file = parseKeyFile(nodeKey);
-  if (isKeyEncrypted(nodeKey)) openPrivateKey(file, unlockKey);
+  if (isKeyEncrypted(nodeKey)) openPrivateKey(file, unlockKey, 'swarm');
   const headers = engineHeaders(file);
   return RAFT_KEYS.flatMap((name) => {
     const value = headers.get(name);

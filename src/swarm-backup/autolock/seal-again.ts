@@ -59,7 +59,7 @@ export function unsealedReason(text: string, key: string): string | undefined {
   );
   if (plain.length > 0) return `${plain.map(([header]) => header).join(', ')} is not encrypted`;
   try {
-    openPrivateKey(file, key);
+    openPrivateKey(file, key, 'swarm');
     return undefined;
   } catch {
     return 'it is encrypted with another key';

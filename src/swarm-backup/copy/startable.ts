@@ -21,7 +21,7 @@ export function requireStartable(files: readonly SwarmFile[], unlockKey: string)
   const issuers = [...between.filter((one) => isIssued(one, roots)), ...roots];
   if (!own || !isIssued(own, issuers))
     throw new NotWhole(`${ROOT_CERTIFICATE} belongs to a different swarm than ${NODE_CERTIFICATE}`);
-  if (!own.checkPrivateKey(openPrivateKey(parseKeyFile(textOf(NODE_KEY)), unlockKey)))
+  if (!own.checkPrivateKey(openPrivateKey(parseKeyFile(textOf(NODE_KEY)), unlockKey, 'swarm')))
     throw new NotWhole(`${NODE_KEY} does not belong to ${NODE_CERTIFICATE}`);
 }
 

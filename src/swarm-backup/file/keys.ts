@@ -50,7 +50,7 @@ export async function readOpeningKey({ identityFile, ...words }: OpeningOptions)
 }
 
 /** The unlock key of an autolocked swarm. @throws DrillError of usage */
-export function readUnlockKey(path: string, locked: Locked = 'backup'): string {
+export function readUnlockKey(path: string, locked: Locked): string {
   // `docker swarm unlock-key` without -q prints text around it.
   const key = /\bSWMKEY-1-[A-Za-z0-9+/]{43}/.exec(readText(path, '--unlock-key-file'))?.[0];
   if (key === undefined)

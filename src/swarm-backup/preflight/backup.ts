@@ -70,11 +70,7 @@ async function requireSameEngine(
 }
 
 /** @throws DrillError `no-unlock-key`, `wrong-unlock-key`; nothing when the key is not locked */
-export function requireUnlockKey(
-  nodeKey: string,
-  unlockKey: string | undefined,
-  locked: Locked = 'backup',
-): void {
+export function requireUnlockKey(nodeKey: string, unlockKey: string | undefined, locked: Locked): void {
   if (!isKeyEncrypted(nodeKey)) return;
   if (unlockKey === undefined)
     throw finding('the swarm in the backup is autolocked, and no unlock key was given', {

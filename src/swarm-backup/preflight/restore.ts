@@ -59,7 +59,7 @@ export function chooseStrategy(
   const nodeKey = texts.get(NODE_KEY) ?? '';
   const by = usual === 'unlock key' && isExpired(texts.get(NODE_CERTIFICATE)) ? 'unsealed key' : usual;
   if (by === 'forced initialisation') return { by };
-  requireUnlockKey(nodeKey, unlockKey);
+  requireUnlockKey(nodeKey, unlockKey, 'backup');
   const given = unlockKey as string;
   if (by === 'unlock key') return { by, unlockKey: given };
   // Everything in it must open before anything is touched. It is unsealed again when it is written.

@@ -117,7 +117,7 @@ const restoreCommand = new Command('restore')
       const { unlockKeyKeeper } = await import('./new-unlock-key.ts');
       const openWith = await readOpeningKey(options);
       const unlockKey =
-        options.unlockKeyFile === undefined ? undefined : readUnlockKey(options.unlockKeyFile);
+        options.unlockKeyFile === undefined ? undefined : readUnlockKey(options.unlockKeyFile, 'backup');
       const source = fileSource(await requireReadableFile(options.input));
       const { yes = false, force = false } = options;
       return withManager(options, async (manager) => {

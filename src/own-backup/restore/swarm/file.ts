@@ -27,7 +27,7 @@ export async function findSwarmFile(drill: Pick<BackupDrill, 'swarm' | 'from'>, 
       ...(identity !== undefined && { identityFile: path(identity) }),
       ...(passphrase !== undefined && { passphraseFile: path(passphrase) }),
     });
-    const unlockKey = unlockKeyFile === undefined ? undefined : readUnlockKey(path(unlockKeyFile));
+    const unlockKey = unlockKeyFile === undefined ? undefined : readUnlockKey(path(unlockKeyFile), 'backup');
     const item = await findItem(named.from, named.state, options);
     const bytes = await buffer(await item.open());
     const source = { name: basename(item.path), open: () => Readable.from([bytes]) };
