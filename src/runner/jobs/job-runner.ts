@@ -18,7 +18,7 @@ interface JobRunnerOptions {
   readonly engines: readonly DrillEngine[];
   /** Most drills at one time. */
   readonly jobs: number;
-  /** Default: DEFAULT_DRILL_LIMIT, and STOPPING_LIMIT after it. */
+  /** Default: `drillLimitOf` the drill, and `STOPPING_LIMIT` after it. */
   readonly limit?: Partial<TimeLimit> | undefined;
   readonly run: RunSettings;
   /** For the first drill. */

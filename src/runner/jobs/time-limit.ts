@@ -12,12 +12,12 @@ export interface TimeLimit {
   readonly stopping: Seconds;
 }
 
-/** The drills of this project take minutes. */
-const DEFAULT_DRILL_LIMIT = minutes(30);
+/** For everything that a drill does besides the recovery. The built-in drills take minutes. */
+const TIME_BEYOND_RTO = minutes(30);
 
 /** A recovery that may take hours is not stopped before it has missed its objective. */
 export const drillLimitOf = ({ objectives: { rto = seconds(0) } }: Pick<Conditions, 'objectives'>): Seconds =>
-  seconds(rto + DEFAULT_DRILL_LIMIT);
+  seconds(rto + TIME_BEYOND_RTO);
 
 /** A cleanup step may take a minute: see src/drill/teardown.ts. */
 export const STOPPING_LIMIT = minutes(3);
