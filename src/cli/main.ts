@@ -43,7 +43,7 @@ Examples:
   swarm-drill run shop --keep           run the drill "shop" and keep its lab for inspection
   swarm-drill restore shop              restore its backup for real, on this machine
   swarm-drill doctor                    check what this machine can run
-  swarm-drill clean                     remove what killed runs left in the engine
+  swarm-drill clean                     remove the leftovers of killed runs
 
 Exit codes of \`run\`: 0 recovered, 1 not recovered, 2 inconclusive, 64 usage error. docs/reference/commands.md lists the exit codes of all commands.`;
 

@@ -58,13 +58,13 @@ export async function recordServices(
 /** Returns why the service must not be scaled to 0 and back; undefined if it may be. */
 function pauseObjection({ service, finished, failed }: ServiceProgress): Objection | undefined {
   const { Mode = {}, TaskTemplate } = service.Spec;
-  const wait = 'Back up when it has finished, or without stopping services.';
+  const wait = 'Wait until the service has finished, or back up without stopping services.';
   if (isJob(service))
     return { reason: 'is a running job, and would run again from its beginning', hint: wait };
   if (!Mode.Replicated)
     return {
       reason: `can't be scaled to 0 (expected Replicated, got ${Object.keys(Mode).join()})`,
-      hint: 'Back up without stopping it, or stop the service yourself first.',
+      hint: 'Back up without stopping the service, or stop it yourself first.',
     };
   if (TaskTemplate.RestartPolicy?.Condition === 'none')
     return { reason: 'runs only once (restart policy none), and would run again', hint: wait };

@@ -24,7 +24,7 @@ export async function findServerProcess(task: ServiceTask, name: string, program
   throw finding(`service ${task.service}: no ${name} server runs in its container`, {
     code: 'no-server',
     node: task.node.name,
-    hint: 'In the drill, name the service that runs the database server, not a connection pooler or a proxy.',
+    hint: 'In the drill, specify the service that runs the database server, not a connection pooler or a proxy.',
   });
 }
 

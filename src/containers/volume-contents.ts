@@ -45,7 +45,7 @@ export async function recordContents(
   const changing = Number(number);
   if (changing === 0) return { changing, warnings: [] };
   const names = [...paths.split('\0').slice(0, -1).map(readable), ...(changing > SHOWN ? ['…'] : [])];
-  const warning = `not compared after a restore, as they changed, appeared or vanished during the backup: ${count(changing, 'entry', 'entries')} (${names.join(', ')})`;
+  const warning = `changed, added or deleted during the backup, so not compared after a restore: ${count(changing, 'entry', 'entries')} (${names.join(', ')})`;
   return { changing, warnings: [warning] };
 }
 

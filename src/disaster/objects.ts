@@ -36,7 +36,7 @@ export async function removeStack(swarm: Swarm, stack: string): Promise<Aftermat
   const networks = await engine.networks.list({ label: [`${STACK_LABEL}=${stack}`] });
   witnesses.push(...networks.map(({ Name }) => witness(swarm, 'network', Name)));
   if (witnesses.length === 0)
-    throw usage(`removeStack: the swarm has no stack "${stack}"`, 'Name a stack that was deployed.');
+    throw usage(`removeStack: the swarm has no stack "${stack}"`, 'Pass the name of a deployed stack.');
   return causeFailure({
     name: `remove the stack ${stack}`,
     survivors: swarm,

@@ -23,7 +23,7 @@ export async function changePassword(server: PasswordServer, role: string): Prom
   if (original === '')
     throw usage(
       `changePassword: the server has no role "${role}" with a password`,
-      'Name a role that logs in with a password.',
+      'Pass a role that logs in with a password.',
     );
   return causeFailure({
     name: `change the password of the role ${role} of ${server.service}`,

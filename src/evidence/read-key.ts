@@ -39,7 +39,7 @@ function read(source: string | number, from: string): Buffer {
       `the signing key can't be read from ${from}: ${systemReason(error)}`,
       typeof source === 'number'
         ? `Redirect the key file to file descriptor ${source} in your shell, e.g. \`swarm-drill run --signing-key-fd ${source} ${source}<key.pem\`.`
-        : 'Name the file of a private key, or make one with `swarm-drill keys init`.',
+        : 'Specify a private key file, or create a key with `swarm-drill keys init`.',
     );
   }
 }

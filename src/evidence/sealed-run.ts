@@ -23,7 +23,7 @@ export type SealedRun = Awaited<ReturnType<typeof readUnchangedRun>>;
  * @throws DrillError `usage` for a run that is not sealed, or damaged; a finding if it was changed since
  */
 export async function readUnchangedRun(directory: string, ledger?: string) {
-  const hint = 'Pass the directory of a run that ended, e.g. reports/latest.';
+  const hint = 'Pass the directory of a finished run, e.g. reports/latest.';
   if (!existsSync(directory)) throw usage(`${directory}: no such directory`, hint);
   if (!statSync(directory).isDirectory()) throw usage(`${directory}: not a directory`, hint);
   const run = readRun(directory);

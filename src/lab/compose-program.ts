@@ -26,7 +26,7 @@ async function lookForCompose(): Promise<Program> {
   if (installed) return installed.program;
   const ofDebian = canBuildImages() ? await unpackCompose().catch(blameLab) : undefined;
   if (ofDebian && (await usableVersionOf(ofDebian))) return ofDebian;
-  throw new DrillError('this machine has no `docker compose` to read the project with', {
+  throw new DrillError('this machine has no `docker compose`, which is needed to read the project', {
     code: 'no-compose',
     blame: 'lab',
     hint: INSTALL_COMPOSE,

@@ -8,7 +8,7 @@ export interface Obstacle {
   readonly fix: string;
 }
 
-const ANOTHER = 'or name another engine with --engine.';
+const ANOTHER = 'or specify another engine with --engine.';
 
 /** Nodes are privileged containers, which start containers themselves. */
 export function obstacleIn({ SecurityOptions, CgroupDriver, OSType }: EngineInfo): Obstacle | undefined {
@@ -16,18 +16,17 @@ export function obstacleIn({ SecurityOptions, CgroupDriver, OSType }: EngineInfo
     (SecurityOptions ?? []).some((one) => one.split(',').includes(`name=${option}`));
   if (OSType === 'windows')
     return {
-      detail: 'it runs Windows containers, and nodes are Linux containers',
+      detail: 'it runs Windows containers, but lab nodes are Linux containers',
       fix: `Switch Docker Desktop to Linux containers, ${ANOTHER}`,
     };
   if (has('userns'))
     return {
-      detail:
-        'it remaps the users of containers (userns-remap), and so refuses privileged containers, which nodes need',
+      detail: 'it uses userns-remap, so it refuses the privileged containers that lab nodes need',
       fix: `Remove userns-remap from /etc/docker/daemon.json and restart Docker, ${ANOTHER}`,
     };
   if (has('rootless') && CgroupDriver === 'none')
     return {
-      detail: 'it runs without root and without cgroups, so no node could start a container',
+      detail: 'it runs rootless without cgroups, so lab nodes cannot start containers',
       fix: `Let systemd delegate cgroups (https://docs.docker.com/engine/security/rootless/tips/#limiting-resources), ${ANOTHER}`,
     };
   return undefined;

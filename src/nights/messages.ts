@@ -42,11 +42,11 @@ export function informPeople(
 }
 
 /** Everybody is told: without a report, a good night is not proven. */
-const withoutReport = (message: Message, why = 'the output of the run says why'): Message => ({
+const withoutReport = (message: Message, why = 'see the output of the run for the cause'): Message => ({
   ...message,
   ...(message.verdict === 'recovered' && { verdict: 'inconclusive', exitCode: exitCode('inconclusive') }),
   changed: true,
-  title: `${message.title}, and there is no report of it`,
+  title: `${message.title}, but no report was written`,
   reason: `the report of this run could not be written: ${why}`,
 });
 
@@ -62,6 +62,6 @@ export async function sendMessage(
     if (message.event !== 'start' || delivery.result === 'failed')
       print(`notify: ${describeDelivery(delivery)}`);
   await recordDeliveries(reports, message, deliveries).catch((error: unknown) =>
-    print(`warning: what came of the notifications was not recorded: ${reasonOf(error)}`),
+    print(`warning: the delivery status of the notifications was not recorded: ${reasonOf(error)}`),
   );
 }

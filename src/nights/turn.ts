@@ -38,7 +38,7 @@ export async function takeTurn(
         },
       );
     print(
-      'another run is active on this machine: both take longer than usual (with --wait, the second one waits)',
+      'another run is active on this machine: both runs will be slower (pass --wait to wait for the other run)',
     );
     return new AsyncDisposableStack();
   } finally {

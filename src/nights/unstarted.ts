@@ -34,7 +34,7 @@ export async function reportUnstarted(
   const reason = reasonOf(error).replace(/^error: /, '');
   const print = (text: string): void => console.error(text);
   await record(reports, reason, given).catch((failure: unknown) =>
-    print(`warning: the ledger does not have this night: ${reasonOf(failure)}`),
+    print(`warning: this run could not be recorded in the ledger: ${reasonOf(failure)}`),
   );
   const { system, ...recipients } = await salvageRecipients([
     given['notify'],

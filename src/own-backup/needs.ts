@@ -334,6 +334,6 @@ function describeItem(
 const describePartOf = ({ item, part }: StoredTarget): string[] =>
   part
     ? [
-        `a drill restores ${formatRoughly(part.item.bytes)} of it${item.isSlow ? ', and has to read the whole tar for that' : ''}`,
+        `a drill restores ${formatRoughly(part.item.bytes)} of it${item.isSlow ? ', but has to read the whole tar archive' : ''}`,
       ]
     : [];

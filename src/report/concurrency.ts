@@ -37,7 +37,7 @@ const NOTABLE = 1.05;
 export function describeGain({ drillSeconds, elapsedSeconds, gain }: Run['concurrency']): string | null {
   if (gain < NOTABLE) return null;
   return (
-    `the drills took ${formatSeconds(drillSeconds)} in total, in ${formatSeconds(elapsedSeconds)}: ` +
-    `at most ${gain.toFixed(1)} times as fast as one after the other`
+    `the drills took ${formatSeconds(drillSeconds)} in total and ${formatSeconds(elapsedSeconds)} of wall-clock time: ` +
+    `at most ${gain.toFixed(1)} times as fast as a sequential run`
   );
 }

@@ -116,7 +116,10 @@ export function requireDrills(runDir: string, hint = RUN_HINT): string[] {
   const journals = globSync(`*/${JOURNAL_FILE}`, { cwd: runDir });
   if (journals.length > 0) return journals.sort().map((journal) => path.join(runDir, path.dirname(journal)));
   const exists = existsSync(runDir);
-  throw usage(`${runDir}: ${exists ? `no drill in it has a ${JOURNAL_FILE}` : 'no such directory'}`, hint);
+  throw usage(
+    `${runDir}: ${exists ? `no subdirectory contains a ${JOURNAL_FILE}` : 'no such directory'}`,
+    hint,
+  );
 }
 
 /** Compares when drills began with run names, which are start times: neither rebuilding nor merging old runs makes them the latest. */

@@ -39,7 +39,7 @@ function describe(backups: readonly AccountedBackup[], excuses: string): string[
   return [
     ...projects.map(
       ({ path }) =>
-        `note: the backup has a project without a drill: ${path}. Type \`swarm-drill init --from …\` again, or add it to ${excuses}`,
+        `note: the backup has a project without a drill: ${path}. Run \`swarm-drill init --from …\` again, or add the project to ${excuses}`,
     ),
     ...(others.length === 0
       ? []

@@ -44,8 +44,8 @@ export async function loadEvidenceTools(
   const listed = facts?.facts.people?.operators?.filter(({ key }) => key === loaded?.key.id) ?? [];
   if (listed.length > 0 && !listed.some((person) => maySign(person, utcNow())))
     print(
-      `warning: evidence.yml does not list the signing key ${loaded?.key.id} for today, so \`verify\` fails on this run\n` +
-        'what to do: Sign with the current key, or correct `from` and `until` under people.',
+      `warning: according to evidence.yml, the signing key ${loaded?.key.id} is not valid today, so \`verify\` will fail on this run\n` +
+        'what to do: Sign with the current key, or correct `from` and `until` under `people` in evidence.yml.',
     );
   const authority = facts?.facts['time-stamp'];
   // Its libraries are large, and most runs have no authority.

@@ -41,6 +41,6 @@ function isOwnFile(path: string, written: string): boolean {
       closeSync(opened);
     }
   } catch (error) {
-    throw usage(`--in-full ${written}: ${systemReason(error)}`, 'Name a file that you may write.');
+    throw usage(`--in-full ${written}: ${systemReason(error)}`, 'Pass the path of a writable file.');
   }
 }

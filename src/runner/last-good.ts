@@ -27,12 +27,12 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
   if (!drill || others.length > 0)
     throw usage(
       `--last-good needs exactly one drill, but ${selection.drills.length} are selected`,
-      'Name one drill, e.g. `swarm-drill run shop --last-good`.',
+      'Pass one drill, e.g. `swarm-drill run shop --last-good`.',
     );
   if (!('find' in drill.plan))
     throw usage(
       `--last-good cannot be used with the drill ${drill.name}, because this drill ${isJobPlan(drill.plan) ? 'makes its own backup' : 'has its own restore steps in TypeScript'}`,
-      'Name a *.drill.yml drill that restores your existing backups. To create one, run `swarm-drill init`.',
+      'Pass a *.drill.yml drill that restores your existing backups. To create one, run `swarm-drill init`.',
     );
   const plan = drill.plan as unknown as BackupPlan;
   const reports = resolve(request.reports);
@@ -120,7 +120,7 @@ function describeGood(
     ...good.map(({ of, takenAt, name }) => `  ${of}: ${name}, ${takenAt.slice(0, 16).replace('T', ' ')} UTC`),
     good === newest
       ? 'It is the newest one.'
-      : `With it, ${formatSeconds((latest(newest) - latest(good)) / 1000)} of changes would be lost${lost.length === 0 ? '.' : `: ${lost.join(', ')}.`}`,
+      : `If you restore this backup, ${formatSeconds((latest(newest) - latest(good)) / 1000)} of changes would be lost${lost.length === 0 ? '.' : `: ${lost.join(', ')}.`}`,
     `Drill it again: ${runCommand()} ${drill} --at ${new Date(latest(good)).toISOString()}`,
   ].join('\n');
 }

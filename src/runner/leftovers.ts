@@ -33,6 +33,6 @@ export async function removeLeftovers(
     if (failures.length === 0) continue;
     const clean = asReachedHere(`\`swarm-drill clean --engine ${address}\``);
     print(`the engine at ${address} still has containers or disks of this run (${failures.join('; ')})`);
-    print(`the next run removes them, or ${clean}`);
+    print(`the next run removes them; to remove them now, run ${clean}`);
   }
 }

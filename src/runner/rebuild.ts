@@ -118,7 +118,7 @@ async function sealLate(
   if (!tools.key && existsSync(join(dirname(directory), LEDGER_HEAD_FILE)))
     return print(
       'warning: the reports were built, but the run is not sealed yet: the other runs are signed, and you passed no key\n' +
-        'what to do: Seal it with the key of the runs: ' +
+        'what to do: Seal the run with the key that signed the other runs: ' +
         asReachedHere(`\`swarm-drill report ${relative(process.cwd(), directory)} --signing-key <file>\`.`),
     );
   await sealPages({ ...request, ...tools }, initialApproval(tools, null, true), print).catch(

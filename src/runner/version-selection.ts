@@ -27,7 +27,7 @@ export function versionNotices(
   const fixed = drills.filter(({ plan }) => plan.engineVersion !== undefined).map(({ name }) => name);
   return [
     ...(ofRun !== undefined && fixed.length > 0
-      ? [`--engine-version does not apply to ${fixed.join(', ')}: the plan names a version`]
+      ? [`--engine-version does not apply to ${fixed.join(', ')}: the drill sets its own engine version`]
       : []),
     ...missingEngines.map(({ version, reason }) => `lab: no nodes with engine ${version}: ${reason}`),
   ];

@@ -70,7 +70,7 @@ async function compareWithNewer(
     if (await shouldHaveIt(standing, wanted.rpo, isInLast))
       return { match, missing: missingIn(describePoint(newer), describePoint(point), wanted) };
     if (standing.is === 'unclear')
-      doubts.push(`${describePoint(newer)} has none, and may come from the same job`);
+      doubts.push(`${describePoint(newer)} has no matching file, and may come from the same backup job`);
   }
   return { match: withDoubts(match, doubts) };
 }
@@ -86,11 +86,13 @@ async function compareWithFolders(match: Match, { pattern, rpo, now }: Wanted): 
   if (Number(now) - Number(match.age.at) < standing.waited) return { match };
   if (await shouldHaveIt(standing, rpo, async () => undefined))
     return { match, missing: missingIn(newer.path, own.path, { pattern }) };
-  return { match: standing.is === 'unclear' ? withDoubts(match, [`${newer.path} has none`]) : match };
+  return {
+    match: standing.is === 'unclear' ? withDoubts(match, [`${newer.path} has no matching file`]) : match,
+  };
 }
 
 const missingIn = (newer: string, last: string, { pattern }: Pick<Wanted, 'pattern'>): string =>
-  `no ${pattern} in ${newer}; the last that has it is ${last}`;
+  `no ${pattern} in ${newer}; the newest backup that contains it is ${last}`;
 
 const withDoubts = (match: Match, doubts: readonly string[]): Match => ({
   ...match,

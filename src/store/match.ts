@@ -110,7 +110,7 @@ async function newestListed(
   );
 }
 
-export const missing = (reason: string, hint = 'Correct the path in the drill, or the backup.') =>
+export const missing = (reason: string, hint = 'Correct the path in the drill file, or fix the backup.') =>
   finding(verbatim(reason), { code: 'not-in-store', hint });
 
 export const fromFuture = (name: string, date: Date | number): string =>

@@ -99,7 +99,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
     );
   if (at === undefined && own[0] && isYoung(own[0]) && !isYoung(match.point))
     throw missing(
-      `no ${pattern} in ${describePoint(own[0])}; the last that has it is ${describePoint(match.point)} (${name})`,
+      `no ${pattern} in ${describePoint(own[0])}; the newest backup that contains it is ${describePoint(match.point)} (${name})`,
     );
   const written = options.isWrittenEachTime && at === undefined ? (match.tar ?? match) : undefined;
   const unchanged = written && (await findUnchanged(written, own, { ...wanted, pattern: outer }));

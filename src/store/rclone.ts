@@ -21,7 +21,7 @@ export async function findRemote(
   const tool: Tool = {
     program: 'rclone',
     install:
-      'Install it, with `apt-get install rclone` on Debian and Ubuntu, or let `fetch` fill a directory.',
+      'Install it, with `apt-get install rclone` on Debian and Ubuntu, or download the backups to a directory with a `fetch` command.',
     store: name,
     env: { ...env, ...remote.env },
     cwd,

@@ -29,7 +29,7 @@ export function describeUnreadable(paths: readonly string[]): string | undefined
   const encrypted = paths.filter((path) => ENCRYPTED.test(path));
   const isKnown = encrypted.some((path) => !/\.enc$/i.test(path));
   if (encrypted.length > 0)
-    return `${count(encrypted.length, 'encrypted dump')}${isKnown ? ': name one here, and its `key` in `from`' : ', which can not be read'}`;
+    return `${count(encrypted.length, 'encrypted dump')}${isKnown ? ': specify one here, and set `key` in `from`' : ', which can not be read'}`;
   const [[kind, files] = []] = [...groupBy(paths, (path) => PACKED.exec(path)?.[1]?.toLowerCase())].filter(
     ([ending]) => ending !== undefined,
   );

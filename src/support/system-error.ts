@@ -3,15 +3,15 @@ import { DrillError, reasonOf } from './errors.ts';
 
 const OTHER_PATH = 'Correct the path.';
 const HINTS: Readonly<Record<string, string>> = {
-  EACCES: 'Give this account the right to use it, or name another path.',
-  EPERM: 'Give this account the right to use it, or name another path.',
-  EROFS: 'Name a path on a disk that can be written.',
+  EACCES: 'Give this user access to the path, or use another path.',
+  EPERM: 'Give this user access to the path, or use another path.',
+  EROFS: 'Use a path on a writable file system.',
   ENOSPC: 'Free some disk space.',
   EDQUOT: 'Free some disk space, or raise the quota of this account.',
-  ENOENT: 'Correct the path, or create what is missing.',
+  ENOENT: 'Correct the path, or create the missing file or directory.',
   EEXIST: OTHER_PATH,
   ENOTDIR: OTHER_PATH,
-  EISDIR: 'Name a file: this is a directory.',
+  EISDIR: 'This path is a directory. Specify a file instead.',
   EMFILE: 'Raise the limit of open files (`ulimit -n`).',
 };
 

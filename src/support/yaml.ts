@@ -101,7 +101,7 @@ export function readYaml(text: string, { name, hint, texts = [] }: YamlSource) {
  * @throws DrillError `usage`
  */
 export function requirePlainYaml(text: string, { name, hint }: YamlSource): void {
-  let odd = /[\u0085\u2028\u2029]|^%/m.test(text) ? 'a directive, or an unusual line end' : undefined;
+  let odd = /[\u0085\u2028\u2029]|^%/m.test(text) ? 'a YAML directive or an unusual line ending' : undefined;
   visit(parseDocument(text, { merge: true, uniqueKeys: false }), {
     Pair(_, { key }) {
       if (!isScalar(key) || key.tag !== undefined) odd ??= 'a key that is not a plain string';
@@ -110,7 +110,7 @@ export function requirePlainYaml(text: string, { name, hint }: YamlSource): void
       if (tag !== undefined && !/^(?:!reset|!override|tag:yaml\.org,2002:str)$/.test(tag)) odd ??= 'a tag';
     },
   });
-  if (odd !== undefined) throw usage(`${name}: has ${odd}, which programs read in different ways`, hint);
+  if (odd !== undefined) throw usage(`${name}: has ${odd}, which YAML parsers interpret differently`, hint);
 }
 
 /** Replaces each value that is one of these texts. All else stays in its line. */
@@ -131,7 +131,7 @@ export function replaceTexts(text: string, replacements: ReadonlyMap<string, str
 
 /** What comes along when a text is copied from a page. The library names other causes for it. */
 const PASTED = [
-  [/^```/m, 'the fence of a Markdown block: remove this line'],
+  [/^```/m, 'a Markdown code fence: remove this line'],
   [
     /(?<=^ *(?:-|[\w.-]+:)?)\u00a0/m,
     'a no-break space, probably pasted from a web page: replace it with a normal space',

@@ -67,16 +67,16 @@ export async function backup(manager: RunningManager, request: BackupRequest): P
 const warningsOf = ({ cluster, init, configNetworks = [] }: Manifest): string[] => [
   ...(init.Spec.Raft?.SnapshotInterval === 1
     ? [
-        "the swarm's raft snapshot interval is 1: if a killed command on another manager left it so, set it back (Docker's default: docker swarm update --snapshot-interval 10000)",
+        "the swarm's raft snapshot interval is 1: if an interrupted command on another manager left this value, reset it (Docker's default: docker swarm update --snapshot-interval 10000)",
       ]
     : []),
   ...(cluster.autolock
-    ? ["a restore needs today's unlock key: keep it, but not in the same place as this file"]
+    ? ['a restore needs the current unlock key: keep it, but not in the same place as this file']
     : []),
   ...configNetworks.map((one) => {
     const what = `each node has its own configuration network ${one.name}, which ${one.usedBy.join(' and ')} needs`;
     return one.settings === undefined
-      ? `${what}. This node has none: keep the settings of the others`
-      : `${what}. The file has this node's settings (${createConfigNetwork(one)}): keep the settings of the others`;
+      ? `${what}. This node does not have that network: save its settings from the other nodes`
+      : `${what}. The file has this node's settings (${createConfigNetwork(one)}): save the settings of the other nodes separately`;
   }),
 ];

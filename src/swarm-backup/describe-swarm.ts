@@ -100,7 +100,7 @@ export async function compareWithManifest(
     ...missingObjects(objects, restored).map(({ kind, name, id }) => `${kind}: ${name} (${id}) is missing`),
     ...(reached >= raftIndex
       ? []
-      : [`expected every raft entry up to ${raftIndex}, and it has come to entry ${reached}`]),
+      : [`expected every raft entry up to ${raftIndex}, but the swarm has only reached entry ${reached}`]),
   ];
   if (differences.length > 0)
     throw finding(`the restored swarm differs from the backup: ${differences.join('; ')}`, {

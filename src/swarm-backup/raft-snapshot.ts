@@ -48,7 +48,7 @@ export const readSnapshotInterval = async (engine: Engine): Promise<number> =>
 /** The interval that the swarm has when no backup is changing it. */
 function readOwnInterval(engine: Engine, patience: Seconds): Promise<number> {
   const deadline = monotonic() + patience;
-  return waitUntil('a raft snapshot of another backup', async () => {
+  return waitUntil('another backup to finish its raft snapshot', async () => {
     const interval = await readSnapshotInterval(engine);
     return interval === 1 && monotonic() < deadline
       ? { notYet: 'the snapshot interval of the swarm is 1' }
@@ -114,7 +114,7 @@ async function setSnapshotInterval(engine: Engine, interval: number): Promise<vo
 /** Changes only the interval. Writes a raft entry in any case. */
 const writeSnapshotInterval = (engine: Engine, SnapshotInterval: number): Promise<unknown> =>
   waitUntil(
-    'the swarm to take its snapshot interval',
+    'the swarm to accept the snapshot interval',
     async () => {
       const { Spec, Version } = await engine.swarm.inspect();
       // Refused when somebody has changed the settings in between.

@@ -103,7 +103,7 @@ async function requireDataRoot({ engine, root, name }: Manager): Promise<void> {
   const { DockerRootDir } = await engine.info();
   if (!(await root.isAt(DockerRootDir)))
     throw new DrillError(
-      `the file was unpacked in ${root.path}, and the engine of ${name} has its data in ${DockerRootDir}`,
+      `the backup was unpacked in ${root.path}, but the engine of ${name} has its data in ${DockerRootDir}`,
       { code: 'data-root', hint: `Pass --data-root ${DockerRootDir}.` },
     );
 }
@@ -179,7 +179,7 @@ const waitForCertificate = ({ name, root, limit }: Manager): Promise<boolean> =>
     `a new certificate of ${name}`,
     async () =>
       isExpired(await root.read(NODE_CERTIFICATE))
-        ? { notYet: 'the one on its disk has expired' }
+        ? { notYet: 'the certificate on its disk has expired' }
         : { done: true },
     { limit, blame: 'finding' },
   );

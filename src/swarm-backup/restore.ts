@@ -184,10 +184,13 @@ async function compareServices(
 }
 
 const notBack = (before: string, missing: readonly Missing[]): DrillError =>
-  finding(`${before} does not run what it ran before: ${missing.map(({ reason }) => reason).join('; ')}`, {
-    code: 'not-back',
-    hint: `Run ${missing.flatMap(({ commands }) => commands).join('; ')}`,
-  });
+  finding(
+    `${before} is not running everything that ran before: ${missing.map(({ reason }) => reason).join('; ')}`,
+    {
+      code: 'not-back',
+      hint: `Run ${missing.flatMap(({ commands }) => commands).join('; ')}`,
+    },
+  );
 
 function newOperation(containers: Container[]): RestoreOperation {
   const since = utcNow();
@@ -275,7 +278,9 @@ function restoreWarnings({ node, engine }: Manifest, now: ManagerProbe): string[
     .filter(({ ID }) => ID !== node.id)
     .map(({ Description }) => Description.Hostname);
   return [
-    ...(now.engine === engine ? [] : [`the backup is from engine ${engine}, this one is ${now.engine}`]),
+    ...(now.engine === engine
+      ? []
+      : [`the backup is from Docker ${engine}, but this engine is version ${now.engine}`]),
     ...(others.length > 0 ? [`raft still lists ${others.join(', ')}: ${REJOIN}`] : []),
   ];
 }
@@ -284,4 +289,4 @@ function restoreWarnings({ node, engine }: Manifest, now: ManagerProbe): string[
 const REJOIN =
   'a worker that knows this manager reconnects within a minute. Old managers, and workers that stay Down in `docker node ls`, know only ' +
   'managers that are gone: run `docker swarm leave --force` on each, then the command that `docker swarm join-token worker` prints here, ' +
-  'and remove its old entry (docker node rm --force, with its id)';
+  'and remove the old node entry (docker node rm --force, with the old node ID)';

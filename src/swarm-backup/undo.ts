@@ -116,7 +116,7 @@ async function removeUnsealedCopy(root: DataRoot, operation: Operation): Promise
   if (operation.what !== 'restore' || operation.unsealed !== true) return [];
   // While the old directory is not set aside, the swarm directory is the old one.
   if (!(await root.has(operation.previous)) || !(await removeUnsealedKey(root))) return [];
-  return [`the node key of the copy was unsealed in ${root.path}/${SWARM} and was removed`];
+  return [`the unencrypted node key that the restore wrote to ${root.path}/${SWARM} was removed`];
 }
 
 export type Recovered = NonNullable<Awaited<ReturnType<typeof recoverInterrupted>>>;
@@ -133,7 +133,7 @@ export async function recoverInterrupted(manager: Manager, next: NextCommand, un
   if (owner !== undefined && owner !== ownerOf(process.pid) && isOfThisHost(owner) && ownerIsAlive(owner))
     throw new DrillError(`a ${what} on ${manager.name} has been running since ${since}`, {
       code: 'busy',
-      hint: 'Wait until it has ended.',
+      hint: 'Wait until that operation has finished.',
     });
   if (next === 'backup') await requireNotInUse(manager, operation);
   const notes: readonly string[] = await runShielded(manager, async () => {

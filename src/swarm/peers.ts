@@ -81,7 +81,9 @@ export async function findLostNodes(nodes: readonly Node[], addresses: readonly 
     const known = ((await engine.info()).Swarm.RemoteManagers ?? []).map(({ Addr }) => hostOf(Addr));
     const wrong = known.filter((address) => !addresses.includes(address));
     if (known.length === 0) return [`${name}: knows no manager`];
-    return wrong.map((address) => `${name}: looks for a manager at ${address}, where none is`);
+    return wrong.map(
+      (address) => `${name}: looks for a manager at ${address}, but no manager has that address`,
+    );
   });
   return (await Promise.all(found)).flat();
 }

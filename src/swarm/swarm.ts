@@ -139,7 +139,7 @@ export class Swarm {
         const leader = members.find((member) => member.ManagerStatus?.Leader);
         return leader
           ? { done: this.node(leader.Description.Hostname) }
-          : { notYet: 'no manager says that it leads' };
+          : { notYet: 'no manager is reported as the leader' };
       },
       { refused: true },
     );

@@ -61,7 +61,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
     ...(verdict !== 'recovered' && reason.includes('…') && audience === EVERYBODY
       ? [
-          '  … may be a name, a row or a password: a terminal outside of CI shows it, and so does --in-full <file>',
+          '  … marks redacted text that may be a name, a row or a password: to see it, run in a terminal outside of CI, or pass --in-full <file>',
         ]
       : []),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
@@ -96,7 +96,7 @@ function formatResult(report: Report, colours: Palette): string[] {
             ...(accept === undefined ? [] : [`      if it is gone on purpose: ${accept}`]),
           ]),
           ...(changes.hasLoss
-            ? ['    the same drill with --last-good finds the newest backup that still has everything']
+            ? ['    run this drill with --last-good to find the newest backup that still has everything']
             : []),
           ...(changes.more ? [`    ${changes.more}`] : []),
         ]
@@ -151,7 +151,7 @@ function formatKept({ cleanup }: Report): string[] {
     ...(cleanup?.openCommand === undefined
       ? []
       : [
-          `  open it for a browser with: ${cleanup.openCommand}`,
+          `  open it in a browser with: ${cleanup.openCommand}`,
           '    other users of this machine can reach the application while that command runs',
         ]),
     ...(cleanup?.removeCommand === undefined ? [] : [`  remove it with: ${cleanup.removeCommand}`]),

@@ -24,7 +24,7 @@ function renderMade({ file, bytes, sha256, manifest, recovered, ...made }: MadeB
       `backed up: ${managerOf(manifest)}`,
       `  ${manifest.files.length} files and directories; ${objectCounts(manifest)}`,
       `  ${file}: ${bytes} bytes, SHA-256 ${sha256}, verified by reading it back`,
-      `  every raft entry up to ${manifest.raftIndex} is in it; nothing was stopped`,
+      `  contains every raft entry up to ${manifest.raftIndex}; nothing was stopped`,
       ...warnings.map(warningLine),
       'not included: volumes, images, registry logins',
     ],
@@ -44,8 +44,10 @@ function renderMade({ file, bytes, sha256, manifest, recovered, ...made }: MadeB
 
 const renderForecast = ({ unfinished }: BackupForecast): CommandOutcome => ({
   lines: [
-    'a backup is possible, and stops nothing; nothing was written',
-    ...(unfinished === undefined ? [] : [`  first, it undoes a ${unfinished} that was interrupted here`]),
+    'a backup is possible without stopping anything; nothing was written',
+    ...(unfinished === undefined
+      ? []
+      : [`  an interrupted ${unfinished} on this manager would be rolled back first`]),
   ],
   // The lists of what stops are always empty, and kept for programs: a backup used to stop the engine.
   json: { dryRun: true, containers: [], services: [], warnings: [], unfinished: unfinished ?? null },
@@ -70,12 +72,14 @@ export function renderRestore({ manifest, recovered, previous, ...result }: Rest
                   '  locked again with a new unlock key, which was tested with a restart; the old key does not open it',
                 ]
               : []),
-            `  from stopping the engine to the verified manager: ${formatSeconds(seconds)}`,
+            `  time from stopping the engine until the manager was verified: ${formatSeconds(seconds)}`,
           ]),
       ...(replaced === undefined ? [] : [`  before the restore: ${replaced}`]),
       ...(previous === undefined
         ? []
-        : [`  the old directory is preserved in ${previous}: it holds keys, remove it when all is well`]),
+        : [
+            `  the old directory is preserved in ${previous}: it contains keys, so remove it once the swarm works`,
+          ]),
       ...warnings.map(warningLine),
       ...waiting.flatMap(({ reason, first, commands }) => [
         `  ${reason}${first === undefined ? '' : `: ${first}`}`,
@@ -102,7 +106,7 @@ const managerOf = ({ cluster, node }: Manifest): string =>
   `cluster ${cluster.id}, manager ${node.name} (${node.id}) at ${node.address}`;
 const warningLine = (text: string): string => `  warning: ${text}`;
 const recoveredLine = (what: string | undefined): string[] =>
-  what === undefined ? [] : [`recovered first: a ${what} that was interrupted here`];
+  what === undefined ? [] : [`first recovered from an interrupted ${what} on this manager`];
 const objectCounts = ({ objects }: Manifest): string =>
   Object.entries(countEach(objects))
     .map((one) => one.join(' '))

@@ -70,7 +70,7 @@ export const FAILURES = {
   unreachable: {
     code: 'vault-unreachable',
     reason: 'the connection to the vault failed',
-    hint: 'Check that the vault runs and that this node reaches it, then repeat.',
+    hint: 'Check that the vault is running and reachable from this node, then try again.',
   },
 } as const satisfies Record<string, FailureKind>;
 

@@ -47,7 +47,7 @@ export function drillTests(): Plugin {
       const reports = await started.reportsOf(file);
       if (!reports)
         throw new Error(
-          `${relative(process.cwd(), file)}: swarm-drill ended without a result; see what it printed`,
+          `${relative(process.cwd(), file)}: swarm-drill ended without a result; see its output`,
         );
       return { code: writeTests(file, reports), map: null };
     },

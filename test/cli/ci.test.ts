@@ -42,12 +42,12 @@ describe('swarm-drill ci init', () => {
   });
 
   test('says how often drills have to recover, unless the project does', async () => {
-    expect((await init('cron')).stdout).toContain('Check in the new evidence.yml');
+    expect((await init('cron')).stdout).toContain('In the new evidence.yml, review');
     expect(parseFacts(await read('evidence.yml'), 'evidence.yml')).toEqual({
       frequency: [{ tag: 'nightly', every: '26h' }],
     });
     await write('evidence.yml', 'system: Shop\n');
-    expect((await init('cron')).stdout).toContain('say how often drills have to recover (`frequency:`)');
+    expect((await init('cron')).stdout).toContain('set how often drills must pass (`frequency:`)');
     expect(await read('evidence.yml')).toBe('system: Shop\n');
   });
 

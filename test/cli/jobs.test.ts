@@ -122,7 +122,9 @@ test('an engine that does not answer gets no more drills, and those that waited 
       'it was not started: no engine answers any more (unix:///nowhere',
     ) as string,
   });
-  expect(printed.join('\n')).toContain('the engine at unix:///nowhere/docker.sock gets no more drills');
+  expect(printed.join('\n')).toContain(
+    'the engine at unix:///nowhere/docker.sock does not respond, so no more drills will start there',
+  );
 });
 
 test('a drill whose end can’t be written, as on a full disk, ends no other one, and is recorded when there is room', async () => {
@@ -142,7 +144,7 @@ test('a drill whose end can’t be written, as on a full disk, ends no other one
   const running = runner.run();
   await expect
     .poll(() => printed.join('\n'), { timeout: LONGEST })
-    .toContain("unwritable: its end can't be recorded yet: EEXIST");
+    .toContain("unwritable: the result can't be recorded yet: EEXIST");
   await rm(path);
   await rm(full);
   await running;

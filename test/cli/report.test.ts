@@ -60,7 +60,7 @@ test('exits with 64 for a journal of version 1, and says what to do', async () =
 test('exits with 64 for a directory without a journal', async () => {
   const { exitCode, stderr } = await swarmDrill('report', directory);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain(`${directory}: no drill in it has a journal.jsonl`);
+  expect(stderr).toContain(`${directory}: no subdirectory contains a journal.jsonl`);
 });
 
 test.each([[[]], [['--merge']]])(

@@ -48,7 +48,7 @@ test.for(['oldest', 'current'])(
       bundle.file,
     ]);
     expect(wrong).toMatchObject({ exitCode: 64, stdout: '' });
-    expect(wrong.stderr).toContain('Give the file that `node swarm-drill.mjs swarm backup` wrote.');
+    expect(wrong.stderr).toContain('Pass the file that `node swarm-drill.mjs swarm backup` wrote.');
 
     const engine = `unix://${bundle.directory}/missing.sock`;
     const manifest = await run(node, [bundle.file, 'manifest', '--engine', engine, '--output', '-']);
@@ -73,7 +73,7 @@ test('it is a command where it has that name in a directory of PATH, and can wri
     { PATH },
   );
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('Give the file that `swarm-drill swarm backup` wrote.');
+  expect(stderr).toContain('Pass the file that `swarm-drill swarm backup` wrote.');
 });
 
 test('refuses an older Node.js in words', async () => {

@@ -124,14 +124,14 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: not proven that services run: app runs on empty volumes, and not with the restored data: the database is of a newer version (service app)',
+        'inconclusive: not proven that services run: app runs on empty volumes, but not with the restored data: the database is of a newer version (service app)',
       );
     },
   );
 
   test('is inconclusive if a port opens only on empty volumes', () => {
     expect(outcome(reports.hangs)).toMatch(
-      /^inconclusive: .*app:3000 is open on empty volumes, and not with the restored data/,
+      /^inconclusive: .*app:3000 is open on empty volumes, but not with the restored data/,
     );
   });
 
@@ -158,7 +158,7 @@ describe('a first night', () => {
       /^not-recovered: .*3 of 3 pictures of media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
-      'doubt: it answers on empty volumes, and not with the restored data: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
+      'doubt: the service answers on empty volumes, but not with the restored data: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
     );
   });
 
@@ -190,7 +190,7 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
   expect((await night('works')).verdict).toBe('recovered');
   const worse = await night('page');
   expect(outcome(worse)).toMatch(
-    /^not-recovered: .*of app:3000 answers with status 500, and 1 of them did not in the drill before/,
+    /^not-recovered: .*of app:3000 answers with status 500, and 1 of them worked in an earlier drill/,
   );
   expect(JSON.stringify(worse)).not.toContain('anna-hunter');
   expect(await readFile(join(shop.path, 'full.txt'), 'utf8')).toContain('app:3000/anna-hunter: status 500');

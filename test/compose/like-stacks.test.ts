@@ -96,7 +96,7 @@ describe('a project in `stack:`', () => {
   test.each([
     ['host-name', "Swarm ignores container_name, and web can't reach it by that name"],
     ['tmpfs', 'Swarm ignores tmpfs'],
-    ['quotes', 'Swarm keeps the quotes around POSTGRES_USER, POSTGRES_PASSWORD'],
+    ['quotes', 'Swarm keeps the quotes in the env_file value of POSTGRES_USER, POSTGRES_PASSWORD'],
   ])('%s: is inconclusive, with what a swarm does in another way', (name, cause) => {
     expect(outcomeOf(name)).toMatch(/^inconclusive/);
     expect(outcomeOf(name)).toContain(cause);

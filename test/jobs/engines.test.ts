@@ -58,7 +58,9 @@ test(
     process.kill(inside.find(({ name }) => name === 'dockerd')?.pid as number, 'SIGKILL');
     const { exitCode, stdout } = await run.program;
     expect(exitCode, stdout).toBe(2);
-    expect(stdout).toContain(`the engine at ${addresses[1]} gets no more drills`);
+    expect(stdout).toContain(
+      `the engine at ${addresses[1]} does not respond, so no more drills will start there`,
+    );
     expect(await run.report(lost)).toMatchObject({ verdict: 'inconclusive', complete: true });
     const { verdict, environment, sideBySide } = await run.report(other);
     expect({ verdict, engine: environment?.engine }).toEqual({

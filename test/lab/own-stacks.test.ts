@@ -96,12 +96,12 @@ test('data is where the services look for it, also where no volume has a name', 
 test('says what is not as in production', () => {
   const ofTheKernel = /this kernel|publish the same port/;
   expect(restored.data.differences.filter((one) => !ofTheKernel.test(one))).toEqual([
-    'web: runs on any node, not where node.hostname == prod-web-1: that names a node of production',
+    'web: runs without the placement constraint node.hostname == prod-web-1, which refers to a production node',
     'web: reserves no CPUs and no memory',
-    'web: its log stays on its node, and does not go to gelf',
+    'web: logs locally instead of to gelf',
     'cache: more than 1 of its tasks may run on one node',
-    'photos: a volume of its node, not one of the driver rexray/ebs',
-    'films: a volume of its node, not a share (nfs)',
-    'backup: does not run, as the drill says',
+    'photos: a local volume instead of one of the driver rexray/ebs',
+    'films: a local volume instead of a share (nfs)',
+    'backup: not started, because the drill leaves it out',
   ]);
 });

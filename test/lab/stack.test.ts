@@ -73,7 +73,7 @@ test.for([
     what: 'a row was changed',
     damage: () => sql(app, 'UPDATE orders SET total = 0 WHERE id = 7'),
     repair: () => sql(app, 'UPDATE orders SET total = 7 WHERE id = 7'),
-    found: { 'db: rows match': ['table orders: still 500 rows, but not the same'] },
+    found: { 'db: rows match': ['table orders: still has 500 rows, but their contents differ'] },
   },
   {
     what: 'an index is missing',

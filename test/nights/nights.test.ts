@@ -121,7 +121,7 @@ describe('messages', () => {
     expect(all).toContain(
       'notify: webhook: not delivered: the server answered 404: no service at [secret], token [secret]',
     );
-    expect(all).toContain('notify: github-summary: skipped: this run is not a job of GitHub Actions');
+    expect(all).toContain('notify: github-summary: skipped: this run is not a GitHub Actions job');
     const record = await readFile(join(project, 'reports/notifications.jsonl'), 'utf8');
     expect(
       record

@@ -275,9 +275,9 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
   test.for([
     [{ privileged: true }, 'tool is privileged', 'tool'],
     [{ devices: ['/dev/sda:/dev/sda'] }, 'tool uses devices', 'tool'],
-    [{ volumes: ['/var/run/docker.sock:/s'] }, "tool has the engine's socket", 'tool'],
+    [{ volumes: ['/var/run/docker.sock:/s'] }, 'tool has access to the Docker socket', 'tool'],
     [{ cap_add: ['CHOWN', 'SYS_ADMIN'] }, 'tool has SYS_ADMIN', 'tool'],
-    [{ pid: 'host' }, 'tool sees the processes', 'tool'],
+    [{ pid: 'host' }, 'tool shares a namespace', 'tool'],
     [
       { volumes: ['/etc/cron.d:/c', '/etc/localtime:/etc/localtime:ro'] },
       'tool mounts /etc/cron.d',

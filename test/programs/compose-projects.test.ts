@@ -148,8 +148,8 @@ describe('reading', () => {
   });
 
   test.each([
-    ['nodes: { managers: 3 }', 'nodes: a project of `docker compose` runs on one machine'],
-    ['swarm: { state: /a.age }', 'swarm: a project of `docker compose` has no swarm'],
+    ['nodes: { managers: 3 }', 'nodes: a Compose project runs on one machine'],
+    ['swarm: { state: /a.age }', 'swarm: a Compose project has no swarm'],
     ['stack: { a: a.yml }', 'expected either `stack` or `compose`'],
   ])('refuses %s beside a project', async (line, reason) => {
     await write({ 'drills/a.drill.yml': `compose: ../wiki/compose.yml\n${line}` });
@@ -194,16 +194,16 @@ volumes: { share: { driver_opts: { type: nfs, o: 'password=tulip', device: ':/ex
     leftOut: new Set(),
   });
   expect(differences).toEqual([
-    'lan: a bridge, not a network of the driver macvlan',
-    'lan: another subnet than 172.18.5.0/24, which the lab uses itself: its services have no fixed addresses',
-    'share: a volume of the lab, not a share (nfs)',
-    'web: its log stays in the lab, and does not go to loki',
+    'lan: uses the bridge driver instead of macvlan',
+    "lan: uses a different subnet, because 172.18.5.0/24 overlaps with the lab's: its services have no fixed addresses",
+    'share: a local volume in the lab instead of a share (nfs)',
+    'web: logs locally instead of to loki',
     'web: runs without cpuset',
     'web: has no device /dev/dri',
     'web: has no device /dev/sda',
-    'web: has the 2 CPUs of the lab, which are fewer than its limit',
+    "web: runs without its CPU limit, which exceeds the lab's 2 CPUs",
     'web: port 7946 is not published: the lab uses it',
-    'web: runs without its own profile of apparmor',
+    'web: runs without its custom apparmor profile',
   ]);
   const deployed = JSON.stringify(config);
   expect(deployed).not.toMatch(/dri"|sda|loki|tulip|172\.18|7946|apparmor|macvlan|cpus/);

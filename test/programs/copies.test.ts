@@ -185,7 +185,7 @@ describe('git', needs('git'), () => {
     await write('notes/.env', ENV.replace('UTC', 'CET'));
     expect(await check()).toContain('seen: ../.env differs from its copy in git: TZ');
     await write('notes/.env', ENV.replace('rows', 'server'));
-    expect(await check()).toContain(`${LOST}: git lacks its value of APP_KEY`);
+    expect(await check()).toContain(`${LOST}: git does not have the current value of APP_KEY`);
   });
 
   test('has only a link to it', async () => {

@@ -108,10 +108,10 @@ test.for([
   ['{ X-Key: { command: echo $SHOP_TOKEN; echo user } }', 'header X-Key has a line break in its value'],
   [`{ X-Key: "${TOKEN}\\rX-Other: 1" }`, 'header X-Key has a line break in its value'],
   [`{ X-Key: "${TOKEN}\\e" }`, 'header X-Key has a control character in its value'],
-  [`{ X-Key:${TOKEN} }`, `the name of a header can't have ":", which stands behind "X-Key"`],
-  [`{ X Key: ${TOKEN} }`, `the name of a header can't have " ", which stands behind "X"`],
+  [`{ X-Key:${TOKEN} }`, `a header name can't contain ":" (found after "X-Key")`],
+  [`{ X Key: ${TOKEN} }`, `a header name can't contain " " (found after "X")`],
   [`'X-Key: ${TOKEN}'`, 'expect.0.headers: expected a mapping'],
-  ['{ Host: a, host: b }', 'host is there twice'],
+  ['{ Host: a, host: b }', 'host is set twice'],
   ['{ X-Key: { env: SHOP_TOKEN, before: Bearer } }', 'unknown field before'],
 ] as const)('refuses %s with the cause, and without the value', async ([headers, reason]) => {
   const error: unknown = await ask(headers).catch((thrown: unknown) => thrown);

@@ -348,7 +348,7 @@ volumes: { db: {}, uploads: {} }
   {
     tool: 'encrypted dumps',
     files: (night) => ({ [night('shop-%Y-%m-%d.sql.gz.gpg')]: 'x' }),
-    restore: 'has 2 encrypted dumps: name one here, and its `key` in `from`',
+    restore: 'has 2 encrypted dumps: specify one here, and set `key` in `from`',
   },
   {
     tool: 'a copy of a volume that has only zips',

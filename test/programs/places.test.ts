@@ -113,7 +113,7 @@ test('a file that git has and that is unchanged comes along; a folder is a quest
     open: {
       './app.db (web: it has changed since the last commit)': '{ files: TODO-path }',
       './conf (web)': '{ project: TODO-why }',
-      './uploads (web: git does not have all of it)': '{ files: TODO-path }',
+      './uploads (web: some of its files are not in git)': '{ files: TODO-path }',
     },
     files: ['web.conf'],
   });
@@ -142,8 +142,8 @@ test('with the project, the lab gets what a fresh clone has, and an ignored file
   const restore = { './conf': { project: 'settings' } };
   const { open, files, all } = await look(['./conf:/etc/app'], { restore });
   expect(open).toEqual({
-    './conf/draft (web: git does not have it, and a fresh clone lacks it)': '{ files: TODO-path }',
-    './conf/secrets.json (web: git does not have it, and a fresh clone lacks it)': '{ files: TODO-path }',
+    './conf/draft (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
+    './conf/secrets.json (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
   });
   expect(files).toEqual(['conf/app.rb', 'conf/gone', 'conf/key', 'conf/run.sh']);
   const [app, , key, run] = all.toSorted((a, b) => (a.path < b.path ? -1 : 1));
@@ -171,10 +171,10 @@ test('what services only read is a question, too, if git ignores it', async () =
   ];
   expect(await look(mounts)).toMatchObject({
     open: {
-      './htpasswd (web: git does not have it)': '{ files: TODO-path }',
-      './certs (web: git does not have it)': '{ files: TODO-path }',
+      './htpasswd (web: it is not in git)': '{ files: TODO-path }',
+      './certs (web: it is not in git)': '{ files: TODO-path }',
       './missing.yml (web: it is not here)': '{ files: TODO-path }',
-      './conf/htpasswd (web: git does not have it, and a fresh clone lacks it)': '{ files: TODO-path }',
+      './conf/htpasswd (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
     },
     files: ['conf/a.conf'],
   });
@@ -268,7 +268,7 @@ test('a submodule that is empty, and files that are locked, say how to get them'
     './conf/theme (web: its submodule is empty here)':
       'Run `git submodule update --init --recursive` before the drill.',
     './conf/key.pem (web: git-crypt has encrypted it)': 'Run `git-crypt unlock` before the drill.',
-    './conf/map.bin (web: Git LFS has its contents)':
+    './conf/map.bin (web: it is only a Git LFS pointer)':
       'Run `git lfs pull` before the drill, or check out with LFS.',
   });
   expect(files).not.toContain('conf/theme/theme.css');

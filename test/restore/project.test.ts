@@ -58,7 +58,7 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
     expect(await seen()).toBe(`web\n${PICTURES}`);
     await machine.ann.ok(
       commandsAfter(said, 'Start the services that wait') +
-        commandsAfter(said, 'These expectations may write'),
+        commandsAfter(said, 'These expectations may change data'),
     );
     await expect.poll(seen, { timeout: 20_000 }).toBe(`backup\ncommand\nweb\n${PICTURES}\n${PICTURES}`);
   });

@@ -77,7 +77,7 @@ test('old cluster alive: restores the backup without fencing it', async () => {
     failure: {
       phase: 'restore',
       reason: expect.stringMatching(
-        /^other managers of the swarm run .*two swarms with one identity/,
+        /^other managers of the swarm are still running .*two swarms with one identity/,
       ) as string,
     },
   });

@@ -33,7 +33,7 @@ test('init leaves nothing to fill in, and asks only for numbers that nobody else
   const required = proposed.replace(/^copies:\n.*TODO-where.*\n/m, '');
   expect(required).not.toContain('TODO-');
   const todos = [...required.matchAll(/# TODO: (.*)/g)].map(([, todo]) => todo);
-  expect(todos.filter((todo) => !todo?.includes('the least number of'))).toEqual([]);
+  expect(todos.filter((todo) => !todo?.includes('the minimum number of'))).toEqual([]);
   expect(proposed).toMatch(/count: "\*", in: minio, at-least: 30 }\n/);
 });
 

@@ -32,14 +32,14 @@ Examples:
 
 export const acceptSubcommand = new Command('accept')
   .description(
-    'accept what a drill has found: production has deleted it, has the same flaw, or only the lab is the cause',
+    'accept a finding: the data was deleted on purpose, production has the same problem, or the problem occurs only in the lab',
   )
-  .argument('<drill>', 'name of the drill that found it')
-  .argument('<thing...>', 'as the report names it: a table, directory, definition, column or service')
+  .argument('<drill>', 'name of the drill that reported the finding')
+  .argument('<thing...>', 'table, directory, definition, column or service, as shown in the report')
   .requiredOption('--because <reason>', 'the reason; it is recorded in the signed plans of later runs')
-  .option('--by <name>', 'who accepts it (default: your name in git)')
+  .option('--by <name>', 'who accepts the finding (default: your git user.name)')
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
-  .option('--ledger-branch <branch>', 'branch of origin with the ledger of CI', 'swarm-drill-ledger')
+  .option('--ledger-branch <branch>', 'branch on origin that holds the CI ledger', 'swarm-drill-ledger')
   .addHelpText('after', examples)
   .action(async (name: string, things: string[], options: Options) => {
     const [drill] = await selectDrills([name]);

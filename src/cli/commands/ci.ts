@@ -29,8 +29,10 @@ export const ciSubcommand = new Command('ci').description('set up scheduled runs
 
 ciSubcommand
   .command('init')
-  .description('write a workflow, pipeline, timer or crontab that runs the drills by their tags')
-  .addArgument(new Argument('[kind]', 'default: the one that the project uses').choices(CI_KINDS))
+  .description('write a workflow, pipeline, timer or crontab that schedules the drills by tag')
+  .addArgument(
+    new Argument('[kind]', 'CI system or scheduler (default: detected from the project)').choices(CI_KINDS),
+  )
   .option('--force', 'replace existing files, even if somebody changed them')
   .addHelpText('after', examples)
   .action(async (named: CiKind | undefined, { force = false }: { force?: boolean }) => {
@@ -62,7 +64,7 @@ async function readDrills(): Promise<Drill[]> {
   for (const { mistake } of drills)
     if (mistake)
       console.error(
-        `warning: ${reasonOf(mistake)}\nwhat to do: Correct the drill, and run this again: the jobs may lack what it needs.`,
+        `warning: ${reasonOf(mistake)}\nwhat to do: The generated jobs may lack what this drill needs. Fix the drill file, and run this command again.`,
       );
   return drills;
 }
@@ -90,6 +92,6 @@ function onlyKind(directory: string): CiKind {
     kind
       ? `this project uses more than one CI system: ${[kind, ...others].join(' and ')}`
       : 'found no CI system in this project',
-    `Name the CI system to write a job for: ${CI_KINDS.map((name) => `\`swarm-drill ci init ${name}\``).join(', ')}.`,
+    `Specify the CI system to write a job for: ${CI_KINDS.map((name) => `\`swarm-drill ci init ${name}\``).join(', ')}.`,
   );
 }

@@ -16,7 +16,7 @@ import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
   'what to do: Change each password that was exposed there, and delete the copies in CI and in mail. ' +
-  'docs/updating.md has the steps, also for what stays.';
+  'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
 export async function cleanPublished({ reports, evidence, dryRun = false }: CleanRunsOptions): Promise<void> {
@@ -32,7 +32,7 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   }
   const covered = showing.filter(({ cover }) => cover).length;
   console.log(
-    `runs ${dryRun ? 'to clean' : 'cleaned'}: ${showing.length - covered}, that stay as they are: ${covered}`,
+    `runs ${dryRun ? 'to clean' : 'cleaned'}: ${showing.length - covered}, left unchanged: ${covered}`,
   );
   if (showing.length > 0) console.log(asReachedHere(WHAT_TO_DO));
 }
@@ -67,7 +67,7 @@ export async function offerPublished(reports: string): Promise<void> {
   console.log(
     asReachedHere(
       `found: ${count(showing.length, 'run')} of an older release in ${reports} may show passwords or rows: ` +
-        '`swarm-drill clean --published --dry-run` says where',
+        '`swarm-drill clean --published --dry-run` lists the locations',
     ),
   );
 }

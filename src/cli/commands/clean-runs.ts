@@ -22,8 +22,8 @@ export interface CleanRunsOptions extends EvidenceOptions {
 }
 
 const UNSIGNED =
-  'warning: the ledger is signed, but these removals are not: `verify` names them, and ends undecided\n' +
-  'what to do: Run the same command again with --signing-key and the key of the runs: it signs the removals.';
+  'warning: the ledger is signed, but these removals are not: `verify` will list them and exit with code 2\n' +
+  'what to do: To sign the removals, run the same command again with --signing-key and the key that signs the runs.';
 
 /** @throws DrillError `usage` without a retention time, and if runs would be removed sooner than promised */
 export async function cleanRuns(options: CleanRunsOptions): Promise<void> {

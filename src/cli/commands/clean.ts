@@ -28,28 +28,25 @@ const TASKS = {
 
 const examples = `
 Examples:
-  swarm-drill clean                                removes what killed runs left in the engine
+  swarm-drill clean                                removes the leftovers of killed runs from the Docker engine
   swarm-drill clean --old-runs --keep 400d         removes the files of runs older than 400 days, except what the
                                                    ledger needs; the ledger records each removal
-  swarm-drill clean --published --dry-run          says where reports of older releases may show passwords or rows`;
+  swarm-drill clean --published --dry-run          lists where reports of older releases may show passwords or rows`;
 
 export const cleanSubcommand = new Command('clean')
-  .description('remove what killed runs left in the engine')
+  .description('remove the leftovers of killed runs from the Docker engine')
   .addOption(engineOption())
   .option(
     '--all',
-    'also remove what `run --keep` kept, and the images that swarm-drill brought into the engine',
+    'also remove labs kept by `run --keep`, and the images that swarm-drill added to the engine',
   )
-  .option('--lab <name>', 'remove only this lab, which `run --keep` kept')
+  .option('--lab <name>', 'remove only this lab, kept by `run --keep`')
   .option('--old-runs', 'remove the files of old runs from --reports, and nothing else')
   .option(
     '--keep <time>',
-    'with --old-runs: how long to keep files, e.g. 400d (default: as evidence.yml says)',
+    'with --old-runs: how long to keep files, e.g. 400d (default: `retention` in evidence.yml)',
   )
-  .option(
-    '--published',
-    'remove passwords and rows from the reports of older releases, where no signature covers them',
-  )
+  .option('--published', 'remove passwords and database rows from unsigned reports that older releases wrote')
   .option(
     '--reports <directory>',
     'with --old-runs or --published: directory of the reports',

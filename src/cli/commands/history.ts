@@ -43,8 +43,8 @@ export const historySubcommand = new Command('history')
   .addOption(evidenceOption())
   .addOption(jsonOption('them'))
   .option('--last <number>', 'how many runs or results to list, or recoveries to save', parseWholeNumber, 20)
-  .option('--page', 'write the page of all runs, index.html in --reports')
-  .option('--save-baseline', 'save how long the last recoveries of each drill took')
+  .option('--page', 'write the overview page of all runs (index.html in --reports)')
+  .option('--save-baseline', 'save the recent recovery times of each drill as the baseline')
   .option('--baseline <file>', 'where --save-baseline writes (default: baseline.json in --reports)')
   .addHelpText('after', examples)
   .action(async (drill: string | undefined, given: Options) => {
@@ -92,7 +92,7 @@ const resultRow = ({ run, result }: Occurrence): string[] => [
 ];
 
 const noRuns = (reason: string): Error =>
-  usage(reason, 'Run drills first, or name the directory with --reports.');
+  usage(reason, 'Run a drill first, or pass the reports directory with --reports.');
 
 async function saveBaseline(
   history: History,
@@ -100,7 +100,7 @@ async function saveBaseline(
 ): Promise<void> {
   const saved = await buildBaseline(reports, collectDrills(history, last));
   const names = Object.keys(saved.drills);
-  if (names.length === 0) throw noRuns(`no drill recovered in a run in ${reports}`);
+  if (names.length === 0) throw noRuns(`no run in ${reports} has a recovered drill`);
   await writeBaseline(baseline, saved);
   console.log(`baseline of ${count(names.length, 'drill')}: ${relative(process.cwd(), baseline)}`);
 }
@@ -123,7 +123,7 @@ async function listResults(history: History, name: string, { json, last, reports
   }
   console.log(formatTable([RESULT_HEAD, ...shown.map(resultRow)]));
   if (differences.length === 0) return;
-  console.log(`\nwhat changed since it last recovered, in ${recovered?.run.directory ?? ''}:`);
+  console.log(`\nchanges since the drill last recovered, in run ${recovered?.run.directory ?? ''}:`);
   console.log(
     formatTable([
       ['what', 'then', 'now'],

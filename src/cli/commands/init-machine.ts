@@ -29,11 +29,11 @@ const HEADINGS: Readonly<Record<Checked['state'], string>> = {
   'proves nothing':
     'Ready, and inconclusive until the backup has a manifest or you fill in these expectations',
   'needs an answer': 'You need to fill these in',
-  'not in order': 'Written, but the check has found something',
-  'no data': 'The backup has none of their data',
-  'keeps no data': 'No drill, as drills/without-drill.yml says',
+  'not in order': 'Drill written, but validation found problems',
+  'no data': 'The backup contains no data of these projects',
+  'keeps no data': 'No drill: excluded in drills/without-drill.yml',
   'has a drill': 'Left as they are (--force replaces them)',
-  unreadable: 'No drill, because their files can’t be used',
+  unreadable: 'No drill, because the compose files can’t be used',
 };
 
 /** @returns whether lines are left to fill in */

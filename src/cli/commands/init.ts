@@ -32,15 +32,18 @@ Examples:
   swarm-drill init --runbook ops/restore.sh         rehearse your own restore script`;
 
 export const initSubcommand = new Command('init')
-  .description('write a drill of the backup of a project or stack, from its compose files')
+  .description('generate a drill from the compose files of a project or stack, to test its backup')
   .argument('[file...]', 'compose files, in the order of `docker compose -f` or `docker stack deploy -c`')
   .option(
     '--name <stack>',
-    'name that the stack or project runs under (default: that of the file, or the one that Compose gives)',
+    'stack or project name in production (default: derived from the file path, or the Compose project name)',
   )
-  .addOption(new Option('--compose', 'production starts the files with `docker compose`').conflicts('stack'))
-  .option('--stack', 'production starts the files with `docker stack deploy`')
-  .option('--runbook <file>', 'rehearse this script or Markdown page: the drill restores by following it')
+  .addOption(new Option('--compose', 'production is deployed with `docker compose`').conflicts('stack'))
+  .option('--stack', 'production is deployed with `docker stack deploy`')
+  .option(
+    '--runbook <file>',
+    'restore script or Markdown runbook that the drill follows to restore the backup',
+  )
   .option('--force', 'replace the drill if it exists')
   .option(
     '--counts',
@@ -93,7 +96,7 @@ export const initSubcommand = new Command('init')
       for (const note of notes) console.error(`note: ${note}`);
       if (isEmpty)
         console.error(
-          'note: no service keeps data here. If this stack makes backups, name the stack that it backs up.',
+          'note: no service in this stack stores data. If this stack backs up another stack, pass the compose files of that stack instead.',
         );
       if (todos.length > 0) console.log('\nYou need to fill these in:');
       for (const { line, where, what } of todos)
@@ -112,7 +115,7 @@ export const initSubcommand = new Command('init')
 
 function printCounts(lines: readonly string[]): void {
   if (lines.length > 0) console.log(lines.join('\n'));
-  else console.error('note: counts are kept beside the dump of an SQL server, and nothing here has one');
+  else console.error('note: --counts applies only to dumps of SQL servers, and none was found');
 }
 
 async function printCheck(file: string): Promise<FoundManifests | undefined> {
@@ -122,7 +125,7 @@ async function printCheck(file: string): Promise<FoundManifests | undefined> {
   console.log(
     findings.length === 0
       ? '\nChecked the drill and its backup: nothing is missing.'
-      : '\nThe check of the drill has found:',
+      : '\nValidation of the drill found these problems:',
   );
   for (const text of findings) console.log(audienceOf(process.stdout).show(text).replaceAll(/^/gm, '  '));
   return manifests;
@@ -140,7 +143,7 @@ async function printNext(
     ...(exposed.length > 0 ? [`Add ${exposed.join(' and ')} to .gitignore.`] : []),
     `\`${command('validate')}\` checks ${drill === undefined ? 'the drills' : 'the drill'} without starting anything.`,
     `\`${command('run')}\` restores the backup.`,
-    '`swarm-drill ci init` runs it every night, and proposes how often it has to recover.',
+    '`swarm-drill ci init` sets up nightly runs, and suggests how often each drill must succeed.',
   ];
   console.log(
     asReachedHere(['', 'Next:', ...steps.map((step, index) => `${index + 1}. ${step}`)].join('\n')),
@@ -155,11 +158,11 @@ function describeDecision(
   const [kind, list] = isProject ? ['project', 'docker compose ls'] : ['stack', 'docker stack ls'];
   return [
     objection &&
-      `This is a project of \`docker compose\` (${objection.reason}). If a swarm runs it, pass --stack.`,
+      `This is a \`docker compose\` project (${objection.reason}). If production runs on a swarm, pass --stack.`,
     !isProject &&
       !options.stack &&
-      'The drill deploys it to a swarm. If production runs `docker compose`, pass --compose.',
+      'The drill deploys the stack to a swarm. If production runs `docker compose`, pass --compose.',
     options.name === undefined &&
-      `The ${kind} is called ${name}. If \`${list}\` has another name, pass it with --name.`,
+      `The ${kind} is called ${name}. If \`${list}\` shows a different name, pass that name with --name.`,
   ].filter((line) => typeof line === 'string');
 }

@@ -18,7 +18,9 @@ export const notifySubcommand = new Command('notify').description('test the noti
 
 notifySubcommand
   .command('test')
-  .description('send a test message to every target, or to one; exits with 2 if one is not delivered')
+  .description(
+    'send a test message to one or all notification targets; exits with code 2 if a delivery fails',
+  )
   .argument('[name]', 'name or kind of a target')
   .addOption(notifyOption())
   .addOption(evidenceOption())

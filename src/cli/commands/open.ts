@@ -4,7 +4,7 @@ import type { KeptRequest } from '../open/find-kept.ts';
 import { engineOption } from './options.ts';
 
 const more = `
-It opens each published port, and each port that a label of Traefik names, on 127.0.0.1. Other users of
+It opens each published port, and each port in a Traefik label, on 127.0.0.1. Other users of
 this machine can reach them until you press Ctrl-C.
 
 Examples:
@@ -13,9 +13,9 @@ Examples:
 
 export const openSubcommand = new Command('open')
   .description('forward the ports of an application that `run --keep` left running, to open it in a browser')
-  .argument('[drill]', 'name of the drill (default: the only one that is kept)')
-  .argument('[service:port...]', 'further ports of containers')
-  .option('--lab <name>', 'the lab, as `run --keep` printed it (default: the newest with this drill)')
+  .argument('[drill]', 'name of the drill (optional if only one drill was kept)')
+  .argument('[service:port...]', 'additional container ports to forward')
+  .option('--lab <name>', 'lab name, as printed by `run --keep` (default: the newest lab with this drill)')
   .addOption(engineOption())
   .addHelpText('after', more)
   .action(async (first: string | undefined, ports: string[], options: Omit<KeptRequest, 'drill'>) => {

@@ -90,7 +90,7 @@ export const enginesOption = (): Option => engineOption().argParser(repeated(Str
 export const engineVersionOption = (): Option =>
   new Option(
     '--engine-version <version>',
-    "engine version of the nodes, for drills that name none (default: the lab's own)",
+    "engine version of the nodes, for drills that do not set one (default: the lab's version)",
   ).choices(ENGINE_VERSIONS);
 
 export const jsonOption = (what: string): Option => new Option('--json', `print ${what} as JSON`);
@@ -98,11 +98,11 @@ export const jsonOption = (what: string): Option => new Option('--json', `print 
 export const signingKeyOption = (): Option =>
   new Option(
     '--signing-key <file>',
-    'private key that signs the evidence (default: the file that SWARM_DRILL_SIGNING_KEY_FILE names, or none)',
+    'private key that signs the evidence (default: the path in SWARM_DRILL_SIGNING_KEY_FILE, if set)',
   );
 
 export const signingKeyFdOption = (): Option =>
-  new Option('--signing-key-fd <number>', 'read that key from this file descriptor').argParser(
+  new Option('--signing-key-fd <number>', 'read the signing key from this file descriptor').argParser(
     parseDescriptor,
   );
 
@@ -117,12 +117,12 @@ export const metricsOption = (): Option =>
 export const evidenceOption = (): Option =>
   new Option(
     '--evidence <file>',
-    'file with what people state about the drills: system, owner, controls (default: evidence.yml, if it exists)',
+    'evidence settings file: system, owner, controls (default: evidence.yml, if it exists)',
   );
 
 /** For commands that read the nights of a CI system on another machine. */
 export const ledgerBranchOption = (): Option =>
-  new Option('--ledger-branch <branch>', 'branch of origin that has the ledger, e.g. swarm-drill-ledger');
+  new Option('--ledger-branch <branch>', 'branch on origin that holds the ledger, e.g. swarm-drill-ledger');
 
 export const notifyOption = (): Option =>
   new Option('--notify <file>', 'file with the notification targets (default: `notify` in evidence.yml)');

@@ -27,7 +27,7 @@ export const reportSubcommand = new Command('report')
     'rebuild the reports of a run, or of one drill, from the journals; or merge several runs into one',
   )
   .argument('<directory...>', 'directory of a run, e.g. reports/latest, or of a drill in it')
-  .option('--merge', 'merge runs, such as the shards of one, into a new run; exits like that run')
+  .option('--merge', 'merge runs, e.g. shards, into a new run, and exit with the exit code of the merged run')
   .option('--reports <directory>', 'where --merge creates the new run', DEFAULT_REPORTS)
   .addOption(signingKeyOption())
   .addOption(signingKeyFdOption())

@@ -13,7 +13,7 @@ Examples:
   swarm-drill restore shop --only db --set-aside   restore the database, and leave the other data alone
   swarm-drill restore --all                        restore every project, in dependency order
 
-It never removes or overwrites data, and the same command goes on after an interruption. docs/restore.md has the steps.
+A restore never removes or overwrites data. After an interruption, run the same command to resume. See docs/restore.md for the steps.
 
 Exit codes: 0 restored, 1 a check failed or the backup does not restore, 2 not finished or not proven, 64 refused, and nothing has changed, 75 another restore runs.`;
 
@@ -29,13 +29,16 @@ export const restoreSubcommand = new Command('restore')
   )
   .option(
     '--engine <host>',
-    'the engine to restore on: ssh://user@host, unix://…, or a docker context (default: that of the docker CLI)',
+    'the engine to restore on: ssh://user@host, unix://…, or a docker context (default: same as the docker CLI)',
   )
-  .option('--at <day or name>', 'restore an older backup: the last one until this day or time, or a snapshot')
-  .option('--dry-run', 'show the plan, and end')
+  .option(
+    '--at <day or name>',
+    'restore an older backup: the latest up to this date or time, or the snapshot with this name',
+  )
+  .option('--dry-run', 'show the plan and exit')
   .option('--yes', 'do not ask for confirmation')
   .option('--set-aside', 'stop the running services, move existing data aside, and write a rollback script')
-  .option('--print-env', "only print the variables of the drill's `env` for a shell, with their passwords")
+  .option('--print-env', "only print the drill's `env` variables as shell exports, including passwords")
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(offlineOption())
   .addOption(redactOption())
@@ -55,7 +58,7 @@ export const restoreSubcommand = new Command('restore')
 
 for (const option of managerOptions({
   why: " for the swarm's state",
-  limit: 'how long the engine may take to stop and to start (default: 2)',
+  limit: 'timeout for stopping and starting the engine (default: 2)',
 }))
   if (!restoreSubcommand.options.some(({ long }) => long === option.long))
     restoreSubcommand.addOption(option);

@@ -57,16 +57,19 @@ export const runSubcommand = new Command('run')
   .description('run drills (default: all) and write their reports')
   .argument('[drill...]', 'names of drills, see `swarm-drill list`, or paths of their files')
   .option('--tag <tag>', 'only drills with this tag: smoke, nightly or weekly (repeatable)', collectTag)
-  .option('--pass-with-no-drills', 'exit with 0 if no drill has the tag, unless one had it when it last ran')
+  .option(
+    '--pass-with-no-drills',
+    'exit with code 0 if no drill matches --tag, unless a drill had that tag in its last run',
+  )
   .option('--last-failed', 'only drills whose last result in --reports was not "recovered"')
   .option(
     '--shard <part>',
-    'only this part of the drills, e.g. 2/3, split by how long they took last time',
+    'run only this shard, e.g. 2/3; drills are split by their last duration',
     parseShard,
   )
   .option(
     '--jobs <number>',
-    'how many drills run at one time (default: one per core, if there is enough memory)',
+    'number of drills to run in parallel (default: one per core, if there is enough memory)',
     parseWholeNumber,
   )
   .option(
@@ -85,17 +88,17 @@ export const runSubcommand = new Command('run')
   .option('--size <size>', 'amount of data: small, medium or large (default: small)', parseSize)
   .option(
     '--at <backup>',
-    'restore an earlier stored backup: a day (2026-12-19), a moment, or the name of a snapshot',
+    'restore an earlier stored backup: a date (2026-12-19), a timestamp, or a snapshot name',
   )
   .option('--last-good', 'find the newest stored backup that can be restored completely')
   .option(
     '--rto <seconds>',
-    'recovery time objective that replaces the one in the drill; also as 4h',
+    'override the recovery time objective of the drill, in seconds or as a duration like 4h',
     parseSeconds,
   )
   .option(
     '--rpo <seconds>',
-    'recovery point objective that replaces the one in the drill; also as 26h',
+    'override the recovery point objective of the drill, in seconds or as a duration like 26h',
     parseSeconds,
   )
   .option('--reports <directory>', 'where the reports are written (default: reports)')
@@ -105,17 +108,17 @@ export const runSubcommand = new Command('run')
   .addOption(notifyOption())
   .option(
     '--wait <minutes>',
-    'wait up to this long for another run on this machine, then exit with 75 (default: start at once, next to it)',
+    'wait this long for another run on this machine to finish; exit with code 75 on timeout (default: start immediately, in parallel)',
     parseWait,
   )
   .option(
     '--ledger-branch <branch>',
-    'branch of origin that keeps the ledger: fetched before the run, pushed at its start and its end',
+    'branch on origin that holds the ledger: fetched before the run, pushed when the run starts and ends',
   )
   .addOption(metricsOption())
-  .option('--fail-on-regression', 'also exit with 1 if a drill recovers slower than the baseline')
+  .option('--fail-on-regression', 'also exit with code 1 if a drill recovers slower than the baseline')
   .option('--baseline <file>', 'baseline for --fail-on-regression (default: baseline.json in --reports)')
-  .option('--no-check', 'do not check the types of the drills first')
+  .option('--no-check', 'skip the type check of TypeScript drills')
   .addOption(jsonOption('the result (run.json)'))
   .addHelpText('after', examples)
   .action(async (names: string[], options: Options) => {

@@ -40,7 +40,7 @@ Examples:
   swarm-drill status                               a line for each drill, and what is wrong
   swarm-drill status --json                        for a monitor
   swarm-drill status --ledger-branch swarm-drill-ledger
-                                                   the nights of a CI system, in any checkout
+                                                   nightly CI runs, from any checkout
   swarm-drill status --metrics drills.prom         for the textfile collector of node_exporter
   swarm-drill status --fail-on regression          also fails if recoveries got slower than the baseline
   swarm-drill status --p95-rta 90                  also fails if the 95th percentile of the last recovery times is longer
@@ -59,9 +59,10 @@ export const statusSubcommand = new Command('status')
   .option('--p95-rta <seconds>', 'limit for the 95th percentile of the last recovery times', parseSeconds)
   .option('--p95-rpa <seconds>', 'limit for the 95th percentile of the last data loss windows', parseSeconds)
   .addOption(
-    new Option('--fail-on <what>', 'also exit with 1 if recoveries are slower than the baseline').choices([
-      'regression',
-    ]),
+    new Option(
+      '--fail-on <what>',
+      'also exit with code 1 if recoveries are slower than the baseline',
+    ).choices(['regression']),
   )
   .option('--baseline <file>', 'what --fail-on compares with (default: baseline.json in --reports)')
   .addOption(metricsOption())
@@ -132,7 +133,7 @@ async function printStatus(
   for (const { drill, openFinding } of drills)
     if (openFinding)
       console.log(
-        `${drill}: did not recover when it last ran, in ${openFinding.directory}: its finding is open`,
+        `${drill}: did not recover in its last run, ${openFinding.directory}: the finding is still open`,
       );
   for (const { drill, outcome, detail } of regressions)
     if (outcome === 'unproven') console.log(`${drill}: not compared with the baseline: ${detail}`);

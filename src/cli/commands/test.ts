@@ -6,7 +6,7 @@ import { PACKAGE } from '../../support/project.ts';
 
 export const testSubcommand = new Command('test')
   .description(
-    'run the tests of swarm-drill with vitest, e.g. "test --project unit journal"; without --project: the quick ones',
+    'run the tests of swarm-drill with vitest, e.g. "test --project unit journal"; without --project, only the quick tests run',
   )
   .argument('[arguments...]', 'arguments of vitest')
   .allowUnknownOption()

@@ -25,7 +25,7 @@ import { audienceOf } from '../../terminal/audience.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
 
 const exits = `
-Exit codes: 0 nothing is missing, 1 something is missing, 2 the files of some drills are wrong, 64 those of all are, or a usage error.`;
+Exit codes: 0 nothing is missing, 1 something is missing, 2 some drill files are invalid, 64 all drill files are invalid, or usage error.`;
 
 export const validateSubcommand = new Command('validate')
   .description('check drill files, backups, images and disk space, without running anything')

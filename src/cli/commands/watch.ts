@@ -21,7 +21,7 @@ export const watchSubcommand = new Command('watch')
   .addOption(redactOption())
   .option('--seed <text>', 'seed of all generated data (default: random)')
   .option('--size <size>', 'amount of data: small, medium or large (default: small)', parseSize)
-  .option('--at <backup>', 'restore an earlier stored backup: a day, a moment, or the name of a snapshot')
+  .option('--at <backup>', 'restore an earlier stored backup: a date, a timestamp, or a snapshot name')
   .option(
     '--reports <directory>',
     'reports directory; the page is written to its subdirectory watch (default: reports)',

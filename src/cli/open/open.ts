@@ -43,8 +43,8 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
       `${drill.name}, kept in the lab ${drill.lab}:`,
       ...ports.map((port) => `  ${nameOf(port).padEnd(width)}  ${lines.get(port)}`),
       'Other users of this machine can reach the application and its data while this command runs.',
-      "The application may send your browser on to production's address: look at it before you change anything.",
-      'Press Ctrl-C to close the ports. The lab stays.',
+      'The application may redirect your browser to production. Check the address bar before you change anything.',
+      'Press Ctrl-C to close the ports. The lab keeps running.',
     ].join('\n'),
   );
   if ((await end.promise) === 'gone')

@@ -106,6 +106,6 @@ function findAsked(asked: string, names: readonly string[]): LabPort {
   if (service !== undefined && others.length === 0) return { service, target: Number(port) };
   throw usage(
     `${service === undefined ? 'no running service is' : 'several running services are'} called "${name}"`,
-    `Name one of these: ${(service === undefined ? names : meant).join(', ')}.`,
+    `Pass one of these services: ${(service === undefined ? names : meant).join(', ')}.`,
   );
 }

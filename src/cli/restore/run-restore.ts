@@ -66,7 +66,7 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
       stopped.abort(labFailure('stopped by a signal', { code: 'stopped' }));
     },
     stopImmediately() {
-      console.error('stopped; the same command goes on');
+      console.error('stopped; run the same command again to resume');
       process.exit(EXIT.interrupted);
     },
   });

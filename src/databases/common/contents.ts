@@ -56,7 +56,7 @@ export function compareRows(before: DatabaseRows, now: DatabaseRows): string[] {
     if (!is) return [`table ${name}: is missing, with ${was.count} rows`];
     if (is.count !== was.count) return [`table ${name}: expected ${was.count} rows, got ${is.count}`];
     const isSame = was.hash === null || is.hash === null || was.hash === is.hash;
-    return isSame ? [] : [`table ${name}: still ${was.count} rows, but not the same`];
+    return isSame ? [] : [`table ${name}: still has ${was.count} rows, but their contents differ`];
   });
   const sequences = Object.entries(before.sequences).flatMap(([name, was]) => {
     const is = now.sequences[name];

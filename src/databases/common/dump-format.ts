@@ -45,20 +45,20 @@ const WITHOUT_POWERSHELL =
 const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
   [
     /^(?:\xff\xfe|\xfe\xff)/,
-    'is UTF-16 text, as PowerShell writes it with ">", which damages all characters but ASCII',
+    'is UTF-16 text, as written by ">" in PowerShell, which corrupts all non-ASCII characters',
     WITHOUT_POWERSHELL,
   ],
   [
     /^(?:age-encryption\.org|-----BEGIN (?:AGE|PGP)|[\x84\x85\x8c\xc1\xc3]..?[\x03\x04])/s,
     'is encrypted',
-    'Decrypt it first, e.g. in a `fetch` command.',
+    'Decrypt the dump first, e.g. in a `fetch` command.',
   ],
   [
     /^(?:PK\x03\x04|7z\xbc\xaf|Rar!)/,
     'is a zip, 7z or rar archive',
-    'Unpack it first, or back up the dump itself.',
+    'Unpack the archive first, or back up the dump itself.',
   ],
-  [/^[^]*\0/, 'has none of the known formats', 'Store what the dump program of the database writes.'],
+  [/^[^]*\0/, 'has none of the known formats', "Back up the output of the database's dump program."],
 ];
 
 /** The message of a dump program that wrote its errors into the dump. After a warning, the dump follows. */

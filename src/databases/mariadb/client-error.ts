@@ -10,7 +10,7 @@ const ERRORS = new RegExp(ERROR, 'gm');
 const QUOTES_OF_ROWS: readonly (readonly [pattern: RegExp, instead: string])[] = [
   [/; check the manual that corresponds[^]*| Query: '[^]*/, ''],
   // What a trigger or a routine says.
-  [/(?<=\(45000\)[^:]*: )[^]*/, 'a trigger or a routine refused it'],
+  [/(?<=\(45000\)[^:]*: )[^]*/, 'a trigger or stored routine raised an error'],
   [/\b(entry|value:?|text:|argument) (['"])[^]*\2(?= (?:for|in|at)\b)/, '$1'],
   [/\b(value:?|text:|argument) ['"][^]*/, '$1'],
   [/(is out of range) in '[^]*'/, '$1'],

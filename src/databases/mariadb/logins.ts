@@ -10,7 +10,7 @@ export interface Login {
 }
 
 export const HOW_TO_LET_IN =
-  'Give the service the password of root: MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD, also with _FILE.';
+  'Set the root password in the environment of the service: MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD, or their _FILE variants.';
 
 /** The first start is at the beginning of a log, and few services log more than this in a drill. */
 const LOG_LINES = 10_000;

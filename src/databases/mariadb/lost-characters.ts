@@ -38,6 +38,6 @@ export async function warnOfLostCharacters(
   if (first === undefined) return [];
   const others = found.length > 1 ? ` and ${count(found.length - 1, 'more table')}` : '';
   return [
-    `emoji of ${first}${others} have probably become question marks: the dump was written in ${characterSet}, which has none (use --default-character-set=utf8mb4)`,
+    `emoji in ${first}${others} have probably become question marks: the dump was written in ${characterSet}, which cannot store emoji (use --default-character-set=utf8mb4)`,
   ];
 }

@@ -16,7 +16,7 @@ export async function readReplicaWarnings(server: MariadbServer): Promise<string
   return [
     applies === 'Yes'
       ? `${service}: is a replica that is ${behind} s behind its primary`
-      : `${service}: is a replica that no longer applies what its primary writes`,
+      : `${service}: is a replica that no longer applies changes from its primary`,
   ];
 }
 

@@ -34,7 +34,7 @@ export const VARIABLES = {
 } as const;
 
 export const HOW_TO_LET_IN =
-  'Give the service the password of its superuser: POSTGRES_USER and POSTGRES_PASSWORD, or POSTGRESQL_POSTGRES_PASSWORD in an image of Bitnami.';
+  'Set the superuser credentials in the environment of the service: POSTGRES_USER and POSTGRES_PASSWORD, or POSTGRESQL_POSTGRES_PASSWORD for a Bitnami image.';
 
 export interface PostgresServer {
   readonly task: ServiceTask;
@@ -134,7 +134,7 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
     code: 'no-access',
     node: task.node.name,
     output: answer.output ?? '',
-    hint: `In the TypeScript drill, name a superuser: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
+    hint: `In the TypeScript drill, specify a superuser: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
     cause: answer,
   });
 }

@@ -19,7 +19,7 @@ const NO_TIMEOUTS = `
   BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY;`;
 
 /** psql ended by itself. */
-const ENDED = new Error('psql: ended before its input did');
+const ENDED = new Error('psql: exited before the end of its input');
 
 /** Calls `use` while the transaction is open. @throws DrillError `postgres-failed`, `locked`; what `use` throws */
 export async function withSnapshot<T>(

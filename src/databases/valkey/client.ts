@@ -142,8 +142,9 @@ function parseReply(line: string, command: string | Buffer): unknown {
 }
 
 function hintFor(refusal: string): string | undefined {
-  if (/NOAUTH/.test(refusal)) return 'Pass `passwordFile`, and `user` if the default user is switched off.';
+  if (/NOAUTH/.test(refusal))
+    return 'The server requires a password. Set `passwordFile`, and also `user` if the default user is disabled.';
   if (/unknown command/i.test(refusal))
-    return 'Its configuration renames or removes the command (rename-command). Keep it from the application with an ACL instead, or back up the volume while the service is stopped.';
+    return 'The server configuration renames or disables this command (rename-command). Use an ACL to deny the command to the application instead, or back up the volume while the service is stopped.';
   return undefined;
 }

@@ -92,7 +92,7 @@ export function compareKeyspace(
     mayVanish += volatile;
   }
   if (vanished > expired + mayVanish)
-    differences.push(`${vanished} keys that expire are missing, and the time of only ${expired} was over`);
+    differences.push(`${vanished} keys with a TTL are missing, but only ${expired} had expired`);
   for (const library of recorded.libraries)
     if (!loaded.libraries.includes(library)) differences.push(`functions: the library ${library} is missing`);
   for (const library of loaded.libraries)

@@ -121,7 +121,7 @@ export async function readSourceWarnings(
   if (link !== 'up') warnings.push(`is a replica that has had no connection to its primary for ${seconds} s`);
   if (startsWith !== appendonly)
     warnings.push(
-      `runs with appendonly ${appendonly}, but its command starts it with ${startsWith}: when it starts again, it does not read what it writes now`,
+      `runs with appendonly ${appendonly}, but its command starts it with ${startsWith}: after a restart, the server will not load the data that it writes now`,
     );
   return warnings.map((warning) => `${task.service}: ${warning}`);
 }

@@ -61,7 +61,7 @@ export async function slowNetwork(
 }
 
 function requireValid({ delay, loss, rate }: SlowOptions, others: number): void {
-  const hint = 'Give `delay`, `loss` or `rate`, or several of them.';
+  const hint = 'Set at least one of `delay`, `loss` and `rate`.';
   if (delay === undefined && loss === undefined && rate === undefined)
     throw usage('slowNetwork: expected at least one effect, got none', hint);
   if (delay !== undefined && delay < LEAST_DELAY)

@@ -69,7 +69,7 @@ function buildPage(period: PeriodEvidence) {
     trust: buildTrust(period),
     untested: scope ? listUntested(scope) : [],
     unproven: listUnproven(runs),
-    compared: scope ? describeScope(scope) : 'The files of no run are here.',
+    compared: scope ? describeScope(scope) : 'No run has its files here.',
     runs: runs.map(buildRunRow),
     limits: EVIDENCE_LIMITS,
   };

@@ -22,13 +22,13 @@ export function buildTrust({ runs, damaged, to }: PeriodEvidence) {
   return {
     keys,
     seen: [
-      `Of ${all}, ${here.length} have their files here, as their statements list them.`,
+      `Of ${all}, ${here.length} have their files here, and the files match their statements.`,
       damaged === 0
-        ? 'Each line of the ledger follows from the one before it.'
+        ? 'The hash chain of the ledger is intact.'
         : `The ledger was changed or damaged in ${pluralize(damaged, 'line')}.`,
       stamped.length === 0
         ? 'No time-stamp authority confirms when the runs took place.'
-        : `An outside clock has seen the plans of ${pluralize(stamped.length, 'run')}.`,
+        : `A time-stamp authority has time-stamped the plans of ${pluralize(stamped.length, 'run')}.`,
     ],
     command: `swarm-drill verify reports ${signing.map(({ id }) => `--key <file of ${id?.slice(0, 12)}> `).join('')}--people evidence.yml --at ${after}T00:00:00Z`,
   };

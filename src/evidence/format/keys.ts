@@ -25,7 +25,7 @@ export function parseSigningKey(pem: string, from: string) {
     () => createPrivateKey(pem),
     from,
     'an Ed25519 private key (PKCS#8, PEM, without a passphrase)',
-    pem.includes('PUBLIC KEY') ? 'This is the public part: name the file with the private one.' : undefined,
+    pem.includes('PUBLIC KEY') ? 'This is a public key. Specify the private key file instead.' : undefined,
   );
   const publicKey = createPublicKey(key);
   return {
@@ -59,7 +59,7 @@ function readKey(
   read: () => KeyObject,
   from: string,
   expected: string,
-  hint = 'Make a pair with `swarm-drill keys init`, or name the file of another key.',
+  hint = 'Create a key pair with `swarm-drill keys init`, or specify another key file.',
 ): KeyObject {
   let key: KeyObject;
   try {

@@ -43,7 +43,7 @@ async function checkBuilder(): Promise<DoctorRow> {
   if (installable) return ok(subject, 'not installed; the first run installs it with apt-get');
   return impossible(
     subject,
-    'not installed, and not in the package lists of apt; images are built with it',
+    'needed to build images, but not installed and not in the apt package lists',
     'Run apt-get update, then install mmdebstrap (Debian, Ubuntu).',
   );
 }

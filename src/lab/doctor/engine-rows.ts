@@ -31,7 +31,7 @@ export async function checkEngine(
     const reasons = tried.join('; ');
     const usual = named
       ? 'Start it, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.'
-      : 'Start Docker, or name an engine with --engine.';
+      : 'Start Docker, or specify an engine with --engine.';
     return [impossible(subject, reasons, howToReach(reasons) ?? usual)];
   }
   await using endpoint = await openEndpoint(host);
@@ -40,7 +40,7 @@ export async function checkEngine(
   const { ServerVersion } = info;
   if (named === undefined && (await isInSwarm(engine))) {
     const detail = `${ServerVersion} at ${host} is part of a swarm, and may be a production engine`;
-    return [impossible(subject, detail, `Name it if drills may use it: --engine ${host}`)];
+    return [impossible(subject, detail, `To run drills on this engine anyway, pass --engine ${host}`)];
   }
   const obstacle = obstacleIn(info);
   if (obstacle) return [impossible(subject, `${ServerVersion} at ${host}: ${obstacle.detail}`, obstacle.fix)];
@@ -68,7 +68,7 @@ async function checkImages(engine: Engine, info: EngineInfo): Promise<DoctorRow>
       `the engine has the images that every drill needs, or can pull them. ${PINNED_BY_TAG}`,
     );
   if (missing.length === 0) {
-    const detail = `only a pull can tell whether the engine gets the images that every drill needs (${unknown[0]?.reason})`;
+    const detail = `cannot tell without pulling whether the engine can get the images that every drill needs (${unknown[0]?.reason})`;
     return { subject, state: 'unproven', detail };
   }
   const { message, hint = '' } = unavailableError(missing);

@@ -34,7 +34,8 @@ export function checkProfiles(loaded: string): DoctorRow[] {
     {
       subject: 'AppArmor',
       state: 'unproven',
-      detail: "this machine's profile for /usr/sbin/mysqld also holds in drills: MySQL may not start there",
+      detail:
+        "this machine's profile for /usr/sbin/mysqld also applies in drills, so MySQL may fail to start",
       fix: `Unload it: \`sudo apparmor_parser --remove ${MYSQL_PROFILE}\`.`,
     },
   ];

@@ -57,7 +57,7 @@ const CERTIFICATE_FILES = { ca: 'ca.pem', cert: 'cert.pem', key: 'key.pem' } as 
 function readCertificates(directory: string): { ca?: string; cert?: string; key?: string } {
   if (!existsSync(directory))
     throw usage(
-      `expected the certificates of the engine in ${directory}, which does not exist`,
+      `the engine's certificate directory ${directory} does not exist`,
       'Set DOCKER_CERT_PATH to the directory that contains ca.pem, cert.pem and key.pem. If the engine address has `?certificates=<directory>`, correct the directory there instead.',
     );
   const entries = Object.entries(CERTIFICATE_FILES)

@@ -15,7 +15,7 @@ export function howToReach(reasons: string): string | undefined {
 function joinGroup(): string {
   const user = userName();
   return isMember(user)
-    ? 'Log in again: you are in the group docker, but not since this login (or start a shell with `newgrp docker`).'
+    ? 'You were added to the docker group after this session started. Log in again, or start a shell with `newgrp docker`.'
     : `Add yourself to the group docker with \`sudo usermod -aG docker ${user}\`, and log in again.`;
 }
 

@@ -19,7 +19,7 @@ export async function askForRecipe(
     if (!existing) continue;
     const other = otherPlatform(existing, platform);
     if (other === undefined) return { state: 'in the engine' };
-    const reason = `the engine has it for ${other}, and is ${platform}`;
+    const reason = `the local image is for ${other}, but the engine runs on ${platform}`;
     return { state: 'unavailable', reference, reason, failure: 'other-processor' };
   }
   const answer = await askFor(engine, info, baseOf(recipe));

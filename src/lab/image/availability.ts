@@ -92,15 +92,15 @@ export function howToGet(
     case 'limited':
       return `Log in with \`${loginTo(references)}\`: the registry has a higher pull limit for signed-in users. swarm-drill uses the same login.`;
     case 'refused':
-      return `Log in with \`${loginTo(references)}\`, or correct the name. swarm-drill uses the same login.`;
+      return `Log in with \`${loginTo(references)}\`, or correct the image name. swarm-drill uses the same login.`;
     case 'other-processor':
-      return "Get the image for the engine's processor (`docker pull --platform …`, `docker buildx build --platform …`), or use --engine to name an engine on a machine that can run it.";
+      return "Get the image for the engine's CPU architecture (`docker pull --platform …`, `docker buildx build --platform …`), or use --engine to select an engine that can run the image.";
     default:
       return [
-        'Give the engine access to its registry.',
-        'Or run the drill once on a machine that has it, write the images there with',
+        'Give the engine access to the registry.',
+        'Or run the drill once on a machine with registry access, save the images there with',
         `\`docker save --output images.tar ${loadable.join(' ')}\`, and load them here with \`docker load --input images.tar\`.`,
-        'As root on Debian or Ubuntu you need neither: swarm-drill builds them from packages.',
+        'As root on Debian or Ubuntu you need neither: swarm-drill builds the images from packages.',
       ].join(' ');
   }
 }
@@ -129,7 +129,7 @@ export function unavailableError(
       group.map(({ reference, loadedAs = reference }) => loadedAs),
     ),
   );
-  return new DrillError(`the engine lacks images, and can't get them: ${reason}`, {
+  return new DrillError(`the engine is missing images and cannot get them: ${reason}`, {
     code: 'no-image',
     hint: [...new Set([...hints, ...named.flatMap(({ hint }) => hint ?? [])])].join(' '),
   });

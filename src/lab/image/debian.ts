@@ -38,7 +38,7 @@ async function inTurn(work: () => Promise<void>): Promise<void> {
 const runBuilder: Run = (file, args, options) =>
   runProgram(file, args, {
     ...options,
-    hint: 'Check that Debian packages can be installed here (apt-get update), or name an engine with --engine.',
+    hint: 'Check that Debian packages can be installed here (apt-get update), or specify an engine with --engine.',
   });
 
 async function build({ debian }: ImageRecipe, path: string): Promise<void> {
@@ -88,7 +88,7 @@ async function installBuilder(): Promise<void> {
       "mmdebstrap could not be installed, and the embedded lab (swarm-drill's own Docker engine) needs it to build its images",
       {
         code: 'no-debian-tools',
-        hint: 'Install mmdebstrap (Debian, Ubuntu), or start a Docker engine and name it with --engine.',
+        hint: 'Install mmdebstrap (Debian, Ubuntu), or start a Docker engine and select it with --engine.',
         cause,
       },
     );

@@ -46,7 +46,7 @@ interface Saved {
 export function imagesIn(archive: ArchiveTexts): readonly ArchivedImage[] {
   const { texts, files } = archive;
   if (!texts.has('manifest.json') && !texts.has('index.json'))
-    throw new Error('it has no manifest.json and no index.json, as `docker save` writes them');
+    throw new Error('it has no manifest.json and no index.json, so it is not a `docker save` archive');
   const found = new Map<string, ArchivedImage>();
   const lacking = new Set<string>();
   for (const image of [...savedImages(archive), ...layoutImages(archive)]) {

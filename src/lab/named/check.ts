@@ -43,12 +43,15 @@ export async function checkImage(
       : await (source ? askEngine(name, source) : askRegistry(name));
   if (built && isOptional && !reply.isThere) return { isThere: true, detail: BUILT_IN_LAB };
   if (isOptional && !reply.isThere)
-    return { isThere: true, detail: `only a build in the lab needs it, and would fail: ${detail}` };
+    return {
+      isThere: true,
+      detail: `needed only to build an image in the lab, and that build would fail: ${detail}`,
+    };
   return { ...reply, detail: [...reasons, detail].join('; ') };
 }
 
 const BUILT_IN_LAB =
-  'the lab builds it, without a network. If the build downloads something, run `docker compose build` on this machine first';
+  'will be built in the lab, without network access. If the build downloads something, run `docker compose build` on this machine first';
 
 async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
   const refusal = await source.ask?.(name);
@@ -70,7 +73,7 @@ async function askRegistry(name: ImageName): Promise<Reply> {
   // Runs install it when they need it.
   const skopeo = await runProgram('skopeo', ['--version']).catch(() => undefined);
   if (skopeo === undefined && !isOffline())
-    return { isThere: true, detail: 'looked for when the drill starts' };
+    return { isThere: true, detail: 'will be looked up when the drill starts' };
   try {
     return { isThere: true, detail: `its registry has it, ${(await readDigest(name)).slice(0, 19)}` };
   } catch (error) {

@@ -41,7 +41,7 @@ export interface ImageSource {
 }
 
 export const NOT_BUILT = {
-  reason: 'no engine of this machine has it, and its Dockerfile is not here',
+  reason: 'no Docker engine on this machine has the image, and its Dockerfile is not available here',
   blame: 'lab',
   hint: 'Run `docker compose build` on this machine. Or write the image to a file with `docker save`, and list the file under `images` in the drill.',
 } as const;
@@ -191,7 +191,7 @@ export function findInArchive(
     same.filter((one) => one.platform === wanted),
   )[0];
   if (!image)
-    return `${path} has it for ${same.map((one) => one.platform).join(', ')}, and the lab is ${platform}`;
+    return `${path} has the image for ${same.map((one) => one.platform).join(', ')}, but the lab runs on ${platform}`;
   const isUnchecked = digest !== undefined && image.digests.length === 0;
   return {
     image,

@@ -30,7 +30,7 @@ export function requireImages(
 }
 
 export const describeGone = (image: string, reason: string): string =>
-  `only this engine has the image ${image}, and a new machine would not get it: its registry says: ${reason}`;
+  `only this engine has the image ${image}, and a new machine could not pull it. The registry says: ${reason}`;
 
 /** One line for each image that is missing or that no registry has, for the user who started the run. */
 export const missingImageNotices = ({

@@ -68,7 +68,7 @@ export const mariadbDump = (): Method<MariadbService, MariadbService, void> =>
           ...(await readReplicaWarnings(server)),
           ...stale.map(
             (view) =>
-              `${service.service}: the view ${view} needs something that no longer exists, and is not in the dump`,
+              `${service.service}: the view ${view} is not in the dump, because it depends on an object that no longer exists`,
           ),
         ],
       };

@@ -74,7 +74,7 @@ async function saveSnapshot(client: ServiceClient): Promise<KeyValueContents> {
       // LASTSAVE has a precision of one second: two snapshots within a second look like none.
       return rdb_last_bgsave_status === 'ok' && Number(rdb_saves) > Number(before)
         ? { done: true }
-        : { giveUp: `the server's last save ended with ${rdb_last_bgsave_status}` };
+        : { giveUp: `the server's last save ended with status ${rdb_last_bgsave_status}` };
     },
     { limit: WRITE_LIMIT, code: 'save-failed' },
   );

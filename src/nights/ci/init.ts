@@ -103,13 +103,13 @@ const SUMMARY = '{ kind: github-summary }';
 /** Writes evidence.yml for these schedules if there is none. @returns the steps that are left */
 export async function proposeRules(directory: string, kind: CiKind): Promise<string[]> {
   const file = join(directory, 'evidence.yml');
-  const ping = 'add a ping (`notify:`), since a machine that is off sends no mail.';
+  const ping = 'add a ping target under `notify:`, because a machine that is down cannot send mail.';
   if (existsSync(file)) {
     const text = decodeText(await readFile(file), file);
     const hasRules = /^frequency:/m.test(text);
     const lacksSummary = kind === 'github' && !text.includes('github-summary');
     return [
-      `In evidence.yml, ${hasRules ? '' : 'say how often drills have to recover (`frequency:`), and '}${ping}`,
+      `In evidence.yml, ${hasRules ? '' : 'set how often drills must pass (`frequency:`), and '}${ping}`,
       ...(lacksSummary
         ? [`To see results on the job's summary page, add ${SUMMARY} to \`notify:\` there.`]
         : []),
@@ -119,7 +119,7 @@ export async function proposeRules(directory: string, kind: CiKind): Promise<str
     file,
     kind === 'github' ? RULES.replace('# notify:\n#  ', `notify:\n  - ${SUMMARY}\n  #`) : RULES,
   );
-  return [`Check in the new evidence.yml how often drills have to recover, and ${ping}`];
+  return [`In the new evidence.yml, review how often drills must pass (\`frequency:\`), and ${ping}`];
 }
 
 /**

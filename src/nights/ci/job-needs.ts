@@ -83,13 +83,13 @@ const SSH: readonly SecretFile[] = [
     name: 'SWARM_DRILL_SSH_KEY',
     path: '~/.ssh/id_ed25519',
     isText: true,
-    file: 'a private SSH key that may read the backups',
+    file: 'a private SSH key with read access to the backups',
   },
   {
     name: 'SWARM_DRILL_SSH_KNOWN_HOSTS',
     path: '~/.ssh/known_hosts',
     isText: true,
-    file: 'what `ssh-keyscan` prints of their server',
+    file: 'the output of `ssh-keyscan` for the backup server',
   },
 ];
 

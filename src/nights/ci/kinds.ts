@@ -15,10 +15,12 @@ interface CiTemplates {
   readonly next: readonly string[];
 }
 
-const SIGNING = '`swarm-drill keys init` makes a signing key; without one the runs are unsigned.';
+const SIGNING = '`swarm-drill keys init` creates a signing key. Without a key, runs are unsigned.';
 /** `history` and `accept` need the same option. */
-const REPORTS = 'See the results of the nights: `swarm-drill status --reports /var/lib/swarm-drill/reports`';
-const NOTIFY = 'Say in evidence.yml whom to inform (`notify:`), and try it with `swarm-drill notify test`.';
+const REPORTS =
+  'See the results of the scheduled runs: `swarm-drill status --reports /var/lib/swarm-drill/reports`';
+const NOTIFY =
+  'Set up notifications in evidence.yml (`notify:`), and test them with `swarm-drill notify test`.';
 /** @param owner who has to be able to read them */
 const secretsFile = (owner: string): string =>
   `Write the URLs and tokens for notify: (url-env, token-env) to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
@@ -30,10 +32,10 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     sign: '.github',
     inCheckout: true,
     next: [
-      'Commit the file. The night jobs start when it is on the default branch.',
+      'Commit the file. Scheduled jobs start once the file is on the default branch.',
       `Store the private key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
-      'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists: it is the ledger.',
-      `${NOTIFY} github-summary and github-comment need no secret. Pass others in env: of the step "Drill".`,
+      'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
+      `${NOTIFY} github-summary and github-comment need no secret. Pass the secrets of other targets in env: of the step "Drill".`,
     ],
   },
   gitlab: {
@@ -42,10 +44,10 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     inCheckout: true,
     next: [
       'Include the file in .gitlab-ci.yml (`include: [{ local: .gitlab/swarm-drill.yml }]`), and commit both.',
-      'Make two pipeline schedules with the variable SWARM_DRILL_TAG: nightly (17 1 * * *) and weekly (47 3 * * 0).',
+      'Create two pipeline schedules with the variable SWARM_DRILL_TAG: nightly (17 1 * * *) and weekly (47 3 * * 0).',
       `Store the private key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
       'Store a project access token with write_repository as the protected, masked variable SWARM_DRILL_LEDGER_TOKEN.',
-      'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists: it is the ledger.',
+      'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
       NOTIFY,
     ],
   },
@@ -54,7 +56,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     sign: 'Jenkinsfile',
     inCheckout: true,
     next: [
-      'Make a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill, and run it once.',
+      'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill, and run it once.',
       'Give a disposable agent the label swarm-drill and the directories /var/lib/swarm-drill and /var/cache/swarm-drill.',
       'For pull requests, add a multibranch pipeline with the same script that discovers only pull requests, and an agent with the label swarm-drill-smoke and /var/cache/swarm-drill.',
       `Store the private key as the secret file swarm-drill-signing-key. ${SIGNING}`,
@@ -77,7 +79,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       'Copy the units: cp -r ci/systemd/swarm-drill* /etc/systemd/system/',
       'Without Docker: install -D -m 644 -t /etc/systemd/system/swarm-drill@.service.d/ ci/systemd/embedded-lab.conf',
       'Start the timers: systemctl daemon-reload && systemctl enable --now swarm-drill-nightly.timer swarm-drill-weekly.timer',
-      'Run a night now: systemctl start --wait swarm-drill@nightly; see it with journalctl -u swarm-drill@nightly',
+      'Start a nightly run now: systemctl start --wait swarm-drill@nightly; see its log with journalctl -u swarm-drill@nightly',
       REPORTS,
       NOTIFY,
       secretsFile('root'),
@@ -92,7 +94,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       'Create an account that may use Docker: useradd --system --home-dir /var/lib/swarm-drill --groups docker swarm-drill',
       'Give it the directories /var/lib/swarm-drill and /var/cache/swarm-drill.',
       `Copy the private key to /etc/swarm-drill/signing-key.pem (owner swarm-drill, mode 600). ${SIGNING}`,
-      'Install the table: crontab -u swarm-drill ci/cron/swarm-drill.crontab (without Docker: -u root, for the embedded lab)',
+      'Install the crontab: crontab -u swarm-drill ci/cron/swarm-drill.crontab (without Docker: -u root, for the embedded lab)',
       REPORTS,
       NOTIFY,
       secretsFile('swarm-drill'),

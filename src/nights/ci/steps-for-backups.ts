@@ -7,7 +7,7 @@ type WithCheckout = Exclude<CiKind, 'systemd' | 'cron'>;
 /** @returns a step each; none if the drills need nothing */
 export function stepsForBackups(kind: CiKind, needs: JobNeeds): string[] {
   const fetching =
-    'The jobs run the `fetch` commands of the drills: install the programs that these call, too.';
+    'The jobs run the `fetch` commands of the drills: also install the programs that those commands call.';
   const steps = kind === 'systemd' || kind === 'cron' ? onThisMachine(needs) : withCheckout(kind, needs);
   return [...steps, ...(needs.hasFetch ? [fetching] : [])];
 }
@@ -32,7 +32,7 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
   return [
     ...(needs.uncommitted.length > 0
       ? [
-          `Neither committed nor ignored: ${needs.uncommitted.join(', ')}. Commit what has no secret and run this again with --force, so that you need not store it below.`,
+          `Neither committed nor ignored: ${needs.uncommitted.join(', ')}. Commit the files that contain no secrets and run this command again with --force. You then do not need to store them as described below.`,
         ]
       : []),
     ...secretsOf(kind, needs).map(STORE[kind]),
@@ -43,15 +43,15 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
     ...(onAgent && usesSsh ? [OWN_KEY] : []),
     ...(outside.length > 0
       ? [
-          `The jobs have only the project, but the drills read ${outside.join(', ')}: copy these files into the project, name the copies in .gitignore ` +
-            `and in the drills, and run \`swarm-drill ci init ${kind} --force\` again.`,
+          `The jobs have only a checkout of the project, but the drills read ${outside.join(', ')}: copy these files into the project, add the copies to .gitignore, ` +
+            `update the paths in the drills, and run \`swarm-drill ci init ${kind} --force\` again.`,
         ]
       : []),
     ...(directories.length > 0
       ? [
           onAgent
             ? `Give the agent the backups: ${directories.join(', ')}`
-            : `The backups in ${directories.join(', ')} are on this machine, where no hosted job can read them: name a copy elsewhere in \`from:\`, or use a runner of your own.`,
+            : `The backups in ${directories.join(', ')} are on this machine, where a hosted runner cannot read them. Set \`from:\` to a remote copy, or use a self-hosted runner.`,
         ]
       : []),
   ];
@@ -60,11 +60,11 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
 const install = (packages: readonly string[]): string => `apt-get install ${packages.join(' ')}`;
 
 const OWN_KEY =
-  'The backups are reached through SSH: give the account of the jobs a key, and the known hosts.';
+  'The backups are read over SSH: give the account that runs the jobs an SSH key and a known_hosts entry for the server.';
 
 const STORE: Readonly<Record<WithCheckout, (secret: SecretFile) => string>> = {
   github: ({ name, file, path }) =>
-    `Store ${file} as the secret ${name}. The night job writes it to ${path}.`,
+    `Store ${file} as the secret ${name}. The nightly job writes it to ${path}.`,
   gitlab: ({ name, file, path }) =>
     `Store ${file} as the protected variable ${name} of the type File. The nightly job copies it to ${path}.`,
   jenkins: ({ name, file, path }) =>

@@ -67,10 +67,10 @@ const Mail = z
     to: z.array(text).min(1),
   })
   .refine((mail) => mail.user === undefined || exactlyOne('password-file', 'password-env')(mail), {
-    error: 'expected one of password-file and password-env, since there is a user',
+    error: 'user is set, so set exactly one of password-file and password-env',
   })
   .refine((mail) => mail.user === undefined || mail.tls !== 'none', {
-    error: 'expected no user with tls: none, since the password would be sent in clear',
+    error: 'user is not allowed with tls: none, because the password would be sent unencrypted',
   });
 
 const comment = <K extends string>(kind: K, what: string) =>

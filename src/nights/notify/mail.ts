@@ -6,7 +6,7 @@ import { type Sending, TemporaryFailure } from './http.ts';
 import { toLines } from './text.ts';
 
 const PORTS = { implicit: 465, starttls: 587, none: 25 } as const;
-const NO_TLS = 'the server does not begin with TLS on this port: change `tls` or `port`';
+const NO_TLS = 'the server does not use implicit TLS on this port: change `tls` or `port`';
 
 /** @throws TemporaryFailure unless the server refused for good, or only some of the recipients: the others have the mail */
 export async function sendMail(

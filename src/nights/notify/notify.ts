@@ -85,7 +85,7 @@ function wants(target: NotifyTarget, { event, changed, verdict }: Message): bool
 /** Appends to the summary of a job of GitHub Actions: Markdown in the file that the runner names. @throws what the file system says */
 async function writeStepSummary(_target: TargetOf<'github-summary'>, { message }: Sending): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
-  if (!file) throw new NotApplicable('this run is not a job of GitHub Actions');
+  if (!file) throw new NotApplicable('this run is not a GitHub Actions job');
   await appendFile(file, `${toMarkdown(message)}\n`);
 }
 

@@ -58,7 +58,7 @@ export class Secrets {
     const url = /\s/.test(text) ? null : parseUrl(text);
     if (url && ['http:', 'https:'].includes(url.protocol)) return url;
     const place = this.#target['url-file'] ?? this.#target['url-env'];
-    throw missing(`${place}: expected one URL of http or https`, 'Correct it');
+    throw missing(`${place}: expected a single http or https URL`, 'Correct it');
   }
 
   /** Replaces each secret in `text`, and for a URL each part of it that may be one: servers return paths in their error pages. */

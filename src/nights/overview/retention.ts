@@ -88,7 +88,7 @@ function collectReasons(history: History, runs: readonly PastRun[]): Map<string,
   for (const run of runs)
     for (const { drill, verdict } of run.drills)
       if (verdict === 'not-recovered' && run.startedAt > (since.get(drill) ?? ''))
-        add(run, `it has a finding of ${drill}, which has not recovered since`);
+        add(run, `${drill} failed in this run and has not recovered since`);
   return reasons;
 }
 

@@ -61,7 +61,7 @@ export const refreshHistory = ({ reports, evidence, metrics }: UpdateOptions): P
 export async function updateHistory(options: UpdateOptions): Promise<void> {
   await refreshHistory(options).catch((error: unknown) =>
     console.error(
-      `warning: the page of all runs was not written: ${reasonOf(error)}\n` +
+      `warning: the overview page of all runs was not written: ${reasonOf(error)}\n` +
         asReachedHere(
           `what to do: Free disk space or fix the error above, then write it with \`swarm-drill history --page --reports ${options.reports}\`.`,
         ),

@@ -87,7 +87,7 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     compared: unreadable.length > 0 ? 0 : read - unrecognised + Math.min(lost, unrecognised),
     detail: unreadable[0]?.text ?? describeRead({ all, read, unrecognised }, share),
     excluded: [
-      { what: 'files that have their turn in other drills', count: all - read },
+      { what: 'files that other drills check in rotation', count: all - read },
       { what: 'files of unknown format', count: Math.max(0, unrecognised - lost) },
     ],
   };
@@ -114,7 +114,9 @@ function describeRead(
   if (read === 0) return 'no file could be read within the time budget';
   if (read === unrecognised) return `no known format among the ${count(read, 'file')} read`;
   const extent =
-    read === all ? `read all ${all.toLocaleString('en')} files` : `${share}: the newest, and others in turn`;
+    read === all
+      ? `read all ${all.toLocaleString('en')} files`
+      : `${share}: the newest, and the rest in rotation`;
   return unrecognised === 0
     ? extent
     : `${extent}; ${unrecognised.toLocaleString('en')} of unknown format could not be checked`;

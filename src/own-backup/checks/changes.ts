@@ -110,11 +110,11 @@ function whyUnproven(
 ): Observation | undefined {
   if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
   if (unreadable !== undefined && !before.some(hasMoreThanSize))
-    return { unproven: `the backups before can't be read: ${unreadable}` };
+    return { unproven: `the earlier backups can't be read: ${unreadable}` };
   const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
   return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))
     ? {
-        unproven: 'only its size was compared: nothing has counted what it and an earlier backup have',
+        unproven: 'only the size was compared: this backup and the earlier ones have no comparable counts',
         isOpen: true,
       }
     : undefined;

@@ -68,7 +68,7 @@ function observeArrival(
     return {
       compared,
       mismatched,
-      differences: [`${name}: ${mismatched} of ${compared} files are not as the backup lists them`],
+      differences: [`${name}: ${mismatched} of ${compared} files do not match the backup's listing`],
     };
   if (!isUnlisted)
     return {
@@ -233,6 +233,6 @@ const nothingExpected = (restored: RestoredStacks): Check => ({
   covers: [],
   observe: async () =>
     (await provenByManifest(restored)) ?? {
-      unproven: `the drill expects nothing: add \`expect:\`, and below it this line, filled in: ${proposeLine(servicesOf(restored.session))}`,
+      unproven: `the drill expects nothing: add \`expect:\` with this line below it, and fill it in: ${proposeLine(servicesOf(restored.session))}`,
     },
 });

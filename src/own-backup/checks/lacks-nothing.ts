@@ -129,7 +129,7 @@ const replicasHaveData = ({ session, targets }: RestoredStacks): Check[] =>
       );
       if (!isRestored || !isLocal || !service) return [];
       const each = service.mode === 'global' ? 'each node' : `each of its ${service.replicas} tasks`;
-      const reason = `${service.name} has a volume of its own for ${each}, and the drill has restored one of them`;
+      const reason = `${service.name} has a separate volume for ${each}, but the drill restored only one of them`;
       const subject = nameOf(volume, session.stacks);
       return unproven(
         {

@@ -39,7 +39,7 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
           ...(hasArrived && { detail: describePart(fact) }),
           excluded: [
             {
-              what: 'files that have their turn in other drills',
+              what: 'files that other drills restore in rotation',
               count: fact.all.files - fact.restored.files,
             },
           ],

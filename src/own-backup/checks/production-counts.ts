@@ -69,7 +69,7 @@ export async function checkCounts(stored: readonly StoredTarget[], drill: Drill)
   const others = drill.targets.filter(
     (one) => (one.kind === 'files' || hasServer(one)) && !compared.includes(one.name),
   );
-  const detail = 'none, so it is not compared with production';
+  const detail = 'none, so this target is not compared with production';
   return [
     ...needs,
     ...others.map(({ name }): CheckedNeed => ({ subject: `counts of ${name}`, state: 'ok', detail })),

@@ -54,7 +54,7 @@ export function needsData(
         return {
           compared: length,
           differences: [],
-          detail: `${length} of ${answers.length} need a service that has its data`,
+          detail: `${length} of ${answers.length} depend on a service with restored data`,
           excluded: worthless.map((name) => ({ what: `${name} holds without any data`, count: 1 })),
         };
       },
@@ -111,7 +111,7 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
   const reasons = answers.map(({ question: { name } }) =>
     worthless.includes(name)
       ? `${name} holds without any data`
-      : `${name} finds the files that the restore has put there`,
+      : `${name} only finds files that the restore itself copied`,
   );
   return `no service was queried for its data: ${reasons.join('; ')}. ${advice}`;
 }

@@ -3,7 +3,8 @@
 const NAME = '[_a-z][_a-z0-9]*';
 const FORM = `${NAME}(?::?[-?][^}]*)?`;
 const VARIABLE = new RegExp(`\\$(?:(\\$)|(${FORM})|\\{(${FORM})\\}|)`, 'gi');
-const SINGLE_DOLLAR = 'a single $: write $$, or one of the forms ${A}, ${A:-default}, ${A:?message}';
+const SINGLE_DOLLAR =
+  'unescaped $: use $$ for a literal $, or one of the forms ${A}, ${A:-default}, ${A:?message}';
 
 export function interpolate(text: string, env: Readonly<Record<string, string>>) {
   /** Those without a default, in the order of their use. */

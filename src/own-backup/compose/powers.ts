@@ -21,8 +21,8 @@ export function powersOf({ mounts }: Pick<ServiceFacts, 'mounts'>, fields: Field
   return [
     hooks.some(({ privileged }) => privileged === true) && 'is privileged',
     (mounted(/docker\.sock$|^(?:\/var)?\/run\/?$/) || fields.use_api_socket === true) &&
-      "has the engine's socket, and so all rights on the machine",
-    mounted(/^\/$/) && 'sees all files of the machine',
+      'has access to the Docker socket, which gives full control of the host',
+    mounted(/^\/$/) && "mounts the host's root directory",
     ([fields.devices, fields.device_cgroup_rules, fields.gpus, devices].some(
       (one) => listOf(one).length > 0,
     ) ||
@@ -30,10 +30,10 @@ export function powersOf({ mounts }: Pick<ServiceFacts, 'mounts'>, fields: Field
       'uses devices',
     capabilities.length > 0 && `has ${capabilities.join(', ')}`,
     [fields.pid, fields.ipc, fields.cgroup, fields.userns_mode].some(isShared) &&
-      'sees the processes of the machine',
-    listOf(fields.volumes_from).some(isShared) && 'has the volumes of another container',
+      'shares a namespace with the host or another container',
+    listOf(fields.volumes_from).some(isShared) && 'mounts the volumes of another container',
     listOf(fields.security_opt).some((one) => !textOf(one).startsWith('no-new-privileges')) &&
-      'has its own rules of confinement',
-    fields.provider !== undefined && 'is a program that Compose runs on the machine',
+      'sets custom security options (security_opt)',
+    fields.provider !== undefined && 'is a provider, a program that Compose runs on the host',
   ].filter((power) => power !== false);
 }

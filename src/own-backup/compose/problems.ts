@@ -51,7 +51,7 @@ export function checkVersions(files: readonly ComposeFile[]): void {
   const [first = ''] = files.map(versionOf);
   const other = files.find((file) => versionOf(file) !== first);
   other?.notes.refused(
-    `version: ${versionOf(other)}, but ${first} in the first file: write the same in both`,
+    `version: ${versionOf(other)}, but ${first} in the first file: use the same version in both`,
     other.positionOf(['version']),
   );
 }
@@ -82,11 +82,11 @@ function* wrongValues(service: unknown, path: Path = []): Generator<[Path, strin
     if (!isOfService) return;
     const list = LISTS.has(key) ? listOf(value).map((one) => JSON.stringify(one)) : [];
     const twice = list.findIndex((one, index) => list.indexOf(one) < index);
-    if (twice >= 0) yield [[...below, twice], 'is twice in the list: remove one'];
+    if (twice >= 0) yield [[...below, twice], 'duplicate list item: remove it'];
     if (/^(?:command|entrypoint)$/.test(key) && typeof value === 'string' && hasOpenQuote(value))
-      yield [below, 'a quote is not closed: close it, or write a list'];
+      yield [below, 'a quote is not closed: close it, or use the list form'];
     if (DURATIONS.test(key) && !isFields(value) && !DURATION.test(typeof value === 'string' ? value : ''))
-      yield [below, 'expected a time with its unit, like 30s'];
+      yield [below, 'expected a duration with a unit, like 30s'];
     if (!LISTS.has(key)) yield* wrongValues(value, below);
   }
 }

@@ -101,7 +101,7 @@ async function mergeFiles(files: readonly ComposeFile[]): Promise<ReadonlyMap<st
       for (const { published, protocol } of [...(base?.ports ?? []), ...service.ports])
         if (!result.ports.some((port) => port.published === published && port.protocol === protocol))
           file.notes.surprise(
-            `service ${name}: port ${published ?? 'without a number'}/${protocol} is gone: of several files, Docker keeps one port for each published number`,
+            `service ${name}: port ${published ?? 'without a number'}/${protocol} is dropped: when Docker merges compose files, it keeps only one entry per published port`,
             file.positionOf(['services', name]),
           );
     }

@@ -37,7 +37,7 @@ export async function checkSwarmChanges(
         note('ports', 'Swarm publishes its ports on every address of the node');
       const quoted = await findQuoted(envFilesOf(name, file));
       if (quoted.length > 0)
-        note('env_file', `Swarm keeps the quotes around ${quoted.join(', ')} of its env_file`, [name]);
+        note('env_file', `Swarm keeps the quotes in the env_file value of ${quoted.join(', ')}`, [name]);
     }
   await checkOtherFiles(files);
 }
@@ -57,7 +57,7 @@ async function checkOtherFiles([first, ...others]: readonly ComposeFile[]): Prom
   const { files } = await findProjectFiles(first.file, {});
   const unread = files.filter((file) => file !== first.file).map((file) => relative(first.folder, file));
   if (unread.length > 0)
-    first.notes.surprise(`Swarm does not read ${unread.join(', ')} by itself`, first.positionOf([]), {
+    first.notes.surprise(`Swarm does not read ${unread.join(', ')} automatically`, first.positionOf([]), {
       suitsCompose: true,
     });
 }

@@ -66,11 +66,11 @@ async function lookInGit(file: NeededFile): Promise<Copy> {
   if (!committed) return { is: 'missing' };
   const copy = compare(file, committed, 'in git');
   if (copy.is !== 'other' || !file.hasSecrets) return copy;
-  if (file.kind !== 'variables') return { is: 'missing', reason: 'git has it with other contents' };
+  if (file.kind !== 'variables') return { is: 'missing', reason: 'the version in git is different' };
   const secrets = secretVariablesIn(file.content).filter((name) => copy.variables.includes(name));
   return secrets.length === 0
     ? copy
-    : { is: 'missing', reason: `git lacks its value of ${secrets.join(', ')}` };
+    : { is: 'missing', reason: `git does not have the current value of ${secrets.join(', ')}` };
 }
 
 async function pickCandidate(

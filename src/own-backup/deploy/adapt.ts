@@ -46,7 +46,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
   for (const service of stack.services) {
     const { name, fullName, image, mode, replicas } = service;
     const isLeftOut = options.leftOut.has(fullName);
-    if (isLeftOut) differences.push(`${name}: does not run, as the drill says`);
+    if (isLeftOut) differences.push(`${name}: not started, because the drill leaves it out`);
     const changes = isLeftOut ? [] : changesOf(service, options);
     differences.push(
       ...changes.flatMap(({ difference }) => (difference === undefined ? [] : `${name}: ${difference}`)),
@@ -67,7 +67,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
       ({ isOfCluster, target }) => isOfCluster && !added.some(([, path]) => path === target),
     );
     if (ofCluster.length > 0 && !isLeftOut) {
-      differences.push(`${name}: volumes of its node, not of the cluster`);
+      differences.push(`${name}: uses local volumes instead of cluster volumes`);
       requirements.push(...requiredBy('service', name, [manual('the CSI plugin of its cluster volumes')]));
     }
     const mounted = [
@@ -90,7 +90,7 @@ export function adaptStack(stack: StackFacts, options: AdaptOptions) {
     const replaced = replacedVolume(volume);
     if (replaced === undefined) continue;
     volumes[name] = fullName === `${stack.name}_${name}` ? {} : { name: fullName };
-    differences.push(`${name}: a volume of its node, not ${replaced}`);
+    differences.push(`${name}: a local volume instead of ${replaced}`);
     requirements.push(...requiredBy('volume', name, needsOfReplaced(volume)));
   }
   for (const network of stack.networks) {
@@ -143,7 +143,7 @@ function adaptNetwork(
   if (driver !== 'overlay')
     return {
       fields: others,
-      difference: `an overlay network, not one of the driver ${driver}`,
+      difference: `uses the overlay driver instead of ${driver}`,
       needs: needsOfNetworkDriver(driver, driverOptions),
     };
   const { encrypted, ...rest } = options as { encrypted?: unknown };
@@ -174,11 +174,11 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
     !hasIpvs &&
       answers &&
       endpointMode === 'vip' && {
-        difference: 'its name leads to its tasks, not to a virtual IP: this kernel has no IPVS',
+        difference: 'its name resolves to its tasks instead of a virtual IP: this kernel has no IPVS',
         edit: (spec) => ({ ...spec, EndpointSpec: { ...spec.EndpointSpec, Mode: 'dnsrr' } }),
       },
     throughHost && {
-      difference: 'its ports are open on its own node only: this kernel has no IPVS',
+      difference: 'its ports are published only on the node that runs it: this kernel has no IPVS',
       edit: ({ EndpointSpec, ...spec }) => ({
         ...spec,
         EndpointSpec: {
@@ -195,7 +195,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
         edit: (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 1 } } }),
       },
     production.length > 0 && {
-      difference: `runs on any node, not where ${production.join(' and ')}: that names a node of production`,
+      difference: `runs without the placement constraint ${production.join(' and ')}, which refers to a production node`,
       needs: [manual(`a node where ${production.join(' and ')}`)],
       edit: inTask(({ Placement, ...task }) => ({
         ...task,
@@ -221,7 +221,7 @@ function changesOf(service: ServiceFacts, { hasIpvs, dropped, reach }: AdaptOpti
     },
     logDriver !== undefined &&
       !LOGS_OF_THE_ENGINE.has(logDriver) && {
-        difference: `its log stays on its node, and does not go to ${logDriver}`,
+        difference: `logs locally instead of to ${logDriver}`,
         needs: needsOfLogDriver(logDriver),
         edit: inTask(({ LogDriver: _, ...task }) => task),
       },

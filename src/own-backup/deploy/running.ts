@@ -142,7 +142,7 @@ async function awaitServer(swarm: Swarm, service: RunningService, limit: Seconds
     since = printed === undefined ? undefined : (since ?? monotonic());
     if (printed !== undefined && since !== undefined) {
       const isFirst = mayBeFirstServer(readStarting(printed)) && monotonic() - since < LONGEST_SET_UP;
-      return isFirst ? { notYet: 'its first start is not over' } : { done: undefined };
+      return isFirst ? { notYet: 'it is still initializing' } : { done: undefined };
     }
     // A server that refuses its files runs for a moment first. One that still runs may be replaying its log, and be unhealthy meanwhile.
     if (monotonic() >= nextLook) {

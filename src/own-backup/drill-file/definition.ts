@@ -20,7 +20,10 @@ const Part = z
     const percent = Number(/^(\d+(?:\.\d+)?)\s*%$/.exec(String(value))?.[1]);
     if (bytes !== undefined && bytes > 0) return { bytes };
     if (percent > 0 && percent <= 100) return { share: percent / 100 };
-    context.addIssue({ code: 'custom', message: 'expected a size like 20GB or 1.5GB, or a share like 5%' });
+    context.addIssue({
+      code: 'custom',
+      message: 'expected a size like 20GB or 1.5GB, or a percentage like 5%',
+    });
     return z.NEVER;
   })
   .describe('restores only so much each time, like 20GB or 5%, and all files in turn');
@@ -313,17 +316,20 @@ export const BackupDrill = Fields.superRefine(
         'expected files of the project instead of backup:/…: no backup exists before the job has run',
       );
     if (runbook !== undefined && written.some(isInBackup))
-      refuse('runbook', 'a `runbook` brings its compose files itself: name those of this machine, or none');
+      refuse(
+        'runbook',
+        'a `runbook` provides its own compose files: specify compose files on this machine instead of backup:/…, or none',
+      );
     if (folder !== undefined && !written.some(isInBackup))
       refuse('folder', 'only for compose files in the backup, such as backup:/opt/shop/compose.yml');
     if (compose !== undefined && nodes !== undefined)
-      refuse('nodes', 'a project of `docker compose` runs on one machine: remove this');
+      refuse('nodes', 'a Compose project runs on one machine: remove this field');
     if (compose !== undefined && swarm !== undefined)
-      refuse('swarm', 'a project of `docker compose` has no swarm: remove this');
+      refuse('swarm', 'a Compose project has no swarm: remove this field');
     else if (swarm !== undefined && runbook !== undefined)
       refuse(
         'swarm',
-        'a `runbook` begins on an empty swarm: name the swarm file in `restore`, if it needs it',
+        'a `runbook` starts on an empty swarm: if it needs the swarm state backup, list that file in `restore`',
       );
   },
 );

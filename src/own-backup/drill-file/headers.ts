@@ -38,8 +38,8 @@ function findMistake(written: unknown): string | undefined {
     const wrong = NOT_IN_NAME.exec(name);
     if (name === '') return 'a header has no name';
     if (wrong)
-      return `the name of a header can't have ${JSON.stringify(wrong[0])}, which stands behind "${name.slice(0, wrong.index)}"`;
-    if (seen.has(name.toLowerCase())) return `${name} is there twice: upper and lower case are the same`;
+      return `a header name can't contain ${JSON.stringify(wrong[0])} (found after "${name.slice(0, wrong.index)}")`;
+    if (seen.has(name.toLowerCase())) return `${name} is set twice: header names are case-insensitive`;
     seen.add(name.toLowerCase());
   }
   return undefined;

@@ -6,7 +6,7 @@ import type { StoredTarget } from '../locate/find-stored.ts';
 import type { Question } from './question.ts';
 
 export const describeAbsent = (entries: readonly string[]): string =>
-  `it may need a file of ${entries.join(' or ')} that is not in tonight's part: name that in \`always\``;
+  `the expectation may need a file of ${entries.join(' or ')} that is not in the restored part: add that file to \`always\``;
 
 /** A database needs nothing but its own backup. Any other service may get its answer from one that has the files. */
 export function withAbsentFiles(

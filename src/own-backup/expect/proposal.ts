@@ -26,7 +26,7 @@ export function proposeQuestion(service: ServiceFacts): Proposal {
     };
   return {
     value: { command: 'TODO-command', in: name, 'at-least': 1 },
-    todo: `a command that asks ${name} how much data it has, and prints the number`,
+    todo: `a command that counts the data in ${name} and prints the number`,
   };
 }
 
@@ -35,7 +35,7 @@ export const proposeCount = (service: ServiceFacts, least?: number): Proposal =>
   value: { count: '*', in: service.name, 'at-least': least ?? 1 },
   todo:
     least === undefined
-      ? `raise it to the least number of ${databaseOf(service)?.count?.unit ?? 'rows'} that production has`
+      ? `raise \`at-least\` to the minimum number of ${databaseOf(service)?.count?.unit ?? 'rows'} in production`
       : undefined,
 });
 

@@ -96,7 +96,7 @@ function proposeEntry(
   const { value, todo } = choices.choose(
     {
       about: `restore.${name}`,
-      what: 'its path in the backup. Or remove the line, if the runbook makes it',
+      what: 'its path in the backup. Remove the line if the runbook creates this path',
       placeholder: 'TODO-path',
       otherwise: [{ value: NONE, note: 'remove the line' }],
     },
@@ -131,7 +131,7 @@ function proposeFetched(
   const { value, todo } = choices.choose(
     {
       about: `restore.${address}`,
-      what: 'a path in the backup whose age counts: best that of a dump',
+      what: 'a path in the backup whose age is checked, preferably a dump',
       placeholder: 'TODO-path',
     },
     { fitting: dumps.length > 0 ? dumps : folders.map((one) => ({ value: one })), others: sources.parts?.() },

@@ -80,7 +80,7 @@ function askForRows(loaded: Loaded, missed: CountedTable | undefined, choices: C
   const { value, todo } = choices.choose(
     {
       about: `expect.sql in ${loaded.server.name}`,
-      what: 'a table whose rows people would miss',
+      what: 'a table with important data',
       placeholder: 'TODO-table',
     },
     {

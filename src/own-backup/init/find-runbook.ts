@@ -117,7 +117,7 @@ async function chooseComposeFile(
   return choices.choose(
     {
       about: 'compose',
-      what: 'the compose file of the services that the runbook restores: name it after `init`',
+      what: 'the compose file of the services that the runbook restores: pass it as an argument to `init`',
       placeholder: 'TODO-file',
     },
     { fitting },

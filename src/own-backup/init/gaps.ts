@@ -6,7 +6,7 @@ import type { Sources } from '../locate/search/sources.ts';
 import type { Entry } from './drill-text.ts';
 
 const ADD_OPTIONS =
-  'procedures, functions and events are in no backup. Add `--routines --triggers --events` to the job';
+  'procedures, functions and events are not backed up. Add `--routines --triggers --events` to the dump command';
 
 /** Returns one sentence each. */
 export function noteGaps(stack: StackFacts, restored: readonly Entry[], sources: Sources): string[] {

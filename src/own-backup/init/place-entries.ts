@@ -31,7 +31,7 @@ export function proposePlace(one: PlaceWithoutEntry, sources: Sources, choices: 
       name,
       value: { empty: place?.guess ?? NOTHING_IN_BACKUP },
       ...(place?.guess === undefined && {
-        todo: 'it is empty in the backup: repair the job, or write why it may be',
+        todo: 'empty in the backup: fix the backup job, or state why it may be empty',
       }),
     };
   return snapshot ?? { name, value: { files: path } };
@@ -109,7 +109,7 @@ function proposeSnapshot(
 }
 
 const OF_PROJECT =
-  'why it comes with the project, such as "settings": git has all of it; or { files: <path in the backup> } if a service keeps data there';
+  'why it comes with the project, such as "settings" (it is fully committed to git); or { files: <path in the backup> } if a service keeps data there';
 
 function whyUnknown(
   { name, place, services: [user = ''] }: PlaceWithoutEntry,
@@ -127,7 +127,7 @@ function whyUnknown(
     return `${where}: an anonymous volume gets a new name with each deployment`;
   const volume = volumes.find((one) => one.name === name);
   const { driver = 'local', driverOptions: { type } = {}, fullName = '' } = volume ?? {};
-  if (isPerTask(fullName)) return `${where}: each task has a volume of its own, and a drill restores one`;
+  if (isPerTask(fullName)) return `${where}: each task has its own volume, and a drill restores only one`;
   if (driver !== 'local') return `${where}: the driver ${driver} keeps it`;
   return type === undefined ? where : `${where}: it is on a share (${type})`;
 }

@@ -99,7 +99,7 @@ const externalValues = (field: string, objects: readonly ObjectFacts[], choices:
     .map(({ fullName: name }) => {
       const { value, todo } = choices.choose({
         about: `${field}.${name}.command`,
-        what: 'prints the value; or { file: … }, { env: … }',
+        what: 'a command that prints the value; or { file: … }, { env: … }',
         placeholder: 'TODO-command',
         topic: EXTERNAL_VALUES,
       });

@@ -170,7 +170,7 @@ function addVariables(
 ): void {
   const unset = variables.filter(({ isSet }) => !isSet).map(({ name }) => name);
   const files = [envFile ?? []].flat();
-  const todo = 'its value; or write `env: <file>` for all';
+  const todo = 'its value; or set `env: <file>` for all variables';
   if (files.length === 0)
     return text.addAll('env', [...values, ...unset.map((name) => ({ name, value: 'TODO-value', todo }))]);
   if (files.length === 1 && values.length === 0)

@@ -68,7 +68,7 @@ export function proposeRestore(
       {
         about: `restore.${name}.${database}`,
         otherwise: [
-          ...(copied ? [{ value: 'files', note: 'the copy of its own files, without a dump' }] : []),
+          ...(copied ? [{ value: 'files', note: 'a copy of its data directory, without a dump' }] : []),
           { value: 'empty', note: STAYS_EMPTY },
         ],
         what: `path of the dump in the backup, with * for its date${instead}`,

@@ -76,7 +76,8 @@ function proposeBrought(
           {
             name: 'place',
             value: Object.fromEntries(placed),
-            todo: secrets.length > 0 ? 'prints the value; or { file: … }, { env: … }' : undefined,
+            todo:
+              secrets.length > 0 ? 'a command that prints the value; or { file: … }, { env: … }' : undefined,
           },
         ]),
     ...(pulls.length === 0 ? [] : [{ name: 'pulls', value: pulls }]),
@@ -149,7 +150,7 @@ export async function proposeRunbookDrill(
   const expected = proposeExpectations(stack, restored, sources, choices);
   const none = {
     value: { command: 'TODO-command', in: 'TODO-service', 'at-least': 1 },
-    todo: 'a question that only the data can answer',
+    todo: 'a check that passes only with the restored data',
   };
   text.addAll('expect', expected.length === 0 ? [none] : expected);
   text.add({ name: 'rto', value: '4h' });
@@ -168,6 +169,6 @@ function proposeVariables({ services }: StackFacts, variables: readonly Variable
   return ofImages.map(([name]) => ({
     name,
     value: 'TODO-value',
-    todo: 'its value: an image has it in its name',
+    todo: 'its value, which is used in an image name',
   }));
 }

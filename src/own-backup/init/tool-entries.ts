@@ -88,5 +88,5 @@ const askForCommand = (
 ): Proposed & { todo: string } => ({
   value: { load, with: 'TODO-command', ...(manual?.stopped && { stopped: true }) },
   todo: `the command that restores the backup of ${name}`,
-  comment: manual && `not tried, from the manual of ${name}: ${yamlLine({ with: manual.with })}`,
+  comment: manual && `untested, from the manual of ${name}: ${yamlLine({ with: manual.with })}`,
 });

@@ -18,7 +18,7 @@ export async function checkStore(from: StoreSource, file: string): Promise<Check
 }
 
 export const isFetched = (from: Source): boolean => 'fetch' in from && from.fetch !== undefined;
-export const FETCHED = 'not checked: its `fetch` command runs with the drill';
+export const FETCHED = 'not checked: the `fetch` command runs only during a drill';
 
 /** What is missing in the store is a result; a mistake in the drill file is an error. */
 export async function observe(subject: string, look: () => Promise<string>): Promise<CheckedNeed> {

@@ -142,7 +142,7 @@ function checkListing(name: string, files: Iterable<StoredFile>, always: readonl
   const [first] = absent.keys();
   if (first !== undefined)
     throw missing(
-      `the backup has no ${first}, which \`always\` names`,
+      `the backup has no ${first}, which is listed in \`always\``,
       'Correct the path (it is relative to the restored directory), or fix the backup.',
     );
   return folders;

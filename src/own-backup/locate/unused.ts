@@ -171,7 +171,7 @@ async function volumesBeside(
     const [pattern = ''] = seriesOf([path + inner]);
     const what = volume
       ? `files of ${volume.name}, which the drill leaves empty`
-      : `a volume ${folder}, which no compose file has`;
+      : `a volume ${folder}, which no compose file defines`;
     const advice = volume
       ? `write \`${yamlLine({ [volume.name]: { files: pattern } })}\``
       : 'add its compose file to `stack`';

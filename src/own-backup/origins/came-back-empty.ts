@@ -35,7 +35,7 @@ export function findEmptyParts(
     const line = yamlLine({ [written]: { empty: '<why>' } });
     return {
       name: written,
-      advice: `If production has files there, repair the backup job. If not, write \`${line}\` in \`restore\`.`,
+      advice: `If production has files there, fix the backup job. If not, set \`${line}\` in \`restore\`.`,
     };
   };
   if (target.kind === 'empty') return target.reason === NOTHING_IN_BACKUP ? [part(target.name)] : [];

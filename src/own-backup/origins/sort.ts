@@ -194,9 +194,9 @@ function describeMounted(
   const isCommitted = files.length > 0 && lacks.length === 0 && isUnchanged && hasContent(mounted);
   const facts: readonly (readonly [boolean, string])[] = [
     [isInside && type === undefined, 'it is not here'],
-    [isInside && files.length === 0 && lacks.length > 0, 'git does not have it'],
+    [isInside && files.length === 0 && lacks.length > 0, 'it is not in git'],
     [type === 'file' && !isUnchanged, 'it has changed since the last commit'],
-    [lacks.length > 0, 'git does not have all of it'],
+    [lacks.length > 0, 'some of its files are not in git'],
   ];
   return {
     mounted,
@@ -212,7 +212,13 @@ type Missing = Pick<PlaceWithoutEntry, 'name' | 'why' | 'mend'>;
 /** Returns what a fresh clone would lack of a path that comes with the project, and what can't be read here. */
 async function findMissing({ path, real, type, clone, except }: ProjectPath): Promise<Missing[]> {
   if (type === undefined && !clone?.files.length && !clone?.empty.length)
-    return [{ name: path, why: 'it is not here', mend: 'Put it there before the drill runs.' }];
+    return [
+      {
+        name: path,
+        why: 'it is not here',
+        mend: 'Create the missing file or directory before the drill runs.',
+      },
+    ];
   const asMounted = (one: string): string => join(path, relative(real, one));
   const isOwn = (one: string): boolean => !except.some((other) => isWithin(one, other));
   const { files = [], lacks = [], empty = [] } = clone ?? {};
@@ -230,7 +236,7 @@ async function findMissing({ path, real, type, clone, except }: ProjectPath): Pr
     })),
     ...lacks.map((one) => ({
       name: asMounted(one),
-      why: 'git does not have it, and a fresh clone lacks it',
+      why: 'it is not in git, so a fresh clone lacks it',
     })),
     ...locked.flat(),
   ].filter(({ name }) => isOwn(name));

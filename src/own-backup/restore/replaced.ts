@@ -25,7 +25,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
     replaced,
     /** Why a load without an error does not prove that the user's server takes the dump. */
     unproven: isNewerThan(name.tag)
-      ? `version ${written} wrote the dump, and ${image} may not read it: the lab has ${replaced}`
+      ? `the dump is from version ${written}, so ${image} may be unable to load it: the lab used ${replaced}`
       : undefined,
     /** Returns an error of the lab for a refusal that is due to the other version. */
     explain: (error: DrillError): DrillError =>

@@ -31,7 +31,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       .map(({ line, text }): CheckedNeed => ({
         ...need(
           line,
-          `reads the argument ${text}, and the drill has none for it`,
+          `reads the argument ${text}, but the drill file does not set it`,
           'Set `arguments` in `runbook` to the arguments of the script, or to `[]` if it takes none.',
         ),
         state: mayDoWithout(runbook, { line, text }) ? 'unproven' : 'missing',
@@ -50,7 +50,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       : [
           need(
             undefined,
-            'has other procedures beside the restore, and all of them would run',
+            'contains other procedures besides the restore, and all of them would run',
             add({ section }),
           ),
         ]),
@@ -59,8 +59,8 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
       : [
           need(
             running,
-            'needs a service that no line before it starts',
-            `${add({ 'starts-empty': true })} With \`false\`, this is not said again.`,
+            'needs a running service, but no earlier line starts it',
+            `${add({ 'starts-empty': true })} Set it to \`false\` to silence this notice.`,
           ),
         ]),
     ...(fields['starts-after'] === undefined && endsStopped(runbook)
@@ -68,7 +68,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
           need(
             undefined,
             'leaves the services stopped',
-            `${add({ 'starts-after': true })} With \`false\`, this is not said again.`,
+            `${add({ 'starts-after': true })} Set it to \`false\` to silence this notice.`,
           ),
         ]
       : []),
@@ -81,15 +81,15 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
 /** What is wrong, and what helps. */
 const SKIPPED: Readonly<Record<Exclude<Skipped['because'], 'another section'>, readonly [string, string]>> = {
   'no command': [
-    'this block has only output or comments, and does not run',
+    'this block is skipped: it contains only output or comments',
     'Begin each command with `$ `, or the block with ```sh.',
   ],
   'no language': [
-    'this block names no language, and does not run',
-    'Begin it with ```sh, or name the `section` that it is in.',
+    'this block is skipped: it has no language tag',
+    'Begin the block with ```sh, or set `section` to the heading that it is under.',
   ],
   'another language': [
-    'this block is not for a shell, and does not run',
-    'If the restore needs it, write the command that runs it, in a block that begins with ```sh.',
+    'this block is skipped: it is not a shell block',
+    'If the restore needs this code, add a ```sh block with a command that runs it.',
   ],
 };

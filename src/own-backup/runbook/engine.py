@@ -57,7 +57,7 @@ def answer(client, engine, settings, report):
                 return
             start = START.match(head) if settings["leftOut"] else None
             if start and left_out(settings, service := service_of(start[1], engine)):
-                report(service, "does not run, as the drill says")
+                report(service, "not started, because the drill leaves it out")
                 client.sendall(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")
                 return
             head = without_digest(head)
@@ -219,7 +219,7 @@ def adapt_volume(spec, settings, head):
     replaced = replaced_volume(spec.get("Driver"), spec.get("DriverOpts"))
     if replaced:
         spec.update(Driver="local", DriverOpts={})
-    return [f"a volume of its node, not {replaced}"] if replaced else []
+    return [f"a local volume instead of {replaced}"] if replaced else []
 
 
 def replaced_volume(driver, options):
@@ -271,7 +271,7 @@ def adapt_service(spec, settings, head):
     mode = spec.get("Mode") or {}
     if left_out(settings, spec.get("Name")) and "Replicated" in mode:
         mode["Replicated"] = {"Replicas": 0}
-        differences.append("does not run, as the drill says")
+        differences.append("not started, because the drill leaves it out")
     replicated = mode.get("Replicated") or {}
     replicas = 1 if replicated.get("Replicas") is None else replicated["Replicas"]
     endpoint = spec.get("EndpointSpec") or {}
@@ -281,12 +281,12 @@ def adapt_service(spec, settings, head):
         if endpoint.get("Mode") in (None, "", "vip"):
             spec["EndpointSpec"] = {**endpoint, "Mode": "dnsrr"}
             if replicas > 0:
-                differences.append("its name leads to its tasks, not to a virtual IP: this kernel has no IPVS")
+                differences.append("its name resolves to its tasks instead of a virtual IP: this kernel has no IPVS")
         through_host = [port for port in ports if port.get("PublishMode") != "host"]
         for port in through_host:
             port["PublishMode"] = "host"
         if through_host and replicas > 0:
-            differences.append("its ports are open on its own node only: this kernel has no IPVS")
+            differences.append("its ports are published only on the node that runs it: this kernel has no IPVS")
         if through_host and replicas > 1 and any(port.get("PublishedPort") for port in ports):
             mode["Replicated"] = {"Replicas": 1}
             differences.append(f"1 task instead of {replicas}: two can't publish the same port on one node")
@@ -302,7 +302,7 @@ def adapt_service(spec, settings, head):
         driver = options.get("DriverConfig") or {}
         if replaced := replaced_volume(driver.get("Name"), driver.get("Options")):
             del options["DriverConfig"]
-            differences.append(f"{mount.get('Source')} is a volume of its node, not {replaced}")
+            differences.append(f"{mount.get('Source')} is a local volume instead of {replaced}")
     placement = task.get("Placement") or {}
     if 0 < placement.get("MaxReplicas", 0) < replicas:
         differences.append(f"more than {placement.pop('MaxReplicas')} of its tasks may run on one node")
@@ -313,14 +313,14 @@ def adapt_service(spec, settings, head):
     ]
     if lost:
         placement["Constraints"] = [one for one in placement["Constraints"] if one not in lost]
-        differences.append(f"runs on any node, not where {' and '.join(lost)}: that is one of production")
+        differences.append(f"runs without the placement constraint {' and '.join(lost)}, which refers to a production node")
     if (task.get("Resources") or {}).get("Reservations"):
         del task["Resources"]["Reservations"]
         differences.append("reserves nothing")
     driver = (task.get("LogDriver") or {}).get("Name")
     if driver and driver not in LOGS_OF_THE_ENGINE:
         del task["LogDriver"]
-        differences.append(f"its log stays on its node, and does not go to {driver}")
+        differences.append(f"logs locally instead of to {driver}")
     return differences
 
 

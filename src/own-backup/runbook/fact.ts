@@ -9,9 +9,9 @@ import { shownRunbook } from './shown-line.ts';
 
 const SKIPPED: Readonly<Record<string, string>> = {
   'another section': 'this block did not run: it is in another section',
-  'another language': 'this block did not run: it is not for a shell',
-  'no command': 'this block did not run: no line of it has a command',
-  'no language': 'this block did not run: it names no language',
+  'another language': 'this block did not run: it is not a shell block',
+  'no command': 'this block did not run: it contains no commands',
+  'no language': 'this block did not run: it has no language tag',
 };
 
 export function factOf(

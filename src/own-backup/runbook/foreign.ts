@@ -24,7 +24,7 @@ const OTHER =
   'The lab cannot reach that host. If the backup is there, name its address in `restore`: { user@host:/path: { files: … } }.';
 
 const OLD_NODE = 'a node of the old swarm';
-const LOOK_UP = 'Look it up: `$(hostname)` is the node where the runbook runs.';
+const LOOK_UP = 'Look up the node name at run time: `$(hostname)` is the node where the runbook runs.';
 
 const IN_WORDS: readonly (readonly [RegExp, string, string])[] = [
   [/(?<![\d.])(?!0\.0\.0\.0|127\.|255\.)(?:\d{1,3}\.){3}\d{1,3}(?![\d.])/g, 'an address', OTHER],

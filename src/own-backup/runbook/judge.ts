@@ -73,7 +73,7 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
   if (stopped === 'hangs') {
     const note = 'it did not end';
     const line = textOf(runbook).waitingFor(last);
-    const text = `${where(line)} did not end: nothing changed any longer, and the runbook was stopped after ${formatSeconds(seconds)}`;
+    const text = `${where(line)} did not end: it made no more progress, so the runbook was stopped after ${formatSeconds(seconds)}`;
     found.push({ line, text, note, exitCode, isOfLab: false });
   }
   const isExplained = found.at(-1)?.note === 'the runbook ended here' || mayFail(runbook, last);
@@ -117,7 +117,7 @@ export const isComplete = (runbook: PlannedRunbook, { exitCode, traced }: Ended)
   exitCode === 0 || traced.isComplete === true || (exitCode !== null && mayFail(runbook, traced.last ?? 1));
 
 /** Something was not ready yet, such as a database server that was still starting. */
-export const WORKS_AGAIN = 'no line fails when it is followed a second time';
+export const WORKS_AGAIN = 'no line fails when the runbook is run a second time';
 
 /**
  * For a runbook that did not come to its end: what it would have brought back is not there.

@@ -41,9 +41,9 @@ export function limitOfLab(exitCode: number, said = '', isInContainer = false): 
   const { program } = (exitCode === 127 && !isInContainer && PROGRAM.exec(said)?.groups) || {};
   if (program !== undefined)
     return `the lab does not have the program ${program}: add its Debian package to \`packages\` in \`runbook\``;
-  if (ENGINE.test(said)) return 'no engine answers there in the lab';
+  if (ENGINE.test(said)) return 'no Docker daemon is reachable at that address in the lab';
   if (KERNEL.test(said) && !isInContainer)
     return 'the lab does not allow changes to the host, such as its kernel or systemd';
-  if (isOfMachine(said)) return 'the machine of the lab is full';
-  return KILLED.includes(exitCode) ? 'it was ended from outside' : undefined;
+  if (isOfMachine(said)) return 'the host of the lab is out of disk space, memory or another resource';
+  return KILLED.includes(exitCode) ? 'the command was interrupted or killed' : undefined;
 }

@@ -95,7 +95,7 @@ async function follow(node: Node, id: string, runbook: PlannedRunbook, limits: L
   const taken = monotonic() - began;
   const reported = running.stderr();
   if (!hangs && !readFacts(reported).some((fact) => 'ended' in fact || 'asks' in fact))
-    throw labFailure(`the lab could not run ${runbook.name} to its end (exit code ${exitCode})`, {
+    throw labFailure(`the lab could not run ${runbook.name} to completion (exit code ${exitCode})`, {
       code: 'runbook-not-run',
       node: node.name,
       output: reported,

@@ -47,7 +47,7 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   if (!from)
     throw usage(
       `storedBackup: ${z.prettifyError(error)}`,
-      'Write the fields that `from` has in a drill file: docs/reference/drill-file.md lists them.',
+      'Pass the same fields as for `from` in a drill file: see docs/reference/drill-file.md.',
     );
   declareStore({ file, from });
   const base = dirname(file);

@@ -45,7 +45,7 @@ export async function planState(
   withManager: WithManager,
 ): Promise<Row | undefined> {
   const { manifest, unlockKey } = file;
-  const goesOn = note('state', 'an unfinished restore has begun with it, and will be finished');
+  const goesOn = note('state', 'an earlier restore of the swarm state is unfinished, and will be completed');
   if ((await engine.info()).Swarm.Cluster?.ID === manifest.cluster.id)
     return (await engine.nodes.list()).some(isPaused) ? goesOn : undefined;
   try {
@@ -58,7 +58,7 @@ export async function planState(
       const contents = (['nodes', 'services', 'secrets'] as const).map((kind) =>
         count(manifest.objects[kind].length, kind.slice(0, -1)),
       );
-      const what = `comes first, with ${contents.join(', ')}: Docker restarts, and all services are held back. The plan for the data follows then`;
+      const what = `will be restored first (${contents.join(', ')}): Docker restarts, and all services are held back. The plan for the data is shown afterwards`;
       return note('state', [what, ...warnings].join('; '));
     });
   } catch (error) {

@@ -61,7 +61,9 @@ const deployWords = ({ name, files }: StackFacts, options: readonly string[]): s
 export const findDeployOptions = (): Promise<string[]> =>
   stackDeployOptions({
     exec: ([program = '', ...words]) =>
-      runProgram(program, words, { hint: 'Install the docker CLI here: it deploys the stacks.' }),
+      runProgram(program, words, {
+        hint: 'Install the docker CLI on this computer: the restore needs it to deploy the stacks.',
+      }),
   });
 
 /** @throws DrillError `command-failed` */

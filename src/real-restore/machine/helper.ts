@@ -120,7 +120,7 @@ const busy = (machine: Machine): Error =>
   });
 
 const removeOwn = ({ engine, subject }: Machine, isMeant: (id: string) => boolean): Promise<true> =>
-  waitUntil('the tools of the restore to end', async () => {
+  waitUntil('the helper containers of the restore to be removed', async () => {
     const own = await engine.containers.list({
       all: true,
       filters: { label: [`${RESTORE_LABEL}=${subject}`] },

@@ -46,7 +46,9 @@ export async function listLeftToDo(
       'These containers belong to no active service, and were stopped. Start those that you need:',
       [...new Set(inactive.map(({ name }) => dockerOn(machine, 'start', name)))],
     ),
-    ...onNewMachine('Set up again what ran outside of the compose files, such as a backup job in cron.'),
+    ...onNewMachine(
+      'Recreate anything that the compose files do not define, such as a cron job for backups.',
+    ),
     ...nameAddedVolumes(plan),
     ...(orchestratorOf(job).hasNodes ? await ofSwarm(plan) : []),
   ];
@@ -72,7 +74,7 @@ async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped
 }
 
 async function ofExpectations(plan: Plan): Promise<Task[]> {
-  const text = 'These expectations may write, so they were not run. Run them if they are harmless:';
+  const text = 'These expectations may change data, so they were not run. Run them if they are harmless:';
   const published = commandsOf(plan.job).map(
     ({ in: name }) => `# the \`command\` for ${name} in the drill file`,
   );
@@ -131,7 +133,7 @@ const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
       .filter(([volume]) => places.some(({ source, entries }) => source === volume && entries.length > 0))
       .map(([volume, path]) =>
         say(
-          `Add the external volume ${volume} to ${name} in the compose file, at ${path}. The file names no volume there, so a new container would start without this data.`,
+          `Add the external volume ${volume} to ${name} in the compose file, at ${path}. The compose file mounts no named volume at that path, so a new container would start without this data.`,
         ),
       ),
   );
@@ -147,7 +149,7 @@ async function ofSwarm(plan: Plan): Promise<Task[]> {
   return [
     ...tiedServices(plan).map(({ name, fullName }) =>
       say(
-        `Give ${name} a constraint for ${homesOf(placement).get(fullName)}, which has its data. It is tied to that node only until your next \`docker stack deploy\`.`,
+        `Add a placement constraint to ${name} for the node ${homesOf(placement).get(fullName)}, which has its data. The service is pinned to that node only until your next \`docker stack deploy\`.`,
       ),
     ),
     ...withCommands(

@@ -28,7 +28,7 @@ export const isFinished = ({ result }: Outcome): boolean => result === 'restored
 export const adviseRetry = ({ remaining }: Plan['job']): string =>
   remaining
     ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options: the other projects are restored.`
-    : 'Type the same command again: it goes on from here.';
+    : 'Run the same command again to resume the restore.';
 
 export function judgeChecks(
   { job, gaps }: Plan,

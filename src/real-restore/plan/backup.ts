@@ -58,7 +58,7 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
   const takeGood = (time: string | undefined): string =>
     time === undefined
       ? `\`swarm-drill run ${name} --last-good\` finds the last good backup.`
-      : `The last good backup is that of ${formatDate(new Date(time))}: add --at ${time}`;
+      : `The last good backup is from ${formatDate(new Date(time))}: add --at ${time}`;
   const good = (await timesOf(recoveries[0])).at(-1);
 
   const losses = found.stored.flatMap(({ target, item }) => {
@@ -72,7 +72,7 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
     const whole = good ?? nights.findLast((night) => !night.losses?.length)?.takenAt;
     return note(
       target.name,
-      `a drill has found a loss in the backup of ${formatDate(new Date(takenAt))}: ${what}`,
+      `a drill found data missing from the backup of ${formatDate(new Date(takenAt))}: ${what}`,
       takeGood(whole),
     );
   });

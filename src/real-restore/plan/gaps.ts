@@ -77,14 +77,14 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
           name,
           isDeclared: false,
           reason: `${place.service.name} is in \`leave-out\`, and ${reason}`,
-          fix: `${fix} If the data is not needed, write \`${yamlLine({ [name]: { empty: '<why>' } })}\`.`,
+          fix: `${fix} If the data is not needed, set \`${yamlLine({ [name]: { empty: '<why>' } })}\`.`,
         },
       ];
       try {
         // Most projects have a backup sidecar, whose cache and output do not justify listing the whole backup.
         const data = (await nearby(place)) ?? (place.role === 'data' ? await everywhere(place) : undefined);
         if (!data) return [];
-        const loadDump = `A dump needs its server: remove ${place.service.name} from \`leave-out\`, and add the dump to \`restore\`.`;
+        const loadDump = `A dump can only be loaded into a running database server: remove ${place.service.name} from \`leave-out\`, and add the dump to \`restore\`.`;
         return gap(
           `the backup has its data at ${data.pattern}`,
           data.isDump ? loadDump : adviseEntry(name, data, job),
@@ -112,7 +112,7 @@ async function findDeclared(job: Job, stack: StackFacts, nearby: Search): Promis
     const data = await nearby(place).catch(() => undefined);
     if (!data) return [];
     const name = entryNameOf(place, stack, job);
-    const reason = `the drill declares it \`empty\`, and the backup has files for it at ${data.pattern}`;
+    const reason = `the drill declares it \`empty\`, but the backup has files for it at ${data.pattern}`;
     return [{ name, isDeclared, reason, fix: adviseEntry(name, data, job) }];
   });
   return (await Promise.all(gaps)).flat();

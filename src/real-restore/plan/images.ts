@@ -116,15 +116,18 @@ async function findWay(
     built?.mayBePulled === false ? undefined : await askFor(engine, info, reference, name.platform);
   if (answer?.state === 'in the registry') return { from: 'registry', row: ok(subject, 'will be pulled') };
   if (built && !built.lacksDockerfile)
-    return { from: 'build', row: note(subject, 'will be built, and may differ from the one that ran') };
+    return {
+      from: 'build',
+      row: note(subject, 'will be built, and may differ from the image that ran in production'),
+    };
   if (built?.mayBePulled === false) return { from: 'nowhere', row: refuseUnbuildable(name) };
   if (answer?.state !== 'unavailable')
     return {
       from: 'registry',
-      row: note(subject, 'will be pulled: its registry does not say whether it has it'),
+      row: note(subject, 'will be pulled, but its registry did not confirm that the image exists'),
     };
   if (archived) return { from: 'nowhere', row: refusePinned(name) };
-  const load = `Give the engine access to its registry, or load the image with \`docker load\`${name.digest === undefined ? '' : ' and remove its digest from the compose file'}.`;
+  const load = `Make the registry reachable from the Docker engine, or load the image with \`docker load\`${name.digest === undefined ? '' : ' and remove its digest from the compose file'}.`;
   const fix = answer.failure === 'unreachable' ? load : howToGet(answer.failure, [reference]);
   return { from: 'nowhere', row: stop(subject, [...reasons, answer.reason].join('; '), fix) };
 }

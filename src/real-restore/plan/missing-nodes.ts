@@ -53,11 +53,11 @@ export function provideNodes(placement: Placement): Task[] {
   return [
     ...replaceLostNodes(placement),
     ...unknown.map(({ name, constraints }) => ({
-      text: `${name} needs an active node${constraints.length > 0 ? ` with ${constraints.join(' and ')}` : ''}. Label a node (docker node update --label-add), or let one join with what this prints:`,
+      text: `${name} needs an active node${constraints.length > 0 ? ` with ${constraints.join(' and ')}` : ''}. Label a node (docker node update --label-add), or join a new node with the output of this command:`,
       commands: [dockerOn(machines[0], 'swarm', 'join-token', 'worker')],
     })),
     {
-      text: `Type the same restore again${options.length > 0 ? `. It has to reach each of these nodes: ${options.join(' ')}` : '.'}`,
+      text: `Run the same restore command again${options.length > 0 ? `. The restore needs access to each of these nodes: ${options.join(' ')}` : '.'}`,
       commands: [],
     },
   ];

@@ -125,7 +125,7 @@ async function judgeStacks(job: Job, { scope }: Survey, { machines, members }: P
       .map((name) =>
         stop(
           `node ${name}`,
-          'runs some of them, and may have their data',
+          'runs some of the services to restore, and may have their data',
           `Add --node ssh://<user>@${name}.`,
         ),
       ),
@@ -142,7 +142,7 @@ export function judgeNameConflicts(job: Job, seen: SeenMachine): Row[] {
         stop(
           `container ${containerName(one)}`,
           `belongs to a ${isOfSwarm(one) ? 'stack' : 'project'} with the same name`,
-          'Remove that first, or restore on another machine.',
+          'Remove that stack or project first, or restore on another machine.',
         ),
       ),
     ...strangers
@@ -151,7 +151,7 @@ export function judgeNameConflicts(job: Job, seen: SeenMachine): Row[] {
       .map((name) =>
         stop(
           `container ${name}`,
-          'has the name that a service needs, and is not of this project',
+          'does not belong to this project, but uses a container name that one of its services needs',
           `Rename it: ${dockerOn(seen.machine, 'rename', name, `${name}-old`)}`,
         ),
       ),

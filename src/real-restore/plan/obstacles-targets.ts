@@ -38,7 +38,7 @@ function judgeWriters({ setsAside }: Job, { foreign }: SeenMachine, place: SeenP
       : stop(
           describePlace(place),
           detail,
-          'Add --set-aside to stop that during the restore, or select the other targets with --only.',
+          'Add --set-aside to stop those containers during the restore, or select the other targets with --only.',
         ),
   ];
 }
@@ -61,7 +61,7 @@ function judgeOtherFiles({ only, targets }: Job, place: SeenPlace): Row[] {
     stop(
       describePlace(place),
       `also has other files than ${databases.join(', ')}`,
-      'Give them a `files` restore target and select both, or restore without --only.',
+      'Add a `files` restore target for the other files and select both targets, or restore without --only.',
     ),
   ];
 }
@@ -90,7 +90,7 @@ function judgePlace(job: Job, seen: SeenMachine, place: SeenPlace): Row[] {
     return [
       note(
         subject,
-        `has what was written since an unfinished restore began: will be set aside, and then ${gets}`,
+        `has data written since an unfinished restore began: will be set aside, and then ${gets}`,
       ),
     ];
   return [

@@ -129,14 +129,14 @@ function judgeNodes(named: readonly Machine[], places: readonly Place[], placeme
         stop(
           `node ${name}`,
           'another node has the same host name',
-          'Give each machine its own, and restart Docker there.',
+          'Set a unique host name on each machine, and restart Docker there.',
         ),
       ),
     ...named
       .filter(({ name }) => !placement.machines.some((one) => one.name === name))
       .map(({ name }) => note(`node ${name}`, 'is not a ready node of this swarm yet')),
     ...placement.homeless.map(({ name }) =>
-      note(name, 'may run on no node that the restore can reach: the data is left for a second run'),
+      note(name, 'cannot run on any node that the restore can reach: restoring the data needs a second run'),
     ),
     ...places
       .filter(
@@ -145,7 +145,7 @@ function judgeNodes(named: readonly Machine[], places: readonly Place[], placeme
       .map((place) =>
         note(
           describePlace(place),
-          'its services have to run on different nodes: only that of the first gets the backup',
+          'its services have to run on different nodes: the data is restored only on the node of the first service',
         ),
       ),
   ];
@@ -195,11 +195,14 @@ function describeEngine({
   if (has('userns'))
     return stop(
       'engine',
-      `${detail}, with userns-remap: it would change the owners of the files`,
-      'Restore on an engine without it.',
+      `${detail}, with userns-remap, which would change the owners of the restored files`,
+      'Restore on an engine without userns-remap.',
     );
   return has('rootless')
-    ? note('engine', `${detail}, rootless: the owners in the backup count as those inside of containers`)
+    ? note(
+        'engine',
+        `${detail}, rootless: file owners in the backup are treated as user IDs inside containers`,
+      )
     : ok('engine', detail);
 }
 
@@ -214,15 +217,15 @@ async function describeOther(machine: Machine, place: Place): Promise<Row[]> {
     ? [
         note(
           subject,
-          'a service mounts it, and this machine lacks it',
-          'Put it there, or the service may not start.',
+          'is mounted by a service, but does not exist on this machine',
+          'Provide that file or directory, or the service may not start.',
         ),
       ]
     : [
         note(
           subject,
           'will be created as an empty directory',
-          'If a disk or a file belongs there, put it there first.',
+          'If this path should be a mounted disk or a file, mount the disk or create the file first.',
         ),
       ];
 }

@@ -23,8 +23,8 @@ export function judgeProjectFiles(job: Job, places: readonly Place[], machine: M
     return [
       stop(
         machine.name,
-        'is another machine, and the compose files come from the backup',
-        'Copy the drill there, and restore on that machine itself.',
+        'is a remote machine, but compose files from the backup can only be restored locally',
+        'Copy the drill file to that machine, and run the restore there.',
       ),
     ];
   const others = files.filter(isOtherHere).map(({ path }) => path);
@@ -32,8 +32,8 @@ export function judgeProjectFiles(job: Job, places: readonly Place[], machine: M
   return others.map((path) =>
     stop(
       path,
-      'is here, and is not as in the backup',
-      `Give it another name: ${commandLine(['mv', path, `${path}.before`])}`,
+      'already exists, and differs from the file in the backup',
+      `Rename the existing file: ${commandLine(['mv', path, `${path}.before`])}`,
     ),
   );
 }

@@ -116,7 +116,7 @@ function checkSubnet(
   return unmet(
     `it overlaps the network ${other.Name} (${subnetsOf(other).join(', ')})`,
     other.Name === 'bridge'
-      ? 'move the default bridge with `bip` in daemon.json.'
+      ? 'change the subnet of the default bridge with `bip` in daemon.json.'
       : `remove that network if nothing needs it: ${dockerOn(machine, 'network', 'rm', other.Name)}`,
   );
 }

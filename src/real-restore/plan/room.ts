@@ -56,7 +56,7 @@ export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap
     const removal =
       occupied.length > 0 ? ` Data that is set aside keeps its space. ${adviseRemoval(seen, occupied)}` : '';
     const subject = all.length === 1 ? 'disk' : `disk of ${describePlace(first)}`;
-    const detail = `about ${formatRoughly(likely)} needed beside the images, ${formatRoughly(free)} free`;
+    const detail = `about ${formatRoughly(likely)} needed (excluding images), ${formatRoughly(free)} free`;
     if (free < least) return stop(subject, detail, `Free disk space there.${removal}`);
     return free < likely
       ? note(subject, detail, 'Free disk space there, or the restore may stop halfway.')
@@ -90,7 +90,7 @@ export async function judgePorts(
         note(
           'ports',
           `something listens on ${taken.join(', ')} already`,
-          'Stop that, or the service with this port may not start. `ss -ltnp` there names it.',
+          'Stop the listening process, or the service that publishes this port may not start. `ss -ltnp` on that machine shows the process.',
         ),
       ];
 }

@@ -55,13 +55,13 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
     note(
       'variables without a value',
       [...new Set(unset)].join(', '),
-      'Add them to `env:` in the drill, or the services get empty ones.',
+      'Add them to `env:` in the drill file, or the services get empty values.',
     ),
     ...(await judgeVariables(job)),
     note(
       DRILL_LITERALS,
       listLiterals(job.drill).join(', '),
-      "If the swarm lacks one, it is created with the `value` in the drill file. Name production's with `file`, `env` or `command` before you restore.",
+      'A secret or config that the swarm lacks is created with the `value` in the drill file. Specify the production value with `file`, `env` or `command` before you restore.',
     ),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
@@ -69,7 +69,7 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
 
 const describePowers = (service: ServiceFacts, { project }: StackFacts): string[] => [
   ...powersOf(service, fieldsOf(fieldsOf(project?.config.services)[service.name])),
-  ...(service.inProject?.networkMode === 'host' ? ['is in the network of the machine'] : []),
+  ...(service.inProject?.networkMode === 'host' ? ['uses the host network'] : []),
 ];
 
 function findImpossible(job: Job, places: readonly Place[]): Row[] {
@@ -87,11 +87,14 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
         if (isOfCluster || isPerTask(textOf(fields.name).replaceAll(/\{\{\s*\.Task\.Slot\s*\}\}/g, '')))
           return stop(
             `volume ${name}`,
-            'exists only when its task starts, so it can’t be filled before',
+            'exists only once its task starts, so it can’t be restored in advance',
             'Make it a volume with a fixed name, or write { empty: <why> } as its restore target and fill it yourself.',
           );
         return isPerTask(textOf(fields.name))
-          ? note(`volume ${name}`, 'only that of the first task gets the backup')
+          ? note(
+              `volume ${name}`,
+              'each task has its own volume, and only the volume of the first task is restored',
+            )
           : [];
       }),
   );
@@ -100,7 +103,7 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
       stop(
         `${kind} ${name}`,
         'is external, which `docker compose` refuses',
-        `Give it a \`file:\` in the compose file, and remove it from \`${kind}s:\` in the drill file.`,
+        `Define it with \`file:\` in the compose file, and remove it from \`${kind}s:\` in the drill file.`,
       ),
   );
   return [...volumes, ...values];

@@ -28,7 +28,7 @@ function announce(names: ReadonlySet<string>): Row[] {
     note(
       DRILL_VARIABLES,
       `the services get ${[...names].join(', ')} from \`env:\` in the drill file`,
-      "Replace any value that is only meant for the lab with production's before you restore.",
+      'Before you restore, replace any value that is only meant for the lab with the production value.',
     ),
   ];
 }

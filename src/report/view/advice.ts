@@ -14,7 +14,7 @@ const ASK_PRODUCTION =
   'Run the same query against production. If it passes there, the backup lacks this data: fix the backup job. If not, change the expectation.';
 
 const ASK_RUNBOOK =
-  'Look where the runbook has put the data, with `--keep`: it may fill another database or volume than the application reads. If it is nowhere, the backup lacks it: repair its job.';
+  'Run the drill with `--keep`, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
 
 const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
 const FIX_JOB =
@@ -41,15 +41,15 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],
   [
     'files-whole',
-    'Keep the older backups, and check the same files in production: `--in-full <file>` lists them. If they are intact there, repair the backup job. If they are broken there, too, restore them from an older backup, or accept it.',
+    'Keep the older backups, and check the same files in production: `--in-full <file>` lists them. If they are intact there, repair the backup job. If they are broken there, too, restore them from an older backup, or accept the finding.',
   ],
   [
     'rows-find-files',
-    'Look for the same files in production: `--in-full <file>` lists some. If they are there, the job copies an old directory, or only a part: repair it. If production lacks them, too, accept it.',
+    'Look for the same files in production: `--in-full <file>` lists some. If they are there, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them, too, accept the finding.',
   ],
   [
     'application-answers',
-    'Request the same pages from production: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If only the lab is the cause, accept it.',
+    'Request the same pages from production: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If the pages fail only in the lab, accept the finding.',
   ],
   ['services-run', READ_LOG],
   ['expectation', ASK_PRODUCTION],
@@ -58,10 +58,10 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
 const IN_THE_LAB =
   'Read the error of the service: `--keep` lets you inspect it with its data. If it rejects the data, repair the backup. If it only fails because the lab has no internet access, record that with the `accept` command of this finding.';
 const OF_FOLDERS =
-  'Compare the directory that the job copies with the one that production writes to. If they are the same, and production has no other files, say why with the `accept` command of this finding.';
+  'Compare the directory that the job copies with the one that production writes to. If they are the same, and production has no other files, record the reason with the `accept` command of this finding.';
 
 const NEW_DATABASE =
-  'Check which database production uses. Name it with `database:` in the restore target of its dump, or add it to the backup job. If it needs no backup, use the `accept` command of this finding.';
+  'Check which database production uses. Set `database:` to its name in the restore target of its dump, or add it to the backup job. If it needs no backup, use the `accept` command of this finding.';
 
 const REPAIR =
   'This would happen in an emergency, too. Repair the backup or its restore, and run the drill again.';
@@ -137,6 +137,6 @@ function adviseOnGreen({ checks, stored }: Report): string {
 function adviseOnRemarks(remarked: Report['checks']): string {
   if (remarked.length === 0) return 'Nothing needs fixing.';
   return remarked.every((check) => isOfKind(check, 'files-survive'))
-    ? 'No check has failed. Keep a current copy of the named files in git or the backup.'
+    ? 'No check has failed. Keep a current copy of the listed files in git or the backup.'
     : 'No check has failed. Check whether the warnings apply to production too.';
 }

@@ -105,7 +105,7 @@ export class JobRunner {
       process,
       done: process.ended.then(async (end) => {
         await this.#conclude(drill, engine, end).catch((error: unknown) => {
-          print(`${drill.name}: its end can't be recorded yet: ${reasonOf(error)}`);
+          print(`${drill.name}: the result can't be recorded yet: ${reasonOf(error)}`);
           this.#unrecorded.push(() => this.#conclude(drill, engine, end));
         });
         this.#running.delete(job);
@@ -137,7 +137,9 @@ export class JobRunner {
   #loseEngine({ address }: DrillEngine, reason: string): void {
     if (this.#lost.has(address)) return;
     this.#lost.set(address, reason);
-    this.#options.print(`the engine at ${address} gets no more drills: it does not answer: ${reason}`);
+    this.#options.print(
+      `the engine at ${address} does not respond, so no more drills will start there: ${reason}`,
+    );
   }
 
   /** Passes to every drill on the machine which others run there now. */

@@ -43,7 +43,7 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
         promise,
         mistake(`${place}: this call was not awaited, and it failed`, {
           cause,
-          hint: 'Write `await` in front of the call. If it may fail, add `.catch(() => undefined)`.',
+          hint: 'Add `await` before the call. If the call is allowed to fail, add `.catch(() => undefined)`.',
         }),
       );
   });

@@ -63,7 +63,7 @@ function wrongTypes(errors: readonly string[]): DrillError {
     code: 'usage',
     blame: 'usage',
     ...(others.length > 0 && { output: errors.join('\n'), isOwnOutput: true }),
-    hint: 'Correct the file, or skip the check of types with --no-check. No drill was started.',
+    hint: 'Correct the file, or skip the type check with --no-check. No drill was started.',
   });
 }
 

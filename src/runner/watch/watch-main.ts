@@ -115,7 +115,7 @@ async function watch({ drill: file, lab, run: settings }: Start): Promise<void> 
       sources = now;
       // One that was stopped has no verdict yet.
       from = changed ?? (isWhole ? undefined : 'checks');
-      if (!from) console.log(`${name}: saved, and it does the same as before`);
+      if (!from) console.log(`${name}: saved; no change affects the drill`);
     } catch (error) {
       from = undefined;
       console.log(asReachedHere(describeError(error).replaceAll(/\?save=\d+/g, '')));

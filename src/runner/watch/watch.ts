@@ -30,11 +30,11 @@ export async function watchDrill(name: string, request: WatchRequest): Promise<v
   for (;;) {
     const next = await watchInLab(drill, request);
     if (!next) break;
-    console.log(`${drill.name}: its images have changed, the lab is opened again`);
+    console.log(`${drill.name}: the images have changed; reopening the lab`);
     const { loadAnew } = await import('./reload.ts');
     drill = (await loadAnew(drill)).drill;
   }
-  console.log('ended. These results are not in the history: `swarm-drill run` writes a report that counts.');
+  console.log('ended. These results are not in the history. To record a result, use `swarm-drill run`.');
 }
 
 async function findOne(name: string): Promise<Drill> {

@@ -56,7 +56,7 @@ async function reasonToStay(path: string): Promise<string | undefined> {
   const more = [...files.filter((name) => !OF_IMPORT.test(name)), ...keys.filter((name) => !KEY.test(name))];
   if (more.length > 0) return `a key ring that also has ${more.join(', ')}`;
   const user = await findUser(path);
-  return user === undefined ? undefined : `a key ring that process ${user} works with`;
+  return user === undefined ? undefined : `a key ring in use by process ${user}`;
 }
 
 /** Returns a process that has the path in its arguments or its environment, other than what GPG leaves running. */

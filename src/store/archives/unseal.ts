@@ -40,7 +40,7 @@ export async function unseal(bytes: Readable, keys: Keys, stored = bytes): Promi
 }
 
 const NAME_KEY =
-  'Name `key` or `passphrase-file` in `from`, or GPG_PASSPHRASE or AGE_PASSPHRASE in its `env` file.';
+  'Set `key` or `passphrase-file` in `from`, or set GPG_PASSPHRASE or AGE_PASSPHRASE in the `from.env` file.';
 
 /** By itself: the options of `base64` differ between machines. Each line but the last has whole groups of four characters. */
 async function* withoutArmor(input: Readable): AsyncGenerator<Buffer> {

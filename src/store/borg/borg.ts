@@ -96,7 +96,7 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
           const path = file.source ?? file.path;
           return readFromTool(tool, ['extract', '--stdout', ...archive, ...only({ ...file, path })]);
         },
-        tarLacks: 'ACLs and extended attributes are not restored: the tar of borg has none',
+        tarLacks: 'ACLs and extended attributes are not restored: `borg export-tar` omits them',
         restoreTo: (file, folder) => extract(tool, folder, [...archive, ...only(file)]),
         restorePart: ({ directory, files }, folder) =>
           withList([...[directory, ...files].map(patternOf), '- re:^'].join('\n'), (list) =>

@@ -206,7 +206,7 @@ function pointOf(
       return iterate(all).filter(({ path }) => path !== directory);
     },
     open: async ({ path }) => read('dump', id, path),
-    tarLacksOthers: 'its named pipes and devices were left out: the tar of restic has none',
+    tarLacksOthers: 'its named pipes and devices were left out: `restic dump` omits them',
     packed: async (self) => ({ root: self.path.slice(1), members: [], self }),
     restoreTo: ({ path }, folder) => restore(folder, ...only(path)),
     async restoreBy({ path }, run) {

@@ -38,7 +38,7 @@ const QUOTE_IT = "Write the line as NAME='a value', with single quotes.";
 const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string, hint: string])[] = [
   [
     /^\uFEFF/,
-    'begins with a byte-order mark, which a shell takes for a part of the name',
+    'begins with a byte-order mark, which a shell treats as part of the variable name',
     'Save the file as UTF-8 without a byte-order mark.',
   ],
   [
@@ -46,7 +46,7 @@ const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string, hin
     'ends with a carriage return (CRLF), which a shell treats as part of the value',
     'Save the file with Unix line endings (LF).',
   ],
-  [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'has a character that means something to a shell', QUOTE_IT],
+  [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'contains an unquoted shell special character', QUOTE_IT],
 ];
 
 /** @throws DrillError `env-file`, a finding with the number of the line and nothing of its value */

@@ -9,7 +9,7 @@ import { eachEntry } from './tar-entries.ts';
 const END_BYTES = 1024;
 
 const TORN =
-  'A file that shrinks while it is read breaks it: stop the service that writes, and back up again.';
+  'The archive breaks if a file shrinks while it is being read. Stop the service that writes the files, and back up again.';
 
 /**
  * Passes the bytes on; the stream fails with a finding when they are not a whole tar with at least one entry.
@@ -41,7 +41,7 @@ async function* passOn(tar: AsyncIterable<Buffer>, what: string, hint: string): 
     refuse(await read);
     if (entries === 0) refuse('it is empty (nothing was read)');
     if (end.length < END_BYTES || end.some((byte) => byte !== 0))
-      refuse('the blocks that end a tar are missing');
+      refuse('the end-of-archive marker is missing');
   } finally {
     copy.destroy();
   }

@@ -27,9 +27,9 @@ export function requireOpened(nodeKey: string, unlockKey: string, sealed: readon
     keys = raftKeysIn(nodeKey, unlockKey);
   } catch {
     // The cause is left out: it is about a key that was given to a command.
-    throw new NotWhole("the manager has not sealed its key with the swarm's unlock key yet");
+    throw new NotWhole("the manager has not encrypted its node key with the swarm's unlock key yet");
   }
   const isOpened = (record: Uint8Array): boolean =>
     record.length === 0 || keys.some((key) => openRecord(record, key) !== undefined);
-  if (!sealed.every(isOpened)) throw new NotWhole('the raft key in the copy does not open its log');
+  if (!sealed.every(isOpened)) throw new NotWhole('the raft key in the copy does not decrypt the raft log');
 }

@@ -40,7 +40,7 @@ export async function copyRunning(manager: RunningManager, isTrial = false): Pro
     const cluster = await engine.swarm.inspect();
     const files = await copyOnce(manager, raftIndex);
     if (!isDeepStrictEqual(settingsOf(await engine.swarm.inspect()), settingsOf(cluster)))
-      throw new NotWhole('the settings of the swarm, or its root certificate, have changed meanwhile');
+      throw new NotWhole('the swarm settings or the root certificate changed during the copy');
     return { files, raftIndex, cluster };
   };
   try {
@@ -75,7 +75,9 @@ async function copyOnce({ root, engine }: RunningManager, raftIndex: number): Pr
   requireSame(before, await readSurroundings(root));
   log.end();
   if (log.committed < raftIndex)
-    throw new NotWhole(`it has the changes up to ${log.committed} (expected ${raftIndex})`);
+    throw new NotWhole(
+      `the copied raft log is committed only up to entry ${log.committed} (expected ${raftIndex})`,
+    );
   const nodeKey = String(before.certificates.find(({ path }) => path === NODE_KEY)?.bytes ?? '');
   const unlockKey = isKeyEncrypted(nodeKey) ? await engine.swarm.unlockKey() : '';
   requireOpened(nodeKey, unlockKey, [log.newest, newest.data]);
@@ -100,9 +102,9 @@ const directory = (path: string): SwarmFile => ({
 function requireSame(before: Surroundings, after: Surroundings): void {
   const contents = ({ certificates }: Surroundings): Buffer[] => certificates.map(({ bytes }) => bytes);
   if (!isDeepStrictEqual(contents(before), contents(after)))
-    throw new NotWhole('the engine has changed its certificates meanwhile');
+    throw new NotWhole('the engine changed its certificates during the copy');
   if (!isDeepStrictEqual([before.snapshots, before.log], [after.snapshots, after.log]))
-    throw new NotWhole("the engine has replaced files of raft's meanwhile");
+    throw new NotWhole('the engine replaced raft files during the copy');
 }
 
 /** Everything but raft's files, and the names of these. */

@@ -7,14 +7,15 @@ const NO_RESTART =
 
 export async function adviseOnCopy(engine: Engine): Promise<string> {
   const probe = await probeSwarm(engine).catch(() => undefined);
-  if (probe?.state !== 'manager') return 'See with `docker node ls` whether the swarm works, then try again.';
+  if (probe?.state !== 'manager')
+    return 'Check with `docker node ls` whether the swarm works, then try again.';
   const others = managersOf(probe.members)
     .filter(({ ID, ManagerStatus }) => ID !== probe.nodeId && ManagerStatus?.Reachability === 'reachable')
     .map(({ Description }) => Description.Hostname);
   if (others.length > 0)
-    return `${NO_RESTART} Back up another manager: ${others.toSorted().join(' or ')}. If it fails here each time, let this one leave and join again.`;
+    return `${NO_RESTART} Back up another manager: ${others.toSorted().join(' or ')}. If the backup always fails on this manager, make it leave the swarm and join again.`;
   return (
-    `${NO_RESTART} It is the only manager: the swarm would be lost. Let a second one join, with the command that ` +
-    '`docker swarm join-token manager` prints, and back that one up.'
+    `${NO_RESTART} This is the only manager, so the swarm would be lost. Join a second manager with the command that ` +
+    '`docker swarm join-token manager` prints, and back up the new manager.'
   );
 }

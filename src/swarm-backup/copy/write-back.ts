@@ -13,7 +13,7 @@ const LIMIT = seconds(30);
  */
 export const writeBack = (engine: Engine): Promise<number> =>
   waitUntil(
-    'the swarm to take an entry that it has',
+    'the swarm to accept a no-op node update',
     async () => {
       const { NodeID } = (await engine.info()).Swarm;
       const { Spec, Version } = await engine.nodes.inspect(NodeID);

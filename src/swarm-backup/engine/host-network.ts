@@ -39,7 +39,7 @@ async function adviseToTake(address: string): Promise<string> {
   const far = all.find(({ card }) => card === usual) ?? all[0];
   const add = `add that address: \`ip address add ${address}/${isIPv6(address) ? 128 : 32} dev ${far?.card ?? 'lo'}\``;
   if (!far) return add;
-  return `${add}. It is outside of this subnet, so each other node needs a route: \`ip route add ${address} via ${far.address}\``;
+  return `${add}. The address is outside this host's subnet, so each other node needs a route: \`ip route add ${address} via ${far.address}\``;
 }
 
 const findDefaultCard = async (): Promise<string | undefined> =>

@@ -125,7 +125,7 @@ async function shell(command: string, option: string, limit: Seconds): Promise<v
   await runProgram('sh', ['-c', command], {
     timeout: limit * 1000,
     detached: true,
-    hint: `Use ${option} to give the command for this host.`,
+    hint: `Use ${option} to specify the correct command for this host.`,
   });
 }
 

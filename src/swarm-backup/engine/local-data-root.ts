@@ -36,7 +36,8 @@ export function localDataRoot(path: string): DataRoot {
 
 async function readWhole(root: string, path: string): Promise<SwarmFile> {
   const found = await lstat(join(root, path));
-  if (!found.isFile()) throw oddEntry(`${path} is not a file, and Docker keeps nothing else there`);
+  if (!found.isFile())
+    throw oddEntry(`${path} is not a regular file, but Docker keeps only regular files there`);
   const { mode, uid, gid, mtimeMs } = found;
   const about = { type: 'file', mode: mode & 0o7777, uid, gid, mtime: Math.floor(mtimeMs / 1000) } as const;
   return { path, ...about, bytes: await readFile(join(root, path)) };

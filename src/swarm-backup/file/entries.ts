@@ -29,8 +29,8 @@ export function parseHeader(
 ): Omit<FileFact, 'sha256'> {
   const path = header.name.replace(/\/$/, '');
   if (header.type !== 'file' && header.type !== 'directory')
-    throw refuse(`${path} is a ${header.type}, and Docker keeps only files and directories there`);
-  if (!isPathBelow(path, SWARM)) throw refuse(`"${path}" is not a path of a swarm directory`);
+    throw refuse(`${path} is a ${header.type}, but Docker keeps only files and directories there`);
+  if (!isPathBelow(path, SWARM)) throw refuse(`"${path}" is not a path inside the swarm directory`);
   return {
     path,
     type: header.type,

@@ -18,7 +18,7 @@ export interface OpeningOptions extends PassphraseOptions {
   readonly identityFile?: string;
 }
 
-const ONE_OF = 'Give one of them';
+const ONE_OF = 'Specify exactly one of them';
 
 /** @throws DrillError of usage */
 export function readSealingKey({ recipient = [], recipientFile, ...words }: SealingOptions): SealingKey {

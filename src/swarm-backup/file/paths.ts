@@ -52,7 +52,7 @@ export async function resolveOutput(
 
 /** @throws DrillError of usage when there is no file to read */
 export async function requireReadableFile(input: string): Promise<string> {
-  const hint = 'Give the file that `swarm-drill swarm backup` wrote.';
+  const hint = 'Pass the file that `swarm-drill swarm backup` wrote.';
   await access(input).catch((cause: unknown) => {
     throw usage(`${input} can't be read: ${reasonOf(cause)}`, hint);
   });

@@ -71,7 +71,7 @@ async function skip(_fact: FileFact, content: Content): Promise<void> {
 async function readManifest(header: Header, content: Content, name: string): Promise<Manifest> {
   const foreign = (reason: string, hint: string): DrillError =>
     finding(`${name} is not a swarm file: ${reason}`, { code: 'not-a-swarm-file', hint });
-  const ours = 'Give the file that `swarm-drill swarm backup` wrote.';
+  const ours = 'Pass the file that `swarm-drill swarm backup` wrote.';
   if (header.name !== MANIFEST || (header.size ?? 0) > MANIFEST_LIMIT)
     throw foreign(`expected ${MANIFEST} first, got ${header.name} of ${header.size ?? 0} bytes`, ours);
   let json: unknown;
@@ -84,7 +84,7 @@ async function readManifest(header: Header, content: Content, name: string): Pro
   if (format === FORMAT && version !== VERSION)
     throw foreign(
       `its version is ${String(version)}`,
-      `This swarm-drill reads version ${VERSION}. Use a newer one.`,
+      `This swarm-drill reads file format version ${VERSION}. Upgrade swarm-drill.`,
     );
   const parsed = manifestSchema.safeParse(json);
   if (!parsed.success) throw foreign(z.prettifyError(parsed.error).replaceAll('\n', ' '), ours);

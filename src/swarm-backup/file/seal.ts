@@ -57,7 +57,7 @@ export async function sealStream(plain: Readable, lock: SealingKey) {
   return { sealed: node(await encrypter.encrypt(web(plain))), key };
 }
 
-export const FETCH_AGAIN = 'Fetch it again from where it is stored, or use an older one.';
+export const FETCH_AGAIN = 'Fetch the file again from your backup storage, or use an older backup.';
 
 /** Decrypts a stream. A flipped bit or a missing end is an error of the stream. @throws DrillError `wrong-key`, `not-a-swarm-file`, `file-damaged` */
 export async function openSealed(sealed: Readable, key: OpeningKey, name: string): Promise<Readable> {

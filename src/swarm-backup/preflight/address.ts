@@ -22,7 +22,7 @@ export async function requireAddress(
   if (own.includes(address)) return addressIsFree ? undefined : requireOnlyHere(manager, address, name);
   const first = isTaken
     ? `A machine still answers at ${address}, though not as a manager of this swarm. If that is ${name}, restore there, or start its engine. Otherwise shut it down, or give it another address.`
-    : `No manager answers at ${address}. Make sure that ${name} is off for good, and not only out of reach.`;
+    : `No manager answers at ${address}. Make sure that ${name} is permanently shut down, and not just unreachable.`;
   const then = (await manager.network?.adviseToTake(address)) ?? 'use a machine that has this address.';
   throw finding(
     `the backup is from the manager at ${address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,

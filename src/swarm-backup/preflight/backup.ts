@@ -37,7 +37,7 @@ export async function requireManager(
       code: `swarm-${probe.state}`,
       hint:
         probe.state === 'locked'
-          ? 'Unlock it first: docker swarm unlock.'
+          ? 'Unlock the swarm first: docker swarm unlock.'
           : ((probe.state === 'pending' ? await adviseOnQuorum({ root }) : undefined) ??
             'Check with `docker node ls` whether the swarm is still starting. If it is not, copy the swarm directory before you try a repair.'),
     });

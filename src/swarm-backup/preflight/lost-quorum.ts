@@ -18,13 +18,13 @@ export async function adviseOnQuorum(
   const self = managers.find(({ id }) => id === nodeId);
   const others = managers.filter((one) => one !== self).map(({ address }) => address);
   if (!self || others.length === 0) return undefined;
-  const start = `Start the other managers if you can (${others.toSorted().join(', ')}): with more than half of all, the swarm works again.`;
+  const start = `Start the other managers if you can (${others.toSorted().join(', ')}): the swarm works again once more than half of all managers are running.`;
   if (isKeyEncrypted((await root.read(NODE_KEY)) ?? ''))
-    return `${start} An autolocked manager can't force a new cluster: without them, only a restore is left.`;
+    return `${start} An autolocked manager can't force a new cluster: without the other managers, a restore is the only option.`;
   const known = settings ?? parsePool(await root.read(ENGINE_STATE));
   const command = forceCommand({ ListenAddr: '', ...known, AdvertiseAddr: self.address, ...unlocked(known) });
-  const pool = known ? '' : ' If the swarm has a --default-addr-pool of its own, add it.';
-  return `${start} If they are gone for good, keep the state of this manager, and force a new cluster here: \`${command}\`.${pool} If Docker then refuses networks ("${OUTSIDE_SWARM}"), restart it.`;
+  const pool = known ? '' : ' If the swarm uses a custom --default-addr-pool, add that option.';
+  return `${start} If they are gone for good, keep the state of this manager, and force a new cluster here: \`${command}\`.${pool} If Docker then refuses networks ("${OUTSIDE_SWARM}"), restart Docker.`;
 }
 
 /** Somebody may have turned autolock off since the backup. */

@@ -6,9 +6,9 @@ import { probePeers, type Peer, parsePeers } from '../../swarm/peers.ts';
 import { readOwner } from './own-directory.ts';
 
 const OTHERS_RUN =
-  'Do not restore: a manager that runs has the swarm as it is now. Run `docker node ls` there. If it lists the nodes, let this machine join, ' +
-  'with the command that `docker swarm join-token manager` prints there. If it says that there is no leader, `swarm-drill swarm backup` there ' +
-  'says how to keep its state. To roll back to the backup anyway, first shut down the other managers permanently.';
+  'Do not restore: a running manager has the current swarm state. Run `docker node ls` on that manager. If it lists the nodes, join this machine to the swarm ' +
+  'with the command that `docker swarm join-token manager` prints there. If it reports that there is no leader, run `swarm-drill swarm backup` there, which ' +
+  'explains how to keep that state. To roll back to the backup anyway, first shut down the other managers permanently.';
 
 interface Looked {
   /** About what could not be proven. */
@@ -45,7 +45,7 @@ export async function requireOtherManagersGone(
   const alive = found.filter((one) => one.alive && isOther(one));
   if (alive.length > 0)
     throw finding(
-      `other managers of the swarm run (${alive.map(nameOf).toSorted().join(', ')}): a restore would make two swarms with one identity`,
+      `other managers of the swarm are still running (${alive.map(nameOf).toSorted().join(', ')}): a restore would make two swarms with one identity`,
       { code: 'others-alive', hint: OTHERS_RUN },
     );
   const silent = found.flatMap((one) => (one.alive ? [] : [`${nameOf(one)} (${one.reason})`]));

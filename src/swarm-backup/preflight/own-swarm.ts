@@ -76,15 +76,16 @@ async function describeLost({ engine }: Manager, probe: SwarmProbe, { objects }:
 async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manifest): Promise<string> {
   const { state } = probe;
   if (state === 'error')
-    return `Its engine can't start it (${probe.reason}): see first whether that can be repaired.`;
+    return `Docker can't start the existing swarm (${probe.reason}): first check whether it can be repaired.`;
   if (state === 'manager') return 'The existing swarm works, so it needs no restore.';
   if (state === 'worker')
-    return 'See first whether a manager of it runs: `docker info` names their addresses.';
-  if (state === 'locked') return 'Unlock it first (`docker swarm unlock`), and see whether it works.';
+    return 'First check whether a manager of that swarm is running: `docker info` lists the manager addresses.';
+  if (state === 'locked')
+    return 'First unlock the existing swarm (`docker swarm unlock`), and check whether it works.';
   if (state === 'silent')
-    return `Start its engine first (\`${manager.startCommand}\`), and see whether it works.`;
+    return `First start Docker (\`${manager.startCommand}\`), and check whether the existing swarm works.`;
   const advice = await adviseOnQuorum(manager, init);
   return advice === undefined
-    ? 'See first with `docker node ls` whether it works: it may still be starting.'
+    ? 'First check with `docker node ls` whether the existing swarm works: it may still be starting.'
     : `It has lost its quorum. ${advice}`;
 }

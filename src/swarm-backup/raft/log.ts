@@ -35,23 +35,23 @@ export class RaftLog {
   read(name: string, file: Buffer): number {
     const number = Number.parseInt(NUMBER.exec(name)?.groups?.['number'] ?? '', 16);
     if (this.#file !== undefined && number !== this.#file + 1)
-      throw new NotWhole(`before ${name} a file of raft's log is missing`);
+      throw new NotWhole(`a raft log file is missing before ${name}`);
     this.#file = number;
     let end = 0;
     for (let record = recordAt(file, 0); record && this.#take(record); record = recordAt(file, end))
       end = record.end;
     // Also a file that is only begun has a first record, with the checksum of the files before it.
-    if (end === 0) throw new NotWhole(`${name} does not continue raft's log`);
+    if (end === 0) throw new NotWhole(`${name} does not continue the raft log`);
     return end;
   }
 
   /** @throws NotWhole when an engine could not start with what was read */
   end(): void {
     const { index } = this.#snapshot;
-    if (!this.#continuesSnapshot) throw new NotWhole(`raft's log does not continue the snapshot ${index}`);
+    if (!this.#continuesSnapshot) throw new NotWhole(`the raft log does not continue from snapshot ${index}`);
     if (this.committed < index || this.committed > this.#last)
       throw new NotWhole(
-        `raft's log should have change ${this.committed}, but has changes ${index} to ${this.#last}`,
+        `the raft log should contain entry ${this.committed}, but has entries ${index} to ${this.#last}`,
       );
   }
 
@@ -80,7 +80,7 @@ export class RaftLog {
     const index = entry.number(ENTRY.index);
     // It is in the snapshot.
     if (index <= this.#snapshot.index) return;
-    if (index > this.#last + 1) throw new NotWhole(`after entry ${this.#last} of raft's log comes ${index}`);
+    if (index > this.#last + 1) throw new NotWhole(`the raft log jumps from entry ${this.#last} to ${index}`);
     // A new leader replaces entries that do not count yet.
     this.#last = index;
     const data = entry.bytes(ENTRY.data);

@@ -42,7 +42,7 @@ export async function listStoppable({ engine, name }: Manager): Promise<Containe
     `the restore has to stop the engine of ${name}, and that would delete containers that were started with --rm (${removed.join(', ')})`,
     {
       code: 'unfinished-tasks',
-      hint: `Wait until they have ended, or end them: ${commandLine(['docker', 'stop', ...removed])}`,
+      hint: `Wait until these containers exit, or stop them: ${commandLine(['docker', 'stop', ...removed])}`,
     },
   );
 }

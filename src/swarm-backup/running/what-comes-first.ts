@@ -29,7 +29,7 @@ export function whyIdle(
   if (desired === 0 && finished.length > 0)
     return idle(
       `${name} has finished`,
-      'start it again only if it has to run twice',
+      'start it again only if it needs to run a second time',
       // Without `--detach`, Docker reports a failure when the program of a service ends, unless it is a job.
       ...['update', '--detach', '--force', name],
     );
@@ -53,7 +53,7 @@ export function whyNodes({ service, due }: ServiceProgress, members: readonly Me
   const names = away.map(({ Description }) => Description.Hostname).toSorted();
   return {
     id: service.ID,
-    reason: `service ${service.Spec.Name} may run on nodes that have not joined again (${names.join(', ')})`,
+    reason: `service ${service.Spec.Name} is eligible for nodes that have not rejoined the swarm (${names.join(', ')})`,
     ...replaceNodes(service.Spec),
     isFinal: !mayReturn,
   };
@@ -65,7 +65,7 @@ function replaceNodes({ Name, TaskTemplate }: ServiceSpec): Pick<Missing, 'first
   const ids = constraints.filter((one) => /^\s*node\.id\s*==/i.test(one));
   if (ids.length > 0)
     return {
-      first: 'start them, or let the service run on other nodes',
+      first: 'start those nodes, or let the service run on other nodes',
       commands: [
         commandLine(['docker', 'service', 'update', ...ids.flatMap((one) => ['--constraint-rm', one]), Name]),
       ],
@@ -77,7 +77,7 @@ function replaceNodes({ Name, TaskTemplate }: ServiceSpec): Pick<Missing, 'first
   });
   const addLabels = commandLine(['docker', 'node', 'update', ...labels]);
   return {
-    first: `start them, or let new nodes join${labels.length === 0 ? '' : `, and label each: ${addLabels} …`}`,
+    first: `start those nodes, or join new nodes${labels.length === 0 ? '' : `, and label each: ${addLabels} …`}`,
     commands: ['docker swarm join-token worker'],
   };
 }
@@ -98,7 +98,7 @@ export function whyHostName(
   return {
     id: service.ID,
     reason: `service ${service.Spec.Name} may run only on ${node.name}, and this host is ${name} now`,
-    first: 'give the host its old name and restart its engine, or change the constraint',
+    first: 'restore the old host name and restart Docker, or change the constraint',
     commands: [commandLine(['docker', 'service', 'update', ...change, service.Spec.Name])],
     isFinal: true,
   };
@@ -127,7 +127,7 @@ export async function whyPort(
   if (!holder) return undefined;
   return {
     id: service.ID,
-    reason: `service ${Name} needs port ${port} of its node, which the container ${holder.Names[0]?.slice(1)} has`,
+    reason: `service ${Name} needs port ${port} on its node, but the container ${holder.Names[0]?.slice(1)} is using it`,
     first: 'stop or change that container, then start the service again',
     commands: [commandLine(['docker', 'service', 'update', '--force', Name])],
     isFinal: true,

@@ -32,8 +32,8 @@ export function whySettings({ service }: ServiceProgress, members: readonly Memb
   if (settings.length === 0) return undefined;
   return {
     id: service.ID,
-    reason: `service ${Name} needs ${[...labels, ...resources].join(' and ')}, which the engine of no node has`,
-    first: `write ${settings.join(', ')} into the daemon.json of a node, and restart its engine`,
+    reason: `service ${Name} needs ${[...labels, ...resources].join(' and ')}, which no node's engine provides`,
+    first: `add ${settings.join(', ')} to daemon.json on a node, and restart Docker there`,
     commands: ['systemctl restart docker'],
     isFinal: true,
   };
@@ -57,7 +57,7 @@ export async function whyNetworks(
     return {
       id: service.ID,
       reason: `service ${Name} needs the configuration network ${needed} of its node, from which ${network.Name} takes its settings`,
-      first: `create it on each node, with the settings that it had there${settings ? ' (these are of the manager)' : ''}`,
+      first: `create the configuration network on each node, with the settings that it had there${settings ? ' (the command shows the settings from the manager)' : ''}`,
       commands: [createConfigNetwork({ name: needed, settings })],
       isFinal: true,
     };

@@ -212,6 +212,6 @@ function notReceived(
 function classifyOutput(output: string, exit: string): FailureKind {
   if (/no identity matched/.test(output)) return WRONG_KEY;
   if (GONE.test(output)) return MISSING;
-  const reason = `the artifact ends early, or is not what was encrypted (${lastLine(output) ?? exit})`;
+  const reason = `the artifact is truncated, or was changed after encryption (${lastLine(output) ?? exit})`;
   return { ...FAILURES.damaged, reason };
 }

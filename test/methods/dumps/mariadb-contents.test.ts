@@ -92,7 +92,7 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
     expect((await load(await dump('--default-character-set=utf8mb4'))).warnings).toEqual([]);
     const narrow = await dump('--default-character-set=utf8mb3');
     expect((await load(narrow)).warnings).toEqual([
-      expect.stringMatching(/^emoji of shop\.customers have probably become question marks: .* utf8mb3/),
+      expect.stringMatching(/^emoji in shop\.customers have probably become question marks: .* utf8mb3/),
     ]);
     expect((await load(narrow.replace('tulip ?', 'tulip'))).warnings).toEqual([]);
   });

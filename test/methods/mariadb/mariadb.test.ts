@@ -79,7 +79,9 @@ describe.each(['mariadb', 'mysql'] as const)('%s', (kind) => {
     const metadata = await mariadbDump().backup(server.service('views'), store.writer);
     expect(metadata).toMatchObject({
       tables: { '`later`': 1 },
-      warnings: ['shop_db: the view lost needs something that no longer exists, and is not in the dump'],
+      warnings: [
+        'shop_db: the view lost is not in the dump, because it depends on an object that no longer exists',
+      ],
     });
     await server.sql('DROP DATABASE views');
     await mariadbDump().restore(store.reader(metadata), server.service('views'));

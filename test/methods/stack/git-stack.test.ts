@@ -591,7 +591,7 @@ describe('a restore', () => {
     await onFresh('network create --driver overlay shop_front', 'network rm shop_front');
     await onFresh('config create shop_settings /etc/hostname', 'config rm shop_settings');
     const message = await refusal();
-    expect(message).toMatch(/network shop_front exists and is not of the stack shop/);
+    expect(message).toMatch(/network shop_front exists but does not belong to the stack shop/);
     expect(message).toMatch(/config shop_settings: its bytes differ/);
   });
 

@@ -260,7 +260,7 @@ test('fails when the swarm accepts a network and gives it no addresses', async (
   });
   const message = await restoreError({ swarm: singleNode, ...ON_ONE_NODE });
   expect(message).toMatch(
-    /waited 10.0 s for addresses for network wide_\w+: none yet; its subnet may be taken/,
+    /waited 10.0 s for addresses for network wide_\w+: none assigned yet; its subnet may already be in use/,
   );
   expect(message).toMatch(/created before the error: network wide_\w+, network wide_\w+$/m);
 });
@@ -289,7 +289,7 @@ test('advises how to make an ingress network again that was made by hand', async
   // Without values, nothing is created.
   const refused = { swarm: singleNode, ...ON_ONE_NODE, secrets: sealedFor(new Map()) };
   const message = await restoreError(refused);
-  expect(message).toMatch(/no ingress network ingress as in the export/);
+  expect(message).toMatch(/no ingress network matches ingress in the export/);
   await followAdvice(message, run);
   expect(await restoreError(refused)).toMatch(/no value for secret (?!.*ingress)/);
 });

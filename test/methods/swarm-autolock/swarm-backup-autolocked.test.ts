@@ -62,7 +62,7 @@ test('is backed up with the advice to keep its unlock key', () => {
   expect(made.exitCode, made.stderr).toBe(0);
   expect(made.json).toMatchObject({
     cluster: { autolock: true, managers: 3 },
-    warnings: [expect.stringContaining("a restore needs today's unlock key")],
+    warnings: [expect.stringContaining('a restore needs the current unlock key')],
   });
 });
 

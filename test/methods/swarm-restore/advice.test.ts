@@ -149,7 +149,7 @@ const adviceFor = (name: string): Advice => {
 
 /** Adds the settings to daemon.json that the advice names. */
 async function writeSettings({ first }: Advice): Promise<void> {
-  const [, settings = ''] = /^write (.*) into the daemon\.json/.exec(first) ?? [];
+  const [, settings = ''] = /^add (.*) to daemon\.json/.exec(first) ?? [];
   const before = (await machine.sh('cat /etc/docker/daemon.json')).stdout || '{}';
   const all = { ...JSON.parse(before), ...JSON.parse(`{${settings.replace('…', 'card-1')}}`) };
   await machine.sh('cat >/etc/docker/daemon.json', JSON.stringify(all));
@@ -199,7 +199,7 @@ test('a container that ended runs when its cause is gone', async () => {
 
 test('a service that is bound to the host name runs when the host has its old name', async () => {
   expect(await statusOf('named')).toBe('');
-  expect(adviceFor('named').first).toMatch(/^give the host its old name and restart its engine/);
+  expect(adviceFor('named').first).toMatch(/^restore the old host name and restart Docker/);
   await machine.ok('hostname manager-1; systemctl restart docker');
   await runs('named');
 });

@@ -191,7 +191,7 @@ describe('a single manager is lost', () => {
       'secrets: token (s1) is missing',
       'configs: settings (c1) is missing',
       'networks: backbone (w1) is missing',
-      /expected every raft entry up to 1000000, and it has come to entry \d+/,
+      /expected every raft entry up to 1000000, but the swarm has only reached entry \d+/,
     ])
       expect(message).toMatch(expected);
   });

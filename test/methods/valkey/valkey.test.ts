@@ -213,7 +213,7 @@ test.for(BOTH)('%s refuses a restore with fewer keys or functions than the backu
       'the restored data differs from the backup: ',
       `database 0: expected ${first.keys + 2 - first.expires} keys that never expire, got ${first.keys - first.expires}; `,
       'database 7: expected 1 keys that never expire, got 0; ',
-      '1 keys that expire are missing, and the time of only 0 was over; ',
+      '1 keys with a TTL are missing, but only 0 had expired; ',
       'functions: the library billing is missing',
     ].join(''),
   });

@@ -76,7 +76,7 @@ test('a wrong key, and none, are mistakes in the drill: its own fields are named
   const none = await validate('none', {});
   expect(none.exitCode).toBe(64);
   expect(none.stderr).toContain('expected either an identity or a passphrase');
-  expect(none.stderr).toContain('Give one of them: `from.identity`, `from.passphrase`');
+  expect(none.stderr).toContain('Specify exactly one of them: `from.identity`, `from.passphrase`');
 });
 
 test('a swarm file has no data of services', async () => {

@@ -170,7 +170,7 @@ test('ssh, scp, rsync, restic and borg find the newest backup on their hosts', (
 
 test('the report says that the keys were not tried, and what the copy has', () => {
   const text = JSON.stringify(reports.ssh);
-  expect(text).toContain('/volume1/nightly: is a server of the lab, which takes any key');
+  expect(text).toContain('/volume1/nightly: replaced by a lab server that accepts any key');
   expect(text).toMatch(/\/srv\/restic: is a copy with only snapshot \w{8}"/);
 });
 

@@ -364,7 +364,7 @@ test('a line that never ends is named, with the service that it waits for', () =
 test('a runbook that works only the second time is not recovered, with that remark', () => {
   expect(reports.second).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.second.reason).toMatch(
-    /line 6: `cat \/srv\/new\/node` exited with code 1, .*; no line fails when it is followed a second time/,
+    /line 6: `cat \/srv\/new\/node` exited with code 1, .*; no line fails when the runbook is run a second time/,
   );
 });
 

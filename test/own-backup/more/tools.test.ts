@@ -299,7 +299,7 @@ describe('a drill', needs('etcd'), () => {
     );
     expect(compared).toMatchObject({
       result: 'unproven',
-      detail: expect.stringContaining('only its size was compared') as string,
+      detail: expect.stringContaining('only the size was compared') as string,
     });
   });
 

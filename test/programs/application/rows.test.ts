@@ -126,7 +126,7 @@ describe.each<[string, (id: number) => string, (id: number) => string]>([
 
   test('finds its files', async () => {
     expect(await drill({ tables, files: filesOf(rows(40), file) })).toBe(
-      'pass: 40 of 40 files that rows name are there: upload.place',
+      'pass: 40 of 40 files that rows refer to exist: upload.place',
     );
   });
 
@@ -187,7 +187,8 @@ test('counts old gaps, and fails each night from when there are more, until some
   expect(await night(3, 9)).toBe(
     'pass: 2 of 40 files that scan.path names are missing: production may lack them, too',
   );
-  const more = 'fail: 7 of 40 files that scan.path names are missing, and 2 of 40 were in the backup before';
+  const more =
+    'fail: 7 of 40 files that scan.path names are missing, and 2 of 40 were missing in an earlier backup';
   expect(await night(3, 9, ...rows(15, 11))).toBe(more);
   expect(await night(3, 9, ...rows(15, 11))).toBe(more);
   await nights.accept('a disk broke');
@@ -220,7 +221,7 @@ test('takes no row for a loss that is marked as deleted, or only mentions the fi
   expect(await drill({ tables: { scan: marked }, files: filesOf(rows(30)) })).toMatch(/^pass: 30 of 30/);
   const log = rows(40).map((id) => ({ id, title: `${id}.pdf`, timestamp: iso(timeOf(id)) }));
   expect(await drill({ tables: { ...scans(rows(30)), log }, files: filesOf(rows(30)) })).toBe(
-    'pass: 30 of 30 files that rows name are there: scan.path',
+    'pass: 30 of 30 files that rows refer to exist: scan.path',
   );
 });
 

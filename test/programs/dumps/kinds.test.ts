@@ -54,7 +54,7 @@ describe('mariadb', needs('MariaDB', 'root'), () => {
       "CREATE USER root@localhost;\nALTER USER root@localhost IDENTIFIED BY 'of-production';\nCREATE USER clerk;\n";
     const { warnings } = await load(`${TABLE}${accounts}`);
     expect(warnings).toEqual([
-      expect.stringMatching(/^mariadb stops .* unless it has --force: .* CREATE USER failed/),
+      expect.stringMatching(/^mariadb stops .* unless you pass --force: .* CREATE USER failed/),
     ]);
     expect(
       String(server.byHand(['mariadb', '-N'], "SELECT count(*) FROM mysql.user WHERE user = 'clerk'").stdout),
@@ -144,14 +144,14 @@ describe('postgres', needs('Postgres', 'root'), () => {
 DETAIL:  The database was created using collation version 2.36, but the operating system provides version 2.41.
 HINT:  Rebuild all objects in this database, and run ALTER DATABASE shop REFRESH COLLATION VERSION.
 ${DUMP}${SETTINGS}${TABLE}${ROWS}${END}`.replaceAll('\n', '\r\n'),
-      /^the dump has messages in it/,
+      /^the dump contains log messages/,
     ],
     [
       'a warning of pg_dump before it',
       `pg_dump: warning: there are circular foreign-key constraints on this table:
 pg_dump: detail: books
 ${DUMP}${SETTINGS}${TABLE}${ROWS}${END}`,
-      /^the dump has messages in it/,
+      /^the dump contains log messages/,
     ],
     [
       'statistics of a newer version after its rows',

@@ -87,7 +87,7 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
     await expect(pick('old/*.dump')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /in archive shop 2 of .*; the last that has it is archive shop 1 of /,
+        /in archive shop 2 of .*; the newest backup that contains it is archive shop 1 of /,
       ) as string,
     });
     await expect(pick('dump/shop-*.dump')).rejects.toMatchObject({

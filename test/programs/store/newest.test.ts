@@ -165,7 +165,7 @@ describe('a folder for each night', () => {
     await expect(pick('/shop-*/db.sql')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringContaining(
-        `no /shop-*/db.sql in /${night(0.1)}; the last that has it is /${night(1.1)} (directory `,
+        `no /shop-*/db.sql in /${night(0.1)}; the newest backup that contains it is /${night(1.1)} (directory `,
       ) as string,
     });
     expect((await pick('/shop-*/uploads')).path).toBe(`/${night(0.1)}/uploads`);
@@ -193,7 +193,9 @@ describe('a folder for each night', () => {
       await utimes(join(nas, `daily.${index}`), ago(age), ago(age));
     }
     await expect(pick('/daily.*/localhost/dumps/db.sql')).rejects.toMatchObject({
-      message: expect.stringContaining('in /daily.0; the last that has it is /daily.1 ') as string,
+      message: expect.stringContaining(
+        'in /daily.0; the newest backup that contains it is /daily.1 ',
+      ) as string,
     });
   });
 });
@@ -248,7 +250,7 @@ describe('archives', () => {
     await expect(pick('/src/dumps/shop.sql', from)).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /^no \/src\/dumps\/shop\.sql in archive backup-Montag\.tgz of .*; the last that has it is archive backup-Sonntag\.tgz of /,
+        /^no \/src\/dumps\/shop\.sql in archive backup-Montag\.tgz of .*; the newest backup that contains it is archive backup-Sonntag\.tgz of /,
       ) as string,
     });
     expect((await pick('/src/dumps/crm.sql', from)).pointName).toBe('archive backup-Montag.tgz');

@@ -146,7 +146,9 @@ describe('parts', needs('restic', 'borg', 'rclone', 'GNU tar'), () => {
       'z/app.sqlite3',
       'z/app.sqlite3-wal',
     ]);
-    await expect(find('/app', ['config'])).rejects.toThrow('the backup has no config, which `always` names');
+    await expect(find('/app', ['config'])).rejects.toThrow(
+      'the backup has no config, which is listed in `always`',
+    );
   });
 
   test('the files of a database server are refused, and so is a tar without its slash', async () => {

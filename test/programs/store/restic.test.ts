@@ -198,7 +198,7 @@ describe('a restic repository', { ...needs('restic'), timeout: 240_000 }, () => 
     await expect(pickFrom('dumps/shop.sql')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /shop\.sql in snapshot \w+ of .*; the last that has it is snapshot /,
+        /shop\.sql in snapshot \w+ of .*; the newest backup that contains it is snapshot /,
       ) as string,
     });
     expect((await pickFrom('dumps/crm.sql')).doubts).toEqual([]);

@@ -135,7 +135,7 @@ docker service create --quiet --no-resolve-image --init --name shop_db python:3.
     });
     await backUp(hoster);
     const plan = await machine.root.ok(`${RESTORE} --dry-run --reports /mnt/reports`);
-    expect(plan).toMatch(/a drill has found a loss in the backup of .*: invoices/);
+    expect(plan).toMatch(/a drill found data missing from the backup of .*: invoices/);
     await machine.root.ok(
       `${RESTORE} --yes ${/--at \S+/.exec(plan)?.[0]}; [ -e ${UPLOADS}/1.bin ]; [ ! -e ${UPLOADS}/later.bin ]`,
     );

@@ -81,7 +81,9 @@ describe('ten projects from the backup alone', needs('root', 'restic', 'micromam
     await root.ok('mkdir -p /opt/stacks/shop; echo other >/opt/stacks/shop/.env');
     expect(await ann.sh(restore('shop'))).toMatchObject({
       exitCode: 64,
-      said: expect.stringContaining('/opt/stacks/shop/.env: is here, and is not as in the backup'),
+      said: expect.stringContaining(
+        '/opt/stacks/shop/.env: already exists, and differs from the file in the backup',
+      ),
     });
     expect(await root.ok('cat /opt/stacks/shop/.env; rm -r /opt/stacks')).toBe('other');
 

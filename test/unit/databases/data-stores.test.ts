@@ -102,7 +102,7 @@ test.for([
 ] as const)('what nobody has tried is only a comment: %s', async ([image, data, file, line]) => {
   const { text, restore } = await propose(await stackOf(image, data), [file]);
   expect(restore).toMatchObject({ store: { with: 'TODO-command' } });
-  expect(text.split('\n').find((one) => one.includes(line))).toMatch(/^ {2}# not tried, from the manual of /);
+  expect(text.split('\n').find((one) => one.includes(line))).toMatch(/^ {2}# untested, from the manual of /);
 });
 
 test('another folder of a data store has an entry of its own', async () => {

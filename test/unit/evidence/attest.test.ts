@@ -242,7 +242,7 @@ test('says of a wrong path what is there, and does not advise to seal it', async
     await expect(attest(review(path))).rejects.toMatchObject({
       blame: 'usage',
       message: `${path}: ${reason}`,
-      hint: 'Pass the directory of a run that ended, e.g. reports/latest.',
+      hint: 'Pass the directory of a finished run, e.g. reports/latest.',
     });
 });
 

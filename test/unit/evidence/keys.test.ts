@@ -60,7 +60,7 @@ test.each([
 test('says what to name instead of the public part', async () => {
   const file = await keyFile(createKeyPair().publicPem);
   await expect(readSigningKey({ file }, {})).rejects.toMatchObject({
-    hint: 'This is the public part: name the file with the private one.',
+    hint: 'This is a public key. Specify the private key file instead.',
   });
 });
 

@@ -68,7 +68,7 @@ describe('a recovery', () => {
     expect(await outcomeOf(now, { packSeconds: 2 })).toMatchObject({
       outcome: 'as before',
       limit: 106,
-      detail: expect.stringContaining('the machine was 2.00 times as slow as then') as string,
+      detail: expect.stringContaining('the machine was 2.00 times as slow as in those runs') as string,
     });
     expect(await outcomeOf(measured(107, { packSeconds: 4 }), { packSeconds: 2 })).toMatchObject({
       outcome: 'slower',

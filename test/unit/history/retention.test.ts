@@ -75,8 +75,8 @@ test('keeps findings until the drill has recovered', async () => {
     remove: [],
     keep: [
       '0: it is the last recovery of total-loss',
-      '1: it has a finding of total-loss, which has not recovered since',
-      '2: it has a finding of total-loss, which has not recovered since',
+      '1: total-loss failed in this run and has not recovered since',
+      '2: total-loss failed in this run and has not recovered since',
       '3: it is the last run',
     ],
   });

@@ -101,7 +101,7 @@ test.each<Rules>([
   });
   expect(status.exitCode).toBe(1);
   expect(status.problems).toMatchObject([
-    { kind: 'wrong', text: expect.stringContaining('there is no such drill') as string },
+    { kind: 'wrong', text: expect.stringContaining('the drill does not exist') as string },
   ]);
 });
 
@@ -173,7 +173,7 @@ test('is 2 without any run', async () => {
   expect(status.exitCode).toBe(2);
   expect(status.problems.map(({ text }) => text)).toEqual([
     expect.stringMatching(/^no run is in /),
-    'no drill of this project with the tag nightly ever ran to its end',
+    'no drill of this project with the tag nightly ever ran to completion',
   ]);
 });
 
@@ -306,7 +306,7 @@ test('is 2 if the project no longer has any drill with the tag of a rule', async
   const { status } = buildStatus(history, { now: MONDAY, rules: nightly, isDeclared: () => false });
   expect(status).toMatchObject({
     exitCode: 2,
-    problems: [{ text: 'no drill of this project with the tag nightly ever ran to its end' }],
+    problems: [{ text: 'no drill of this project with the tag nightly ever ran to completion' }],
   });
 });
 

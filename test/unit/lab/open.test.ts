@@ -65,7 +65,7 @@ test('refuses an image that the engine has for another processor', async () => {
   await using engine = await startMockEngine({ has: { [NODE]: 'arm64' } });
   expect(await refusalOf(engine)).toMatchObject({
     reason: expect.stringContaining(
-      `${NODE} (the engine has it for linux/arm64, and is linux/amd64)`,
+      `${NODE} (the local image is for linux/arm64, but the engine runs on linux/amd64)`,
     ) as string,
     hint: expect.stringContaining('docker pull --platform') as string,
   });

@@ -45,7 +45,7 @@ test('starts next to the other run without --wait, with a notice', async () => {
   const printed: string[] = [];
   await using _first = await takeTurn(undefined, silent);
   await using _second = await takeTurn(undefined, (text) => printed.push(text));
-  expect(printed).toEqual([expect.stringContaining('both take longer than usual') as string]);
+  expect(printed).toEqual([expect.stringContaining('both runs will be slower') as string]);
 });
 
 test('the turn of a killed run is free', async () => {

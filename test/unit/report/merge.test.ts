@@ -95,6 +95,6 @@ test('refuses a directory without a drill', async () => {
   await mkdir(path.join(home, 'empty'));
   await expect(merge(path.join(home, 'empty'))).rejects.toMatchObject({
     blame: 'usage',
-    message: expect.stringContaining('no drill in it has a journal.jsonl') as string,
+    message: expect.stringContaining('no subdirectory contains a journal.jsonl') as string,
   });
 });

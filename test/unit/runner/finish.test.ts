@@ -119,7 +119,7 @@ test('warns if that page can not be written, and exits as the drills ended', asy
   await mkdir(join(reports.path, 'index.html'));
   const { code, warned } = await finish(reports.path);
   expect(code).toBe(0);
-  expect(warned).toContain('warning: the page of all runs was not written: ');
+  expect(warned).toContain('warning: the overview page of all runs was not written: ');
   expect(warned).toContain('node src/cli/start.mjs history --page');
 });
 
@@ -133,7 +133,7 @@ test('says what came of the drills if there is no room for their report, and tha
   const { code, printed, warned } = await finish(reports.path, { notify });
   expect(code).toBe(2);
   expect(JSON.parse(server.only.body)).toMatchObject({
-    title: 'swarm-drill: total-loss recovered, and there is no report of it',
+    title: 'swarm-drill: total-loss recovered, but no report was written',
     verdict: 'inconclusive',
     exitCode: 2,
     reason: expect.stringContaining('could not be written: ') as string,

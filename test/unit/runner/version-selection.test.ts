@@ -18,7 +18,7 @@ test('prepares the versions that drills name, and the one of the run if a drill 
 test('says which drills keep their version, and which version is missing', () => {
   const missingEngines = [{ version: '28.5', reason: 'no registry' }];
   expect(versionNotices([any, upgrade], '26.1', { missingEngines })).toEqual([
-    '--engine-version does not apply to versions.upgrade: the plan names a version',
+    '--engine-version does not apply to versions.upgrade: the drill sets its own engine version',
     'lab: no nodes with engine 28.5: no registry',
   ]);
   expect(versionNotices([any, upgrade], undefined, {})).toEqual([]);

@@ -71,7 +71,7 @@ test('leaves one that a program works with', needs('Linux'), async () => {
   try {
     // At `spawn`, the kernel may not show its environment yet.
     await once(user.stdout, 'data');
-    expect(await clean()).toEqual([[], [`${path}: a key ring that process ${user.pid} works with`]]);
+    expect(await clean()).toEqual([[], [`${path}: a key ring in use by process ${user.pid}`]]);
   } finally {
     user.kill();
   }

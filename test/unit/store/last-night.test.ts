@@ -75,7 +75,7 @@ const times = (number: number, { every = 24, last = 1 } = {}): number[] =>
 
 describe('the newest backup lacks the dump', () => {
   const missing = (newer: string, last: string): string =>
-    `no /dumps/shop.sql in ${newer} of 2026-12-22 04:00 UTC; the last that has it is ${last} of 2026-12-21 04:00 UTC (the store)`;
+    `no /dumps/shop.sql in ${newer} of 2026-12-22 04:00 UTC; the newest backup that contains it is ${last} of 2026-12-21 04:00 UTC (the store)`;
 
   test('where each night has another name', async () => {
     const names = ['Dienstag', 'Montag', 'Sonntag', 'Samstag'];
@@ -106,7 +106,9 @@ describe('the newest backup lacks the dump', () => {
       const paths = [...files.filter((path) => path.startsWith('/dumps')), '/uploads'];
       return { series: paths.join(' '), hoursAgo, files, paths };
     });
-    expect((await pick(backups)).missing).toContain('the last that has it is /dumps/crm.sql /dumps/shop.sql');
+    expect((await pick(backups)).missing).toContain(
+      'the newest backup that contains it is /dumps/crm.sql /dumps/shop.sql',
+    );
   });
 
   test('where it fails on some nights, and somebody repeated one in the morning', async () => {
@@ -197,7 +199,9 @@ test('two backups of one night with common files: nobody is blamed, and the repo
   ]);
   expect(found).toMatchObject({
     from: 'a of 2 h ago',
-    doubts: ['b of 1 h ago of 2026-12-22 04:00 UTC has none, and may come from the same job'],
+    doubts: [
+      'b of 1 h ago of 2026-12-22 04:00 UTC has no matching file, and may come from the same backup job',
+    ],
   });
 });
 
@@ -223,7 +227,7 @@ describe('a nightly backup has a dump', () => {
       written: written[index] ?? 0,
     }));
   const reason =
-    '/dumps/shop.sql: nightly of 1 h ago of 2026-12-22 04:00 UTC has no new file, only the one of nightly of 25 h ago of 2026-12-21 04:00 UTC';
+    '/dumps/shop.sql: nightly of 1 h ago of 2026-12-22 04:00 UTC has no new version of this file, only the version from nightly of 25 h ago of 2026-12-21 04:00 UTC';
 
   test('of the night before, though each backup before had a new one', async () => {
     expect((await pick(nights([26, 26, 50]))).missing).toBe(`${reason} (the store)`);

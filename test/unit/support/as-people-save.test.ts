@@ -79,7 +79,7 @@ test.for([
   ['brackets', `a: ${'['.repeat(10_000)}${']'.repeat(10_000)}`, 'nested more than 100 levels deep'],
   ['dashes', `${'- '.repeat(10_000)}a`, 'nested more than 100 levels deep'],
   ['size', `a: ${'x'.repeat(2_000_000)}`, 'larger than 2 MB'],
-  ['a fence', '```yaml\na: 1\n```', 'line 1, column 1: the fence of a Markdown block'],
+  ['a fence', '```yaml\na: 1\n```', 'line 1, column 1: a Markdown code fence'],
   ['a no-break space', 'a: 1\nb:\u00a02\nc: 3', 'line 2, column 3: a no-break space'],
   ['a key twice', 'a: 1\nb: 2\na: 3', 'line 3, column 1: Map keys must be unique'],
 ] as const)('YAML is refused with the cause: %s', ([, text, cause]) => {

@@ -23,7 +23,7 @@ test('names what a call without a path says', async () => {
   // Node.js 26 has one.
   Reflect.deleteProperty(error as object, 'path');
   expect(describeError(explainSystemError(error))).toMatch(
-    /^EISDIR: illegal operation on a directory, read.*\nwhat to do: Name a file: this is a directory\.$/,
+    /^EISDIR: illegal operation on a directory, read.*\nwhat to do: This path is a directory\. Specify a file instead\.$/,
   );
   const refused = await thrown(once(connect('/nowhere/socket'), 'connect'));
   expect(describeError(explainSystemError(refused))).not.toContain('    at ');

@@ -320,7 +320,7 @@ test('says that it has removed an unsealed key', async () => {
   await manager.stop().catch(() => undefined);
   expect(await recoverInterrupted(manager, 'restore')).toEqual({
     what: 'restore',
-    notes: [`the node key of the copy was unsealed in ${home}/swarm and was removed`],
+    notes: [`the unencrypted node key that the restore wrote to ${home}/swarm was removed`],
   });
 });
 

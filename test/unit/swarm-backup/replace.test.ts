@@ -23,7 +23,7 @@ test('forces no new cluster on an engine that has its data elsewhere', async () 
   const manager = { name: 'this host', engine, root: localDataRoot(home) } as unknown as Manager;
   await expect(restartSwarm(manager, sampleManifest, { by: 'forced initialisation' })).rejects.toMatchObject({
     code: 'data-root',
-    message: `the file was unpacked in ${home}, and the engine of this host has its data in /srv/docker`,
+    message: `the backup was unpacked in ${home}, but the engine of this host has its data in /srv/docker`,
     hint: 'Pass --data-root /srv/docker.',
   });
   expect(asked).toEqual([]);

@@ -33,7 +33,7 @@ test('says what running side by side gained, if anything', () => {
   const report = buildReport(recoveredSample());
   const summary = (...names: string[]): string =>
     formatSummary(buildRun(names.map((name) => ({ ...report, name }))), 'reports/x', PLAIN);
-  expect(summary('one', 'other')).toContain(': at most 2.0 times as fast as one after the other\n');
+  expect(summary('one', 'other')).toContain(': at most 2.0 times as fast as a sequential run\n');
   expect(summary('one')).not.toContain('times as fast');
 });
 
@@ -50,7 +50,7 @@ test('says how to enter what was kept, and how to remove it', () => {
   };
   const lines = summaryOf(lastIs({ t: 99, event: 'cleanup', cleanup }));
   expect(lines).toContain('  kept; open a shell with: docker exec -it node sh');
-  expect(lines).toContain('  open it for a browser with: node src/cli/start.mjs open shop --lab 1');
+  expect(lines).toContain('  open it in a browser with: node src/cli/start.mjs open shop --lab 1');
   expect(lines).toContain(
     '    other users of this machine can reach the application while that command runs',
   );

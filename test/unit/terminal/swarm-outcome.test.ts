@@ -53,6 +53,6 @@ test('keeps the fields that programs read since a backup stopped the engine', ()
     json: { stoppedSeconds: 0, warnings: ['b', 'a'], recovered: 'restore' },
   });
   const { lines, json } = renderBackup({ dryRun: true, unfinished: undefined });
-  expect(lines).toEqual([expect.stringContaining('stops nothing')]);
+  expect(lines).toEqual([expect.stringContaining('without stopping anything')]);
   expect(json).toEqual({ dryRun: true, containers: [], services: [], warnings: [], unfinished: null });
 });

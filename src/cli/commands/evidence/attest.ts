@@ -33,7 +33,7 @@ interface Options extends EvidenceOptions, Stated {
 const examples = `
 Examples:
   swarm-drill attest reports/latest --as reviewer --signing-key ben.pem --comment "compared with BCP-7"
-  swarm-drill attest reports/2026-11-* --as reviewer --signing-key ben.pem --comment "the nights of November"
+  swarm-drill attest reports/2026-11-* --as reviewer --signing-key ben.pem --comment "nightly runs in November"
   swarm-drill attest reports/latest --as exception --finding shop --cause "index missing in the dump" \\
                      --owner Ada --due 2027-01-31 --ticket OPS-17
   swarm-drill attest reports/2026-11-23T02-15-07Z --as closed-by --finding shop --retest reports/latest
@@ -45,13 +45,13 @@ export const attestSubcommand = new Command('attest')
     'sign a statement about a run: a review, an approval, an exception, or the closure of a finding',
   )
   .argument('<run...>', 'directory of a run, e.g. reports/latest; a review or an approval can cover several')
-  .addOption(new Option('--as <role>', 'what is stated').choices(ATTESTATION_ROLES).makeOptionMandatory())
+  .addOption(new Option('--as <role>', 'type of statement').choices(ATTESTATION_ROLES).makeOptionMandatory())
   .option('--name <person>', 'name of the signer (default: the owner of the key in evidence.yml)')
   .option('--comment <text>', 'what you reviewed or decided', '')
   .option('--finding <drill>', 'the drill that did not recover')
   .option('--cause <text>', 'why it did not recover')
   .option('--owner <person>', 'who fixes it')
-  .option('--due <date>', 'date by which it is fixed, e.g. 2027-01-31', parseDate)
+  .option('--due <date>', 'due date of the fix, e.g. 2027-01-31', parseDate)
   .option('--ticket <text>', 'where the fix is tracked')
   .option('--until <date>', 'last day on which the finding is accepted', parseDate)
   .option('--retest <run>', 'directory of the later run in which the drill recovered')

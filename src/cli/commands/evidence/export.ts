@@ -43,14 +43,14 @@ interface Options {
 
 export const exportSubcommand = new Command('export')
   .description(
-    'export the evidence of a run or a period, as OSCAL, CycloneDX or a page to print; or join all runs of a CI system',
+    'export the evidence of a run or a period as OSCAL, CycloneDX or a printable page, or collect all CI runs in one directory',
   )
   .argument(
     '<directory...>',
-    'of a run, e.g. reports/latest; with --from and --to: of all runs, e.g. reports; with --format reports: of downloaded artifacts',
+    'run directory, e.g. reports/latest; with --from and --to: the reports directory; with --format reports: directories of downloaded CI artifacts',
   )
   .addOption(
-    new Option('--format <format>', 'what to write')
+    new Option('--format <format>', 'output format')
       .choices([...Object.keys(FORMATS), REPORTS])
       .makeOptionMandatory(),
   )
@@ -64,7 +64,7 @@ export const exportSubcommand = new Command('export')
   .addOption(ledgerBranchOption())
   .option(
     '--output <path>',
-    'where to write it. Default: standard output; --format reports needs a directory',
+    'output file (default: standard output); with --format reports: output directory (required)',
   )
   .addHelpText('after', examples)
   .action(async (directories: string[], options: Options) => {
@@ -104,7 +104,7 @@ async function exportReports(
     );
   if (unknown.length > 0)
     console.log(
-      `left out, since none of their pushes reached the branch: ${unknown.join(', ')}\nwhat to do: Explain these nights under \`pauses\` in evidence.yml.`,
+      `skipped, because these runs were never pushed to the ledger branch: ${unknown.join(', ')}\nwhat to do: Explain the missing runs under \`pauses\` in evidence.yml.`,
     );
 }
 

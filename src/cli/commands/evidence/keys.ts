@@ -43,7 +43,7 @@ keysSubcommand
 keysSubcommand
   .command('show')
   .description('print the id and the public part of a key')
-  .argument('<file>', 'of a private or a public key')
+  .argument('<file>', 'private or public key file')
   .action(async (file: string) => {
     const pem = await readText(file);
     if (!/PRIVATE KEY/.test(pem)) return console.log(`${parsePublicKey(pem, file).id}\n${pem.trim()}`);

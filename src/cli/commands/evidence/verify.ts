@@ -22,12 +22,12 @@ interface Options {
 }
 
 export const verifySubcommand = new Command('verify')
-  .description('verify signed evidence without a network, and say what it cannot show')
-  .argument('<directory>', 'of a run, or of all runs')
+  .description('verify signed evidence offline, and list what the evidence does not prove')
+  .argument('<directory>', 'directory of one run, or the reports directory with all runs')
   .option('--key <pem>', 'public key that signs runs (repeatable)', repeated(readPublicKey))
   .option('--people <yml>', 'your copy of evidence.yml: who has which role, and their keys', readPeople)
   .option('--person-key <pem>', 'public key of a person who attests (repeatable)', repeated(readPublicKey))
-  .option('--tsa-chain <pem>', 'certificates of the time-stamp authority, up to its root', readChain)
+  .option('--tsa-chain <pem>', 'certificate chain of the time-stamp authority, including the root', readChain)
   .option(
     '--artifact <file>',
     'backup file that a run must have restored, by its hash (repeatable)',
@@ -35,14 +35,14 @@ export const verifySubcommand = new Command('verify')
   )
   .option(
     '--earlier-head <file>',
-    'your earlier copy of ledger.sigstore.json, which the ledger has to continue',
+    'your earlier copy of ledger.sigstore.json, to check that the ledger has only been appended to',
     readable,
   )
   .option('--at <UTC>', 'check for overdue runs up to this time (default: now)', parseTime)
   .addOption(jsonOption('the result'))
   .addHelpText(
     'after',
-    '\nExit codes: 0 nothing failed, 1 something failed, 2 an essential point is not shown, 64 usage error.',
+    '\nExit codes: 0 nothing failed, 1 something failed, 2 an essential point could not be verified, 64 usage error.',
   )
   .action(async (directory: string, options: Options) => {
     const { people, persons } = options.people ?? { people: null, persons: [] };

@@ -41,7 +41,7 @@ export const managerOptions = ({
   ),
   new Option(
     '--engine <host>',
-    'the engine of this host, unix://…; with --node, the engine of the container (default: as the docker CLI chooses)',
+    'Docker engine on this host, unix://…; with --node, the engine that runs the container (default: same as the docker CLI)',
   ),
 ];
 

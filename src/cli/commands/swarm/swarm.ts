@@ -55,14 +55,18 @@ const backupCommand = new Command('backup')
   .description('write the state of the swarm into one encrypted file; everything keeps running')
   .requiredOption('--output <file>', 'the file to write, preferably on another machine')
   .option('--overwrite', 'replace the file if it exists')
-  .option('--recipient <age1…>', 'encrypt it for this age recipient (can be repeated)', repeated(String))
-  .option('--recipient-file <file>', 'encrypt it for the recipients in this file, one per line')
-  .option('--passphrase-file <file>', 'encrypt it with the passphrase in this file')
+  .option(
+    '--recipient <age1…>',
+    'encrypt the backup for this age recipient (can be repeated)',
+    repeated(String),
+  )
+  .option('--recipient-file <file>', 'encrypt the backup for the recipients in this file, one per line')
+  .option('--passphrase-file <file>', 'encrypt the backup with the passphrase in this file')
   .addOption(passphraseFdOption())
-  .option('--unlock-key-file <file>', 'make sure that this is the unlock key of the autolocked swarm')
+  .option('--unlock-key-file <file>', 'verify that this file contains the unlock key of the autolocked swarm')
   .option(
     '--raft-snapshot',
-    'first make all managers take a raft snapshot, with a snapshot interval of 1 for a moment: a restore is then 10 to 20 s faster',
+    'first force a raft snapshot on all managers by briefly setting the snapshot interval to 1; makes a restore 10 to 20 s faster',
   )
   .option('--no-raft-snapshot', 'the default')
   .option('--dry-run', 'find out whether a backup is possible, and write nothing')
@@ -91,16 +95,16 @@ const backupCommand = new Command('backup')
   );
 
 const restoreCommand = new Command('restore')
-  .description('restore a file of `swarm backup` on this host; if that fails, the old state is put back')
+  .description('restore a `swarm backup` file on this host; rolls back to the old state on failure')
   .requiredOption('--input <file>', 'the file to restore')
   .option('--yes', 'replace an existing swarm (its directory is preserved)')
-  .option('--force', 'restore a file that is already restored; changes since then are lost')
+  .option('--force', 'restore even if this file was already restored; later changes are lost')
   .option(
     '--address-is-free',
     'assert that no other machine has the address of the manager, even if the network answers for it',
   )
-  .option('--identity-file <file>', 'decrypt it with an age identity in this file')
-  .option('--passphrase-file <file>', 'decrypt it with the passphrase in this file')
+  .option('--identity-file <file>', 'decrypt the backup with an age identity in this file')
+  .option('--passphrase-file <file>', 'decrypt the backup with the passphrase in this file')
   .addOption(passphraseFdOption())
   .option('--unlock-key-file <file>', 'the unlock key of an autolocked swarm at the time of the backup')
   .option(
@@ -141,7 +145,7 @@ const toBackUp = managerOptions({
   limit: 'timeout for taking a consistent copy (default: 2)',
 });
 const toRestore = managerOptions({
-  limit: 'how long the engine may take to stop, to start, and to restart what ran (default: 2)',
+  limit: 'timeout for the engine to stop, to start, and to restart what was running (default: 2)',
 });
 for (const option of [...toBackUp, jsonOption('the result')]) backupCommand.addOption(option);
 for (const option of [...toRestore, jsonOption('the result')]) restoreCommand.addOption(option);

@@ -40,7 +40,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
       'the dump does not say which database it belongs to',
       "Add `database: <name>` to this dump's entry under `restore` in the drill file, or to the options of `dump()` in a TypeScript drill. Or set MARIADB_DATABASE or MYSQL_DATABASE for the service in the compose file.",
     );
-  const stops = `${server.client} stops before the end of the dump, unless it has --force: ${harmless}`;
+  const stops = `${server.client} stops before the end of the dump unless you pass --force: ${harmless}`;
   return {
     notes,
     problems: [flawOf(server, notes), problem],

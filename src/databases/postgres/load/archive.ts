@@ -56,7 +56,7 @@ export async function asSql(
   return { script };
 }
 
-const CUT_OFF = 'Restore another dump, and let the backup fail when its dump program does.';
+const CUT_OFF = 'Restore another dump. Make the backup job fail when its dump program fails.';
 /** Returns the version of the pg_dump that wrote the archive. Each text in its head has its length in front. */
 export const versionIn = (head: Buffer): string | undefined =>
   [...head.toString('latin1').matchAll(/\0[\x03-\x7f]\0{3}(\d+(?:\.\d+)+)/g)].at(-1)?.[1];

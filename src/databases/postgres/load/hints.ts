@@ -3,28 +3,28 @@
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [
     /^role ".*" does not exist/,
-    'A dump of one database has no roles: pass as `roles` a file that `pg_dumpall --roles-only` writes, and back that up, too.',
+    'A dump of a single database contains no roles. Add the output of `pg_dumpall --roles-only` to your backup, and set `roles` in the drill file to its path.',
   ],
   [
     /^extension ".*" is not available|^could not (?:open extension control|access) file|^invalid (?:LC_\w+ )?locale name/,
-    'The image of the service lacks it: take the one that the dumped server ran with.',
+    'The image of the service lacks this extension, file or locale. Use the same image as the server that was dumped.',
   ],
   [
     /^relation ".*" already exists|^duplicate key/,
-    'The database was not empty: load the dump before the application starts, which may create its tables.',
+    'The database was not empty. Load the dump before the application starts, because the application may create its tables.',
   ],
   [
     /violates .* constraint|^could not create unique index/,
-    'The dumped database has rows that break this rule: correct them in the original, and dump it again. Everything else is restored.',
+    'The dump contains rows that violate this constraint. Correct the rows in the source database, and make a new dump. Everything else is restored.',
   ],
   [
     // With its schema: the dump itself names it, and has not created it.
     /^(?:function |type "|operator class "|text search (?:dictionary|template) ")\w+\.\w.* does not exist/,
-    'The dump uses it, and does not create it. It probably belongs to an extension: `pg_dump --schema` and `--table` leave extensions out. Dump the whole database, or add `--extension` with its name (since Postgres 14).',
+    'The dump uses this object but does not create it. The object probably belongs to an extension: `pg_dump --schema` and `--table` leave extensions out. Dump the whole database, or add `--extension <name>` (since Postgres 14).',
   ],
   [
     /^(?:function|operator) .* does not exist/,
-    'Rows, checks or indexes need it. A dump empties the search path: a function finds only what it names with its schema, unless it has a path of its own. Set one in the original (ALTER FUNCTION … SET search_path = public), and dump it again.',
+    'Rows, check constraints or indexes need this function or operator. A dump is loaded with an empty search path, so a function without its own search path finds only schema-qualified names. In the source database, run ALTER FUNCTION … SET search_path = public on the calling function, and make a new dump.',
   ],
   [
     /No space left on device|disk full/i,
@@ -32,11 +32,11 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /encoding "/,
-    'Create the database with the encoding of the dumped one, e.g. with POSTGRES_INITDB_ARGS: --encoding=UTF8.',
+    'Create the database with the same encoding as the source database, e.g. with POSTGRES_INITDB_ARGS: --encoding=UTF8.',
   ],
   [
     /^the dump ends too early|end of file/,
-    'Restore another dump, and let the backup fail when its dump program does.',
+    'Restore another dump. Make the backup job fail when its dump program fails.',
   ],
 ];
 

@@ -43,7 +43,7 @@ export class Problems {
     const view = /^REFRESH MATERIALIZED VIEW (.+);$/.exec(statement)?.[1];
     const rule = /^(?:CREATE UNIQUE INDEX|ALTER TABLE ONLY) [^;]+/.exec(state === '23505' ? statement : '');
     const reason = view
-      ? `the materialized view ${view} is not filled: ${said}`
+      ? `the materialized view ${view} could not be refreshed: ${said}`
       : said + (rule ? ` (${rule[0]})` : '');
     const isHarmless = view === undefined ? HARMLESS.test(statement) : FAR.test(state);
     this.#note(reason, isHarmless);
@@ -61,7 +61,7 @@ const FAR = /^(?:08|HV|42P01|55000)/;
 /** `docker exec -t` puts what the server or pg_dump reports into the dump. Up to its first statement, a setting, psql takes it for one. */
 const MESSAGE = /^(?:WARNING|NOTICE|DETAIL|HINT|pg_dump(?:all)?): /;
 const WRITTEN_ALONG =
-  'the dump has messages in it, as `docker exec -t` writes them: leave out -t, or they may end up between rows';
+  'the dump contains log messages, as happens with `docker exec -t`: remove -t, or messages may end up between rows';
 
 /**
  * Settings that this server does not know; tablespaces: tables are then in the default one; statistics of a newer version, which the server

@@ -74,7 +74,7 @@ export function requireReplayed(printed: string): void {
   const end = timeline === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
   // The last record may go on in a file that is not written yet.
   if (end !== undefined && (end - 1n) / size >= numberOf(newest)) return;
-  const [failed = 'the server ended without a reason'] = all('failed');
+  const [failed = 'the server exited without logging a reason'] = all('failed');
   if (SEGMENT.test(first)) {
     let next = end === undefined ? numberOf(first) : end / size;
     const stopped = next;

@@ -36,7 +36,7 @@ export function parseTarget(to: string, baseEnded: string): RecoveryTarget {
   const whole = new Date(`${day}T${clock}${zone.replace(' UTC', 'Z')}`);
   if (Number.isNaN(whole.getTime()))
     throw usage(
-      `recovery target: expected a time with its zone, got "${to}"`,
+      `recovery target: expected a time with a time zone, got "${to}"`,
       'Set `to` to a time like 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, or to "base" or "latest".',
     );
   // Postgres writes microseconds into its WAL, which a Date does not have.

@@ -97,7 +97,7 @@ function endsEarly(
   // A time before the one that the base backup recorded is refused: the backup may have later transactions.
   const time = last !== undefined && last >= base.ended ? last : '';
   const gap = `before ${wanted}; recovery is possible up to ${time || 'the end of the base backup'}`;
-  const possible = time ? `a time up to ${time}` : 'base, the end of the base backup';
+  const possible = time ? `a time up to ${time}` : '"base" (the end of the base backup)';
   const hint = `Set \`to\` to ${possible}. Or find the missing WAL files and restore the WAL again.`;
   if (damage !== undefined)
     return finding(`archived WAL: damaged ${gap}`, { code: 'wal-damaged', output: damage, hint });

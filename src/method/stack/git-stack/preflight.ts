@@ -65,7 +65,7 @@ function findConflicts(desired: StackObjects, there: StackObjects, stack: string
   const foreign = found.filter(({ Labels }) => Labels?.[STACK_LABEL] !== stack).map(({ Name }) => Name);
   const own = found.map(({ Name }) => Name).filter((name) => !foreign.includes(name));
   return [
-    ...foreign.map((name) => `network ${name} exists and is not of the stack ${stack}`),
+    ...foreign.map((name) => `network ${name} exists but does not belong to the stack ${stack}`),
     ...findOtherObjects(there, {
       networks: desired.networks.filter(({ Name }) => own.includes(Name)),
       configs: desired.configs.filter(({ Name }) => there.configs.some((one) => one.Name === Name)),

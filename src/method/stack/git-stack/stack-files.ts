@@ -123,7 +123,7 @@ async function runStackCommand(
       node: node.name,
       output,
       ...(/: no such file/.test(output) && {
-        hint: 'Commit this file: the stack is taken from the commit.',
+        hint: 'Commit the missing file: the stack is read from the git commit, not from the work tree.',
       }),
     });
   }

@@ -65,7 +65,7 @@ export async function pushToVault(
 
 const REWRITTEN: FailureKind = {
   code: 'history-rewritten',
-  reason: 'its branch has commits that are not in this history',
+  reason: 'the remote branch has commits that are not in the local history',
   hint: 'Find out who rewrote the history or pushed to the vault; push to a new branch to keep both histories.',
 };
 

@@ -96,7 +96,7 @@ function adviseIngress(wanted: NetworkSpec, existing: readonly NetworkSpec[]): s
     return [];
   const remove = there ? `echo y | docker network rm ${there.Name} && ` : '';
   return [
-    `no ingress network ${wanted.Name} as in the export: create it with \`${remove}${createNetworkCommand(wanted)}\``,
+    `no ingress network matches ${wanted.Name} in the export: create it with \`${remove}${createNetworkCommand(wanted)}\``,
   ];
 }
 

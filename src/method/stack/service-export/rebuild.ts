@@ -55,7 +55,9 @@ export function swarmBuilder(
   const waitForAddresses = async (name: string): Promise<void> => {
     const asked = async (): Promise<Answer<true>> => {
       const { Driver } = await engine.networks.inspect(name);
-      return Driver === '' ? { notYet: 'none yet; its subnet may be taken' } : { done: true };
+      return Driver === ''
+        ? { notYet: 'none assigned yet; its subnet may already be in use' }
+        : { done: true };
     };
     await waitUntil(`addresses for network ${name}`, asked, { limit: ALLOCATION }).catch((cause: unknown) => {
       throw stopped(reasonOf(cause), cause);

@@ -82,5 +82,5 @@ const limitOf = ({ median, p95 }: Percentile, slowdown: number): number =>
 
 const describeSpeed = (slowdown: number): string =>
   slowdown > 1
-    ? `; the machine was ${slowdown.toFixed(2)} times as slow as then, by its baseline timing`
+    ? `; the machine was ${slowdown.toFixed(2)} times as slow as in those runs, according to its baseline timing`
     : '';

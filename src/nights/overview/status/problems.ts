@@ -44,13 +44,13 @@ export function describeDrillProblems(status: DrillStatus): Problem[] {
     );
   }
   if (overdue) problems.push(wrong(drill, describeOverdue(status)));
-  else if (state === 'never ran') problems.push({ kind: 'unknown', drill, text: 'never ran to its end' });
+  else if (state === 'never ran') problems.push({ kind: 'unknown', drill, text: 'never ran to completion' });
   return problems;
 }
 
 function describeOverdue({ ageSeconds, requiredSeconds, isUsual, last }: DrillStatus): string {
   if (isUsual)
-    return `overdue: no run since ${last?.at.slice(0, 10)}, although it ran on a schedule: start the schedule again, or say in evidence.yml how often the drill has to recover`;
+    return `overdue: no run since ${last?.at.slice(0, 10)}, although it ran on a schedule: restart the schedule, or set \`frequency\` for the drill in evidence.yml`;
   const required = `has to recover every ${formatAge(requiredSeconds ?? 0)}`;
   return ageSeconds === null
     ? `overdue: it never recovered, and ${required}`

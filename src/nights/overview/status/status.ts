@@ -46,7 +46,7 @@ export function buildStatus(history: History, options: StatusOptions) {
     ...unknown.map((drill) =>
       wrong(
         drill,
-        'evidence.yml has a rule for it, but there is no such drill: correct its name, or remove the rule',
+        'evidence.yml has a rule for this drill, but the drill does not exist: correct the name, or remove the rule',
       ),
     ),
     ...states.filter(({ drill }) => !unknown.includes(drill)).flatMap(describeDrillProblems),
@@ -78,7 +78,7 @@ function describeRunProblems(history: History, states: readonly DrillStatus[], r
   if (states.length === 0) texts.push(`no run is in ${history.reports}`);
   for (const rule of rules.frequency ?? [])
     if ('tag' in rule && !tags.has(rule.tag))
-      texts.push(`no drill of this project with the tag ${rule.tag} ever ran to its end`);
+      texts.push(`no drill of this project with the tag ${rule.tag} ever ran to completion`);
   if (history.damaged.size > 0) texts.push(describeDamage(history));
   return texts.map((text) => ({ kind: 'unknown', text }));
 }

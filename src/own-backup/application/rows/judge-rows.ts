@@ -49,7 +49,7 @@ export function judgeRows(all: readonly Matched[], times: BackupTimes, past: Omi
     ),
     sound: columns.flatMap(({ label, finding }) => (finding ? [] : label)),
     compared: values,
-    detail: `${values - missing} of ${count(values, 'file')} that rows name are there: ${columns.map(({ label }) => label).join(', ')}`,
+    detail: `${values - missing} of ${count(values, 'file')} that rows refer to exist: ${columns.map(({ label }) => label).join(', ')}`,
     excluded: [
       { what: 'rows that were written after the files were copied', count: sum(({ late }) => late) },
     ],
@@ -94,7 +94,7 @@ function findingOf(
     ? {
         ...finding,
         is: 'fault',
-        text: `${text}, and ${before.missing} of ${before.all} were in the backup before`,
+        text: `${text}, and ${before.missing} of ${before.all} were missing in an earlier backup`,
       }
     : { ...finding, is: 'remark', text: `${text}: production may lack them, too` };
 }

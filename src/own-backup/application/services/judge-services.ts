@@ -13,16 +13,16 @@ export interface Judging {
 }
 
 const OF_SERVICE: Words = {
-  worseThanBefore: (thing) => `${thing} ran in the drill before, and does not now`,
-  worseThanEmpty: (thing) => `${thing} runs on empty volumes, and not with the restored data`,
+  worseThanBefore: (thing) => `${thing} ran in an earlier drill, but does not run now`,
+  worseThanEmpty: (thing) => `${thing} runs on empty volumes, but not with the restored data`,
 };
 const OF_PORT: Words = {
-  worseThanBefore: (thing) => `${thing} was open in the drill before`,
-  worseThanEmpty: (thing) => `${thing} is open on empty volumes, and not with the restored data`,
+  worseThanBefore: (thing) => `${thing} was open in an earlier drill`,
+  worseThanEmpty: (thing) => `${thing} is open on empty volumes, but not with the restored data`,
 };
 const OF_FRONT: Words = {
-  worseThanBefore: (thing) => `${thing} answered in the drill before`,
-  worseThanEmpty: () => 'it answers on empty volumes, and not with the restored data',
+  worseThanBefore: (thing) => `${thing} answered in an earlier drill`,
+  worseThanEmpty: () => 'the service answers on empty volumes, but not with the restored data',
 };
 
 const isService = ({ key, service }: Seen): boolean => key === service.fullName;
@@ -134,7 +134,7 @@ function judgePages(
   if (failed.length === 0) return { usual: usualWith([]) };
   const text = [
     `${failed.length} of ${count(pages.length, 'page or picture', 'pages and pictures')} of ${thing} ${failed.length === 1 ? 'answers' : 'answer'} with status ${[...new Set(failed.map(({ status }) => status))].join(' or ')}`,
-    worse.length > 0 ? `, and ${worse.length} of them did not in the drill before` : '',
+    worse.length > 0 ? `, and ${worse.length} of them worked in an earlier drill` : '',
     error === undefined ? '' : ` (${error})`,
     lacking === undefined ? '' : `; ${lacking}`,
   ].join('');

@@ -126,7 +126,7 @@ export function awaitSettled(service: ServiceFacts, { session, startedAt, before
       // The restarts of one that runs may have stopped just now.
       const mayStay = lives.isRestarting && start !== undefined && start === firstStart;
       const isOver = age >= TO_SETTLE[before(fullName)] && !mayStay;
-      return isOver ? { done: state } : { notYet: 'it has ended, and its restarts have not stopped' };
+      return isOver ? { done: state } : { notYet: 'it has exited and is still being restarted' };
     }
     if (age < STEADY_AFTER && !answered.has(fullName)) return { notYet: 'it has just started' };
     const ports = lives.running ? portsOf(service) : [];

@@ -40,9 +40,9 @@ export const beforeOf = (usual: Usual, key: string): Before =>
   usual[key] === RUNS ? 'works' : usual[key]?.startsWith(FAILS) ? 'fails' : 'unknown';
 
 export interface Words {
-  /** `web ran in the drill before, and does not now`. */
+  /** `web ran in an earlier drill, but does not run now`. */
   readonly worseThanBefore: (thing: string) => string;
-  /** `web runs on empty volumes, and not with the restored data`. */
+  /** `web runs on empty volumes, but not with the restored data`. */
   readonly worseThanEmpty: (thing: string) => string;
 }
 

@@ -36,13 +36,12 @@ export function adaptNetworks({ networks: written }: StackFacts, taken: readonly
     const pools = listOf(fieldsOf(fields.ipam).config).filter((pool) => isIPv4(startOf(subnetOf(pool))));
     const clash = pools.map(subnetOf).find((subnet) => taken.some((other) => overlap(subnet, other)));
     if (driver !== 'bridge')
-      report(
-        `a bridge, not a network of the driver ${driver}`,
-        ...needsOfNetworkDriver(driver, driverOptions),
-      );
+      report(`uses the bridge driver instead of ${driver}`, ...needsOfNetworkDriver(driver, driverOptions));
     if (fields.enable_ipv6 === true) report('has no IPv6', manual('IPv6 support'));
     if (clash !== undefined) {
-      report(`another subnet than ${clash}, which the lab uses itself: its services have no fixed addresses`);
+      report(
+        `uses a different subnet, because ${clash} overlaps with the lab's: its services have no fixed addresses`,
+      );
       readdressed.add(name);
     }
     networks[name] = {

@@ -47,7 +47,7 @@ export function adaptProject(
     volumes[volume.name] = isInMemory ? volume.fields : { name: volume.fullName, external: true };
     const replaced = replacedVolume(volume);
     if (replaced === undefined) continue;
-    differences.push(`${volume.name}: a volume of the lab, not ${replaced}`);
+    differences.push(`${volume.name}: a local volume in the lab instead of ${replaced}`);
     requirements.push(...requiredBy('volume', volume.name, needsOfReplaced(volume)));
   }
   const services: Record<string, Fields> = {};
@@ -57,7 +57,7 @@ export function adaptProject(
       requirements.push(...requiredBy('service', service.name, needs));
     };
     if (!running.includes(service)) {
-      report('does not run, as the drill says');
+      report('not started, because the drill leaves it out');
       continue;
     }
     const added = addedVolumes?.get(service.fullName) ?? new Map<string, string>();
@@ -144,7 +144,7 @@ function withoutAbsent(all: Fields, name: string, { running, report }: Others): 
   const owner = textOf(fields.network_mode).split(':')[1] ?? '';
   if (isAbsent(fields.network_mode))
     report(
-      `has a network of its own, not that of ${owner}`,
+      `uses its own network instead of sharing the network of ${owner}`,
       manual(`the running container ${owner}, whose network it shares`),
     );
   return {

@@ -18,10 +18,7 @@ export function withoutMachine(
   const { driver } = fieldsOf(fields.logging);
   const isLogElsewhere = driver !== undefined && !LOGS_OF_THE_ENGINE.has(textOf(driver));
   if (isLogElsewhere)
-    report(
-      `its log stays in the lab, and does not go to ${textOf(driver)}`,
-      ...needsOfLogDriver(textOf(driver)),
-    );
+    report(`logs locally instead of to ${textOf(driver)}`, ...needsOfLogDriver(textOf(driver)));
   const dropped = OF_MACHINE.filter((field) => fields[field] !== undefined);
   if (dropped.length > 0)
     report(
@@ -85,7 +82,7 @@ function withinProcessors({ cpus, deploy }: Fields, processors: number, report: 
   const count = Math.ceil(Math.max(...[cpus, fieldsOf(limits).cpus].map((one) => Number(one) || 0)));
   const isTooMany = count > processors;
   if (isTooMany)
-    report(`has the ${processors} CPUs of the lab, which are fewer than its limit`, { kind: 'cpus', count });
+    report(`runs without its CPU limit, which exceeds the lab's ${processors} CPUs`, { kind: 'cpus', count });
   const { devices, generic_resources: generic } = fieldsOf(reservations);
   if ((devices ?? generic) !== undefined)
     report('reserves no devices', manual('the devices that it reserves'));
@@ -119,6 +116,6 @@ function adaptPort(port: Fields, report: ReportChange): Fields[] {
 const withoutProfiles = (options: readonly string[], report: ReportChange): string[] =>
   options.filter((option) => {
     const [, kind] = /^(apparmor|seccomp)[:=](?!unconfined$)/.exec(option) ?? [];
-    if (kind !== undefined) report(`runs without its own profile of ${kind}`, manual(`its ${kind} profile`));
+    if (kind !== undefined) report(`runs without its custom ${kind} profile`, manual(`its ${kind} profile`));
     return kind === undefined;
   });

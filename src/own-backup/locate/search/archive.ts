@@ -17,7 +17,7 @@ function findArchive({ services }: StackFacts) {
     if (service.backsUp !== undefined && named?.repository) {
       const { kind, repository } = named;
       const path = CREDENTIALS.test(repository) ? 'TODO-repository' : outside(service, repository);
-      const todo = `a file with what ${kind} needs, such as its password, as NAME=value`;
+      const todo = `an env file (NAME=value) with the variables that ${kind} needs, such as its password`;
       return { service, from: { [kind]: path, env: 'TODO-file' }, todo };
     }
     if (shortNameOf(service.image) !== 'docker-volume-backup') continue;

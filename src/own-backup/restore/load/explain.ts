@@ -66,7 +66,7 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
     return cannotAsk(
       `sign in to ${name}`,
       new DrillError(message, { code }),
-      'Give the service its account in the variables of its image, or write the command that loads the backup as `with`.',
+      'Set the credentials in the environment of the service, using the variables of its image. Or set `with` to a command that loads the backup.',
     );
   return blame === 'finding'
     ? finding(`${message} (service ${name})`, { code, hint })

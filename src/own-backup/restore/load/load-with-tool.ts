@@ -46,8 +46,7 @@ export function toolOf({ by, copy: volume }: LoadTarget): Tool {
 export const awaitSetUp = (session: Session, service: ServiceFacts, limit: Seconds): Promise<unknown> =>
   waitUntil(
     `the server of ${service.name}`,
-    async () =>
-      (await isSetUp(session, service)) ? { done: true } : { notYet: 'its first start is not over' },
+    async () => ((await isSetUp(session, service)) ? { done: true } : { notYet: 'it is still initializing' }),
     { limit, blame: 'finding' },
   );
 

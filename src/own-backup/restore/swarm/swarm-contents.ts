@@ -59,7 +59,7 @@ export function compareWithProduction(
       .filter(([key, value]) => !members.some(({ Spec }) => Spec.Labels?.[key] === value))
       .map(([key, value]) => `no node of production had the label ${key}=${value}: the drill set it`),
     ...(others.length > 0
-      ? [`not started, since no compose file has them: ${others.toSorted().join(', ')}`]
+      ? [`not started, since no compose file defines them: ${others.toSorted().join(', ')}`]
       : []),
   ];
 }

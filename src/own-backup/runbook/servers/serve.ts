@@ -62,7 +62,7 @@ export async function serveBackups(session: Session, { stored, at }: FoundInStor
       put(address, files) ?? putFiles(session, { ...one, mounted: undefined, ...files });
     if (address.kind !== 'manager')
       differences.push(
-        `${target.name}: is a server of the lab, which takes any key: production's keys are not tried`,
+        `${target.name}: replaced by a lab server that accepts any key: production's keys are not tested`,
       );
     const arrived = await step(`put the backup at ${target.name}`, async (): Promise<Arrived> => {
       if (!isRepository) return putThere(withRecord(one, (artifact) => artifacts.push(artifact)));

@@ -166,13 +166,14 @@ const sumRows = ({ tables }: DatabaseRows): number =>
 /** @param all with the drill's own table */
 export function rowsObservation(before: DatabaseRows, now: DatabaseRows, all: DatabaseRows): Observation {
   const tables = Object.entries(before.tables);
-  if (tables.length === 0) return { unproven: 'it had no table before the backup: fill it in `seed`' };
+  if (tables.length === 0)
+    return { unproven: 'the database had no tables before the backup: add test data in `seed`' };
   const rows = sumRows(before);
   const own = Object.values(all.tables).reduce((sum, one) => sum + one.own, 0);
   const uncounted: Exclusion[] = tables
     .filter(([, { hash }]) => hash === null)
     .map(([table, one]) => ({
-      what: `${table}: too large to compare more than its number of rows`,
+      what: `${table}: too large, so only its row count is compared`,
       count: one.count,
     }));
   const differences = compareRows(before, now);

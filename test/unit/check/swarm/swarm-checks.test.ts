@@ -35,7 +35,7 @@ test('finds an old address in raft, and one that a worker still uses', async () 
   expect(observed).toMatchObject({
     differences: [
       'raft: expected manager-1 at 10.1.0.3, got 10.1.0.9',
-      'worker-1: looks for a manager at 10.1.0.9, where none is',
+      'worker-1: looks for a manager at 10.1.0.9, but no manager has that address',
     ],
   });
 });

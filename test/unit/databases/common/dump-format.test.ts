@@ -61,7 +61,11 @@ test('leaves out the byte order mark that some editors write', async () => {
 test.for([
   ['', 'empty-dump', /^shop\.dump: is empty$/],
   [pack('gzip', ''), 'empty-dump', /is empty/],
-  [Buffer.from('\ufeffSELECT 1;', 'utf16le'), 'unknown-dump', /is UTF-16 text, as PowerShell writes it/],
+  [
+    Buffer.from('\ufeffSELECT 1;', 'utf16le'),
+    'unknown-dump',
+    /is UTF-16 text, as written by ">" in PowerShell/,
+  ],
   ['-----BEGIN PGP MESSAGE-----\n', 'unknown-dump', /is encrypted/],
   ['PK\x03\x04\x14', 'unknown-dump', /is a zip/],
   ['one\0two', 'unknown-dump', /none of the known formats/],

@@ -31,7 +31,7 @@ test.for([
   ],
   [
     'ERROR 1644 (45000) at line 7: the order of private is wrong',
-    'ERROR 1644 (45000) at line 7: a trigger or a routine refused it',
+    'ERROR 1644 (45000) at line 7: a trigger or stored routine raised an error',
   ],
   [
     "ERROR 1273 (HY000) at line 7: Unknown collation: 'utf8mb4_0900_ai_ci'",

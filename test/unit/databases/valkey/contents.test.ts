@@ -29,7 +29,7 @@ test('accepts that keys are missing whose time was over', () => {
 test('sees keys that expire and are missing too early', () => {
   const recorded = holding({ 0: { keys: 5, expires: 2 } });
   expect(compareKeyspace(recorded, holding({ 0: { keys: 3 } }), 1)).toEqual([
-    '2 keys that expire are missing, and the time of only 1 was over',
+    '2 keys with a TTL are missing, but only 1 had expired',
   ]);
 });
 

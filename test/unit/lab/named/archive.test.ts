@@ -153,7 +153,9 @@ test('takes from an OCI layout the image for the platform of the lab, and compar
   expect((await loaded([`${name}@${list}`], [path])).facts[0]?.digest).toBe(list);
   expect((await loaded([`${name}@${arm}`], [path])).missing).toEqual([
     expect.objectContaining({
-      reason: expect.stringContaining('has it for linux/arm64, and the lab is linux/amd64') as string,
+      reason: expect.stringContaining(
+        'has the image for linux/arm64, but the lab runs on linux/amd64',
+      ) as string,
     }),
   ]);
   const other = digestOf('another');

@@ -278,7 +278,7 @@ describe('a webhook that fails', () => {
     [{ 'url-env': 'NOT_SET' }, 'the environment variable NOT_SET is not set'],
     [{ 'url-file': 'missing' }, "missing: can't be read: no such file or directory"],
     [{ 'url-file': 'empty' }, 'empty: expected a secret, got an empty file'],
-    [{ 'url-file': 'wrong' }, 'wrong: expected one URL of http or https'],
+    [{ 'url-file': 'wrong' }, 'wrong: expected a single http or https URL'],
   ])('says what is wrong with %j', async (target, reason) => {
     await writeFile(join(directory, 'empty'), '\n');
     await writeFile(join(directory, 'wrong'), 'file:///etc/SECRET');

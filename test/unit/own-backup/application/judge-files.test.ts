@@ -44,7 +44,7 @@ test.each([
 test('says which share it has read, and names zeros', async () => {
   const { night } = await library();
   expect(await night(0, 50, { all: 1000 })).toBe(
-    'pass: read 50 of 1,000 files, with 5 % of 1.0 GB: the newest, and others in turn',
+    'pass: read 50 of 1,000 files, with 5 % of 1.0 GB: the newest, and the rest in rotation',
   );
   expect(await night(50, 50, { all: 1000, zeros: 50 })).toMatch(
     /^fail: 50 of 50 pictures of uploads that were read have zeros instead of their contents/,

@@ -57,7 +57,7 @@ describe.each([
   test('that works only on empty volumes is inconclusive each night, with its own error, until somebody says why', async () => {
     const { night, accept, emptied } = await open(isPage);
     expect(await night({ fails })).toMatch(
-      /^unproven: .* on empty volumes, and not with the restored data: the database is newer$/,
+      /^unproven: .* on empty volumes, but not with the restored data: the database is newer$/,
     );
     expect(await night({ fails })).toMatch(/^unproven/);
     await accept('needs single sign-on');
@@ -70,7 +70,7 @@ describe.each([
     await night({ fails });
     await accept('needs single sign-on');
     await night({});
-    expect(await night({ fails })).toMatch(/^fail: .* in the drill before.*: the database is newer$/);
+    expect(await night({ fails })).toMatch(/^fail: .* in an earlier drill.*: the database is newer$/);
     expect(await night({ fails })).toMatch(/^fail/);
   });
 
@@ -106,7 +106,7 @@ test('pages behind the front page are counted, and fail if they answered before;
   );
   const worse = { pages: { '/anna': 500, '/feed': 500 } };
   expect(await night(worse)).toBe(
-    'fail: 2 of 2 pages and pictures of web:80 answer with status 500, and 1 of them did not in the drill before',
+    'fail: 2 of 2 pages and pictures of web:80 answer with status 500, and 1 of them worked in an earlier drill',
   );
   expect(await night(worse)).toMatch(/^fail/);
   await accept('it loads a font');

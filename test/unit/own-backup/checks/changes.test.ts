@@ -86,7 +86,7 @@ test('a dump is not checked if only the size of the earlier one is known', async
     { drillFile: join(directory, 'shop.drill.ts'), reports: directory, mayDestroy: false },
   );
   expect(await Promise.all(checks.map((check) => runCheck(check)))).toMatchObject([
-    { notChecked: true, required: false, detail: expect.stringContaining('only its size was compared') },
+    { notChecked: true, required: false, detail: expect.stringContaining('only the size was compared') },
   ]);
 });
 
@@ -105,7 +105,7 @@ test('a store that can’t say what the nights before had leaves a drill inconcl
   expect(await compare(nightOf(2, 40, silent))).toMatchObject({
     result: 'unproven',
     required: true,
-    detail: "the backups before can't be read: repository is locked",
+    detail: "the earlier backups can't be read: repository is locked",
   });
   expect(await compare(nightOf(3, 40, silent))).toMatchObject({
     result: 'pass',

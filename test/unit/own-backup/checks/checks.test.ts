@@ -109,7 +109,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'no expectation',
     { answers: [] },
-    'the drill expects nothing: add `expect:`, and below it this line, filled in: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
+    'the drill expects nothing: add `expect:` with this line below it, and fill it in: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
   ],
 ])('finds %s', async ([, restored, fault]) => {
   expect(await findFaults(restored)).toEqual([fault]);
@@ -123,6 +123,6 @@ test('names no missing file where names are hidden', async () => {
   } as unknown as RestoredStacks;
   const [check] = checksOfRestore(restored, { hidesFileNames: true });
   expect(await check?.observe()).toMatchObject({
-    differences: ['uploads: 1 of 2 files are not as the backup lists them'],
+    differences: ["uploads: 1 of 2 files do not match the backup's listing"],
   });
 });

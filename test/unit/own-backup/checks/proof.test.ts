@@ -128,7 +128,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     result: 'unproven',
     required: true,
     detail:
-      'no service was queried for its data: data/*.db: at least 1 finds the files that the restore has put there. ' +
+      'no service was queried for its data: data/*.db: at least 1 only finds files that the restore itself copied. ' +
       'Add to `expect`, and fill in: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations fail without the data']).toMatchObject({
@@ -142,7 +142,7 @@ test('beside them, a port that answers without any data proves nothing, either',
   expect((await judge([FILES_FOUND, PAGE]))['the expectations fail without the data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
-      'finds the files that the restore has put there; :8080/ answers with status 200 holds without any data. Add',
+      'only finds files that the restore itself copied; :8080/ answers with status 200 holds without any data. Add',
     ) as string,
   });
 });

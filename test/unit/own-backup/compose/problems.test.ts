@@ -31,7 +31,7 @@ secrets:
 test('names the place of a single $, and no letter of the password that has it', async () => {
   const text = 'services:\n  db: { image: postgres, environment: { POSTGRES_PASSWORD: "Gehe$!mnis" } }';
   expect(reasonsOf(await readFiles({ 'shop.yml': text }))).toEqual([
-    'services.db.environment.POSTGRES_PASSWORD: a single $: write $$, or one of the forms ${A}, ${A:-default}, ${A:?message}',
+    'services.db.environment.POSTGRES_PASSWORD: unescaped $: use $$ for a literal $, or one of the forms ${A}, ${A:-default}, ${A:?message}',
   ]);
 });
 

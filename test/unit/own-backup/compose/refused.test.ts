@@ -6,14 +6,17 @@ const refusalsOf = async (service: string) =>
   reasonsOf(await readFiles({ 'shop.yml': `services: { web: { image: web, ${service} } }` }));
 
 test.for([
-  ['deploy: { labels: [a=1, b=2, a=1] }', 'services.web.deploy.labels.2: is twice in the list: remove one'],
-  ['ports: ["80:80", "80:80"]', 'services.web.ports.1: is twice in the list: remove one'],
-  [`command: "sh -c \\"it's on"`, 'services.web.command: a quote is not closed: close it, or write a list'],
+  ['deploy: { labels: [a=1, b=2, a=1] }', 'services.web.deploy.labels.2: duplicate list item: remove it'],
+  ['ports: ["80:80", "80:80"]', 'services.web.ports.1: duplicate list item: remove it'],
+  [
+    `command: "sh -c \\"it's on"`,
+    'services.web.command: a quote is not closed: close it, or use the list form',
+  ],
   [
     'healthcheck: { interval: 30 }',
-    'services.web.healthcheck.interval: expected a time with its unit, like 30s',
+    'services.web.healthcheck.interval: expected a duration with a unit, like 30s',
   ],
-  ['stop_grace_period: "5"', 'services.web.stop_grace_period: expected a time with its unit, like 30s'],
+  ['stop_grace_period: "5"', 'services.web.stop_grace_period: expected a duration with a unit, like 30s'],
 ] as const)('refuses %s', async ([service, reason]) => {
   expect(await refusalsOf(service)).toEqual([reason]);
 });

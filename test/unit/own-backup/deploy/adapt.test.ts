@@ -52,11 +52,11 @@ services:
   backup: { image: restic, logging: { driver: gelf } }
 `);
   expect(differences).toEqual([
-    'web: runs on any node, not where node.hostname == prod-1: that names a node of production',
+    'web: runs without the placement constraint node.hostname == prod-1, which refers to a production node',
     'web: more than 1 of its tasks may run on one node',
     'web: reserves no CPUs and no memory',
-    'web: its log stays on its node, and does not go to gelf',
-    'backup: does not run, as the drill says',
+    'web: logs locally instead of to gelf',
+    'backup: not started, because the drill leaves it out',
   ]);
   const deployed: ServiceSpec = {
     Name: 'shop_web',
@@ -112,11 +112,11 @@ networks:
     networks: { inner: { attachable: true, driver_opts: { other: '1' } }, lan: {} },
   });
   expect(differences).toEqual([
-    'data: a volume of its node, not one of the driver rexray/ebs',
-    'share: a volume of its node, not a share (cifs)',
-    'folder: a volume of its node, not the directory /srv/data',
+    'data: a local volume instead of one of the driver rexray/ebs',
+    'share: a local volume instead of a share (cifs)',
+    'folder: a local volume instead of the directory /srv/data',
     'inner: not encrypted: this kernel has no ESP',
-    'lan: an overlay network, not one of the driver macvlan',
+    'lan: uses the overlay driver instead of macvlan',
   ]);
 });
 
@@ -139,8 +139,8 @@ volumes: { files: { driver: csi }, slots: { name: "slots-{{.Task.Slot}}" } }`;
     volumes: { files: {}, slots: { name: 'slots-1' } },
   });
   expect(differences).toEqual([
-    'web: volumes of its node, not of the cluster',
-    'files: a volume of its node, not one of the driver csi',
-    'slots: a volume of its node, not one for each task',
+    'web: uses local volumes instead of cluster volumes',
+    'files: a local volume instead of one of the driver csi',
+    'slots: a local volume instead of one for each task',
   ]);
 });

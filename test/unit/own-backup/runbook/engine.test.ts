@@ -109,7 +109,7 @@ test.for(['/v1.45/services/create', '/services/shop_web/update?version=7'])(
         Resources: { Limits: { MemoryBytes: 5 } },
       },
     });
-    expect(printed).toContain('shop_web: runs on any node, not where node.hostname == shop1');
+    expect(printed).toContain('shop_web: runs without the placement constraint node.hostname == shop1');
   },
 );
 
@@ -152,7 +152,7 @@ test('what only production has is replaced: shares, drivers, encryption, and fur
       Placement: {},
     },
   });
-  expect(printed).toContain('web: films is a volume of its node, not a share (nfs)');
+  expect(printed).toContain('web: films is a local volume instead of a share (nfs)');
   await send('/volumes/create', { Name: 'photos', Driver: 'rexray/ebs', DriverOpts: { size: '5' } });
   expect(JSON.parse(bodies.at(-1) ?? '')).toEqual({ Name: 'photos', Driver: 'local', DriverOpts: {} });
   const directory = {

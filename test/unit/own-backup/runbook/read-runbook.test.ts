@@ -156,11 +156,11 @@ test('validate says what the page leaves to people', () => {
   });
   expect(needs.map(({ subject, detail }) => `${subject}: ${detail}`)).toEqual([
     'a.md, line 18: has the placeholder <container>',
-    'a.md: has other procedures beside the restore, and all of them would run',
-    'a.md, line 18: needs a service that no line before it starts',
-    'a.md, line 12: this block names no language, and does not run',
-    'a.md, line 24: this block has only output or comments, and does not run',
-    'a.md, line 29: this block names no language, and does not run',
+    'a.md: contains other procedures besides the restore, and all of them would run',
+    'a.md, line 18: needs a running service, but no earlier line starts it',
+    'a.md, line 12: this block is skipped: it has no language tag',
+    'a.md, line 24: this block is skipped: it contains only output or comments',
+    'a.md, line 29: this block is skipped: it has no language tag',
   ]);
 });
 

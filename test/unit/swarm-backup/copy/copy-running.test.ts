@@ -147,7 +147,7 @@ test('gives up with the reason when the manager never receives a change', async 
   await expect(copyRunning(manager)).rejects.toMatchObject({
     code: 'not-copied',
     message: expect.stringContaining(
-      `it has the changes up to ${log.committed} (expected ${log.committed + 5})`,
+      `the copied raft log is committed only up to entry ${log.committed} (expected ${log.committed + 5})`,
     ),
   });
 });
@@ -156,7 +156,7 @@ test('never uses a log that its own key does not open', async () => {
   const other = await releasedDirectory('31c85e4');
   await writeFile(at(KEY), other.get(KEY) ?? '');
   await expect(copyRunning(managerWith({ limit: 0.2 }).manager)).rejects.toMatchObject({
-    message: expect.stringContaining('the raft key in the copy does not open its log'),
+    message: expect.stringContaining('the raft key in the copy does not decrypt the raft log'),
   });
 });
 

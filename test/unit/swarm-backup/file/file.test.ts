@@ -302,7 +302,7 @@ test.each([
 });
 
 test.each<[string, object, string]>([
-  ['of a newer version', { version: 2 }, 'reads version 1'],
+  ['of a newer version', { version: 2 }, 'reads file format version 1'],
   ['of something else', { format: 'another' }, 'start.mjs swarm backup'],
   ['without the cluster', { cluster: undefined }, 'start.mjs swarm backup'],
   ['without files', { files: [] }, 'start.mjs swarm backup'],

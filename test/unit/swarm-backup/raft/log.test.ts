@@ -81,7 +81,7 @@ describe('a log', () => {
   test('of another snapshot is refused', () => {
     const log = new RaftLog({ index: 5, term: 2 });
     log.read(name, whole);
-    expect(() => log.end()).toThrow("raft's log does not continue the snapshot 5");
+    expect(() => log.end()).toThrow('the raft log does not continue from snapshot 5');
   });
 
   test('without its beginning is refused', () => {
@@ -93,14 +93,14 @@ describe('a log', () => {
     const log = new RaftLog();
     log.read(name, whole);
     const third = name.replace(/[0-9a-f]{16}-/, `${'2'.padStart(16, '0')}-`);
-    expect(() => log.read(third, whole)).toThrow("a file of raft's log is missing");
+    expect(() => log.read(third, whole)).toThrow('a raft log file is missing');
   });
 
   test('whose next file continues another log is refused', () => {
     const log = new RaftLog();
     const second = name.replace(/[0-9a-f]{16}-/, `${'1'.padStart(16, '0')}-`);
     log.read(name, whole.subarray(0, ends.at(-2)));
-    expect(() => log.read(second, whole)).toThrow("does not continue raft's log");
+    expect(() => log.read(second, whole)).toThrow('does not continue the raft log');
   });
 });
 

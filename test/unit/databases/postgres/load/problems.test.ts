@@ -42,10 +42,12 @@ test('names the rule that rows break, and a view that another server has to fill
   const refresh = 'REFRESH MATERIALIZED VIEW public.near_tools;';
   expect(read('08001: could not connect to server "hq"', refresh)).toEqual({
     failures: [],
-    warnings: ['the materialized view public.near_tools is not filled: could not connect to server "hq"'],
+    warnings: [
+      'the materialized view public.near_tools could not be refreshed: could not connect to server "hq"',
+    ],
   });
   expect(read('42883: function slug(text) does not exist', refresh).failures).toEqual([
-    'the materialized view public.near_tools is not filled: function slug(text) does not exist',
+    'the materialized view public.near_tools could not be refreshed: function slug(text) does not exist',
   ]);
 });
 

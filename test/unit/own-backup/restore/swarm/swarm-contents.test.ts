@@ -65,7 +65,7 @@ test('another image, a service or a label that production had not, and services 
     'db: production ran postgres:15, its compose file says postgres:17',
     'web: production had no such service when the swarm was backed up',
     'no node of production had the label db=true: the drill set it',
-    'not started, since no compose file has them: proxy',
+    'not started, since no compose file defines them: proxy',
   ]);
 });
 

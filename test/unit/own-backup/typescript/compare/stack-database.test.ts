@@ -33,7 +33,7 @@ test('says how many records are its own, and which tables are only counted', () 
     detail: '2 tables with 90000500 rows, all equal',
     excluded: [
       { what: 'records of the drill itself', count: 19 },
-      { what: 'events: too large to compare more than its number of rows', count: 9e7 },
+      { what: 'events: too large, so only its row count is compared', count: 9e7 },
     ],
   });
 });
