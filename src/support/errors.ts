@@ -117,7 +117,8 @@ export function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
   if (!(error instanceof Error)) return String(error);
   // The reason of a failed command has its last line: its cause repeats the command and everything that it printed.
-  const isComplete = error.cause === undefined || (error as Partial<DrillError>).code === 'command-failed';
+  const { code } = error as Partial<DrillError>;
+  const isComplete = error.cause === undefined || code === 'command-failed' || code === 'command-missing';
   const cause = isComplete ? '' : reasonOf(error.cause);
   const text = messageOf(error) || error.name;
   return (cause && !text.includes(cause) ? `${text}: ${cause}` : text).replaceAll(/\s+/g, ' ');
