@@ -191,7 +191,7 @@ export function salvageYaml(text: string): unknown {
 }
 
 /** A value that fits none of several shapes has one list of issues for each: the shortest is about the shape that was meant. */
-function innermost(issue: Issue): Issue[] {
+export function innermost(issue: Issue): Issue[] {
   if (issue.code !== 'invalid_union') return [issue];
   const [closest = []] = issue.errors.toSorted((a, b) => a.length - b.length);
   if (closest.length === 0) return [issue];

@@ -5,6 +5,7 @@ import { callingFile } from '../../drill/drill.ts';
 import type { Volume } from '../../containers/volume.ts';
 import { StoreSource } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
+import { innermost } from '../../support/yaml.ts';
 import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
@@ -46,8 +47,8 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
   const { data: from, error } = StoreSource.safeParse(source);
   if (!from)
     throw usage(
-      `storedBackup: ${z.prettifyError(error)}`,
-      'Pass the same fields as for `from` in a drill file: see docs/reference/drill-file.md.',
+      `storedBackup: the backup source is not valid: ${z.prettifyError({ issues: error.issues.flatMap(innermost) })}`,
+      'Pass the same fields as for `from` in a drill file, e.g. `{ restic: "/srv/restic" }`. See docs/reference/drill-file.md.',
     );
   declareStore({ file, from });
   const base = dirname(file);
@@ -84,6 +85,6 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 
 const misplaced = (part: string, place: string): Error =>
   usage(
-    `${part}: can be restored only into a ${place} of a stack`,
+    `${part} was given the wrong destination: it can be restored only into a ${place} of a stack`,
     'When you restore the stack, pass `files(…)` in `volumes`, and `dump(…)` in `databases`. For example: `shop.restoreInto(swarm, { volumes: { uploads: night.files(…) }, databases: { db: night.dump(…) } })`.',
   );

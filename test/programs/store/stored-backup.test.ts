@@ -99,25 +99,25 @@ test.for<[string, () => Promise<unknown>, string, string]>([
   [
     'files for a database',
     () => night.files('/srv').findFor(findService('db', stacks, ''), stacks),
-    "files('/srv'): can be restored only into a volume of a stack",
+    "files('/srv') was given the wrong destination: it can be restored only into a volume of a stack",
     'volumes: { uploads: night.files(…) }',
   ],
   [
     'a dump for a volume',
     () => night.dump('/a.sql').findFor('shop_uploads', stacks),
-    "dump('/a.sql'): can be restored only into a database of a stack",
+    "dump('/a.sql') was given the wrong destination: it can be restored only into a database of a stack",
     'databases: { db: night.dump(…) }',
   ],
   [
     'a part without its stack',
     () => night.files('/srv').restoreInto(uploads),
-    "files('/srv'): can be restored only into a volume of a stack",
+    "files('/srv') was given the wrong destination: it can be restored only into a volume of a stack",
     'shop.restoreInto(swarm,',
   ],
   [
     'a dump for a server that loads none',
     () => night.dump('/a.rdb').findFor(findService('cache', stacks, ''), stacks),
-    'cache: expected a Postgres, MariaDB or MySQL server, got valkey',
+    'service cache: expected a Postgres, MariaDB or MySQL server, got valkey',
     'volumes',
   ],
 ])('%s is refused, with what to write', async ([, restore, reason, hint]) => {
@@ -130,6 +130,12 @@ test.for<[string, () => Promise<unknown>, string, string]>([
 
 test('a field that no store has is refused', () => {
   expect(() => storedBackup({ restic: '/nas', pasword: 'x' } as never)).toThrow(/pasword/);
+});
+
+test('a field with a value of the wrong type is named', () => {
+  expect(() => storedBackup({ restic: 7 } as never)).toThrow(
+    /expected string, received number\s+→ at restic/,
+  );
 });
 
 test('the report has nothing of what such a drill says, except its digest', async () => {
