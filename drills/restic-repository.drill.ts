@@ -100,7 +100,7 @@ export const incomplete = drill('restic: a backup that could not read a file is 
     return restored(swarm);
   },
   verify: ({ restored: now, baseline, recorded: { refusal } }) => [
-    refused('incomplete backup', refusal, /restic backup: the program left something out/),
+    refused('incomplete backup', refusal, /restic backup: the backup tool did not copy everything/),
     ...checksOf(now, baseline),
   ],
 });
@@ -139,7 +139,11 @@ export const corruptPack = drill('restic: a pack is damaged, and another copy is
     return { ...(await restored(swarm)), refusal };
   },
   verify: ({ restored: { refusal, ...now }, baseline }) => [
-    refused('damaged repository', refusal, /restic check: the vault returns other data than was stored/),
+    refused(
+      'damaged repository',
+      refusal,
+      /restic check: the data read from the vault differs from the data that was stored/,
+    ),
     ...checksOf(now, baseline),
   ],
 });

@@ -43,6 +43,6 @@ function unknown(name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
     `mustDiffer: no check is called "${name}"`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'The list of checks is empty.' : `The checks are called ${quoteNames(known)}.`}`,
+    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.' : `The checks are called ${quoteNames(known)}.`}`,
   );
 }

@@ -60,10 +60,13 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   const { Mode = {}, TaskTemplate } = service.Spec;
   const wait = 'Wait until the service has finished, or back up without stopping services.';
   if (isJob(service))
-    return { reason: 'is a running job, and would run again from its beginning', hint: wait };
+    return {
+      reason: 'is a running job, which would start over if it were stopped and restarted',
+      hint: wait,
+    };
   if (!Mode.Replicated)
     return {
-      reason: `can't be scaled to 0 (expected Replicated, got ${Object.keys(Mode).join()})`,
+      reason: `can't be scaled to 0, because its mode is ${Object.keys(Mode).join()}, not Replicated`,
       hint: 'Back up without stopping the service, or stop it yourself first.',
     };
   if (TaskTemplate.RestartPolicy?.Condition === 'none')
@@ -71,7 +74,7 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   const ended = finished.length + failed.length;
   if (ended > 0)
     return {
-      reason: `has ${ended} tasks that have ended, which would run again`,
+      reason: `${ended} of its tasks exited, and would run again if the service were stopped and restarted`,
       hint: 'Scale the service down to its number of running tasks, or back up without stopping services.',
     };
   return updateObjection(service);

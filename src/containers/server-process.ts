@@ -31,11 +31,14 @@ export async function findServerProcess(task: ServiceTask, name: string, program
 /** The program that reads `/proc` finds at least itself there. @throws DrillError `connection-broke`, of the lab */
 function requireAnswer({ service, node }: ServiceTask, output: string): void {
   if (output.trim() !== '') return;
-  throw labFailure(`service ${service}: the connection to its container was lost during a command`, {
-    code: 'connection-broke',
-    node: node.name,
-    hint: 'This says nothing about the backup. Check the connection to the engine, and run the drill again.',
-  });
+  throw labFailure(
+    `service ${service}: the connection to the service's container was lost during a command`,
+    {
+      code: 'connection-broke',
+      node: node.name,
+      hint: 'This error does not mean that the backup is bad. Check the connection to the Docker engine, and run the drill again.',
+    },
+  );
 }
 
 /** Returns the contents of a file, such as a secret, without the line break at its end. @throws DrillError `no-access` */

@@ -68,7 +68,7 @@ async function stopServices<T>(swarm: Swarm, services: readonly string[], body: 
 
 function requireNone(users: readonly ContainerSummary[], { node, name }: Volume, how: string): void {
   if (users.length === 0) return;
-  throw finding(`volume ${name}: ${how} ${users.map(containerName).join(', ')}`, {
+  throw finding(`volume ${name}: ${how} container ${users.map(containerName).join(', ')}`, {
     code: 'volume-in-use',
     node: node.name,
     hint: 'Stop the containers that do not belong to a service of this swarm, or back up without stopping services.',

@@ -101,11 +101,11 @@ export async function compareContents(
   // What was added during the backup may be in it.
   if (missing + changed > 0 || (extra > 0 && metadata.changing === 0))
     throw finding(
-      `volume ${volume.name}: restored ${restored} (expected ${expected}): ${missing} missing, ${changed} with another type or size, ${extra} added`,
+      `volume ${volume.name}: restored ${restored} (expected ${expected}): ${missing} missing, ${changed} with a different file type or size, ${extra} unexpected`,
       {
         code: 'restore-incomplete',
         node: volume.node.name,
-        hint: 'Restore another backup before you start the service. swarm-drill empties the volume after a failed restore, if it can.',
+        hint: 'The restored files do not match the files that were backed up. Restore another backup before you start the service. After a failed restore, swarm-drill tries to empty the volume.',
         output: named.join('\n'),
       },
     );

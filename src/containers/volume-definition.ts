@@ -87,11 +87,11 @@ export async function createDefined(
     .catch((cause: unknown) => {
       if (!(cause instanceof EngineError)) throw cause;
       throw finding(
-        `volume ${name}: can't be created on ${node.name} like the original, which had ${describeKind({ driver, options })}`,
+        `volume ${name}: can't be created on ${node.name} with the settings of the backed-up volume (${describeKind({ driver, options })})`,
         {
           code: 'volume-not-created',
           node: node.name,
-          hint: 'Install the volume driver on that node. Or create the volume yourself with the options that you need, and restore into it.',
+          hint: `Install the volume driver on ${node.name}. Or create the volume yourself with the options that you need, and restore into it.`,
           cause,
         },
       );

@@ -47,8 +47,8 @@ export async function requireFilledVolume(volume: Volume): Promise<VolumeInspect
       code: 'no-volume',
       node: volume.node.name,
       hint: isBindMount(volume)
-        ? 'Pass the path of a directory that exists on that node. This backup method takes a volume or a directory, and cannot back up a single file.'
-        : 'Pass the full name: stacks prefix the names of their volumes. `docker volume ls` on that node lists them.',
+        ? `The path is missing or is not a directory. In the drill, specify a directory that exists on ${volume.node.name}: this backup method cannot back up a single file.`
+        : "In the drill, use the volume's full name, including the stack prefix, e.g. shop_uploads. `docker volume ls` on that node lists the names.",
     });
   requireRestorable(volume, inspection);
   if ((await runInVolume(volume, '/volume:ro', FIRST_ENTRY, 'volume-unreadable')) === '')

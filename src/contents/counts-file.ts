@@ -55,7 +55,7 @@ export function parseCounts(
   if (text.trim() === '')
     throw usage(
       `${file} is empty: the backup job failed to write the row counts to it`,
-      'Run that part of the backup job by hand to see the error. `swarm-drill init --counts` prints the commands that write this file.',
+      "To see the error, run the backup job's commands that write this file by hand. `swarm-drill init --counts` prints these commands.",
     );
   const lines = text
     .split(/\r?\n/)

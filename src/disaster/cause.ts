@@ -96,18 +96,18 @@ async function requireOriginal(
   original: readonly Sighting[],
 ): Promise<void> {
   await waitUntil(
-    `the end of the failure: ${name}`,
+    `the simulated failure "${name}" to end`,
     async () => {
       const now = await lookAtAll(witnesses);
       const first = now.findIndex(({ state }, at) => state !== original[at]?.state);
       if (first < 0) return { done: true };
       const { what } = witnesses[first] as Witness;
-      return { notYet: `${what}: expected ${original[first]?.state}, got ${describe(now[first])}` };
+      return { notYet: `${what}: expected "${original[first]?.state}", got "${describe(now[first])}"` };
     },
     {
       limit,
       code: 'not-undone',
-      hint: 'The failure could not be reversed. See the logs of the nodes in the report.',
+      hint: 'The drill could not undo the simulated failure. Look for the cause in the node logs in the report.',
     },
   );
 }

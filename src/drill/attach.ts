@@ -36,8 +36,8 @@ function read(name: string, file: string | URL): Buffer {
   } catch (error) {
     // The path is omitted because it may be a log's text, passed by mistake.
     throw usage(
-      `attach: cannot read the file for "${name}" (${(error as NodeJS.ErrnoException).code})`,
-      HINT,
+      `attach: cannot read the file for the attachment "${name}" (${(error as NodeJS.ErrnoException).code})`,
+      "Pass the path of a readable file, absolute or relative to the working directory. To attach text, pass it as bytes: `attach('log', Buffer.from(text))`.",
     );
   }
 }

@@ -69,9 +69,13 @@ function validate(name: string, plan: Conditions): void {
   if (typeof topology !== 'object')
     throw usage(
       `drill ${name}: \`topology\` is missing`,
-      'Set `topology` and `images` in the object that you pass to `drill()`. swarm-drill derives them from your stack only if the drill file itself loads exactly one, with `stack()` or `composeProject()`.',
+      'Set `topology` and `images` in the object that you pass to `drill()`. You can omit these two fields only if the drill file itself calls `stack()` or `composeProject()` exactly once.',
     );
-  if (typeof objectives !== 'object') throw usage(`drill ${name}: \`objectives\` is missing`, hint);
+  if (typeof objectives !== 'object')
+    throw usage(
+      `drill ${name}: \`objectives\` is missing`,
+      'Add `objectives` to the object that you pass to `drill()`, e.g. `objectives: { rto: minutes(5), rpo: minutes(5) }`, or `objectives: {}` for none.',
+    );
   const { managers, workers } = topology;
   if (variant !== undefined && !/^[a-z0-9-]+$/.test(variant))
     throw usage(`\`variant\` may contain only lower-case letters, digits and "-", got "${variant}"`, hint);

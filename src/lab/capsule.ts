@@ -69,7 +69,7 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
       'the embedded engine',
       async () => {
         if (child.exitCode !== null || child.signalCode !== null)
-          return { giveUp: `it exited (${lastLine(await logText()) ?? 'no output'})` };
+          return { giveUp: `the engine exited (${lastLine(await logText()) ?? 'no output'})` };
         const reason = await unreachableReason(engine);
         return reason === undefined ? { done: true } : { notYet: reason };
       },
@@ -83,7 +83,7 @@ export async function startCapsule(home: string, rootfs: string, data: string, {
     throw new DrillError("the embedded lab (swarm-drill's own Docker engine) did not start", {
       code: 'no-engine',
       output,
-      hint: "Look for the cause in the engine's output, which is shown with this error. Or start a Docker engine yourself, and name it with --engine.",
+      hint: "Look for the cause in the engine's output, which is shown with this error. Or start a Docker engine yourself, and pass its address with --engine.",
       cause,
     });
   }

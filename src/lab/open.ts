@@ -67,7 +67,7 @@ async function openEngine(
   const engine = connect(host);
   if (isFound && (await isInSwarm(engine)))
     throw new DrillError(
-      `the engine that was found, ${address}, is part of a swarm, and may be a production engine`,
+      `the auto-detected Docker engine (${address}) is part of a swarm, and may be a production engine`,
       {
         code: 'engine-in-swarm',
         hint: 'Drills start privileged containers, so they do not use this engine unless you select it. If it is safe to run drills there, select the engine with --engine or DOCKER_HOST.',

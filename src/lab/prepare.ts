@@ -138,11 +138,14 @@ async function requireContainers(engine: Engine, node: string): Promise<void> {
   if (!image) return;
   const nothing = ['--rm', '--network', 'none', '--entrypoint', 'true', image];
   await execInContainer(engine, node, ['docker', 'run', ...nothing]).catch((cause: unknown) => {
-    throw labFailure(`no node can start a container on this engine: ${reasonOf(cause)}`, {
-      code: 'unfit-engine',
-      hint: 'Drills need a Docker engine that runs as root and can use cgroups. Select such an engine with --engine.',
-      cause,
-    });
+    throw labFailure(
+      `this Docker engine cannot run drills, because a test container failed to start inside a lab node: ${reasonOf(cause)}`,
+      {
+        code: 'unfit-engine',
+        hint: 'Drills need a Docker engine that runs as root and can use cgroups. Select such an engine with --engine.',
+        cause,
+      },
+    );
   });
 }
 

@@ -87,15 +87,17 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   });
   return [
     ...ofStacks,
-    ...origins.missingEntries.map((one) => unproven('restore', `none for ${one.text}`, describeEntry(one))),
+    ...origins.missingEntries.map((one) =>
+      unproven('restore', `no restore target for ${one.text}`, describeEntry(one)),
+    ),
     // A manifest decides whether a directory may be empty.
     ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
     ...(drill.expect.length === 0 && !manifests?.usable[0]
       ? [
           unproven(
             'expect',
-            'none',
-            'Add an expectation that only the data can meet, or a manifest to the backup.',
+            'no expectations and no usable manifest',
+            'Under `expect`, add an expectation that fails without the restored data, such as a minimum row count. Or run `swarm-drill manifest` before each backup, and include its file in the backup.',
           ),
         ]
       : []),
@@ -131,7 +133,7 @@ export async function checkStacks(
       subject: `variable ${name}`,
       state: 'missing' as const,
       detail: `has no value: ${orchestratorOf(request).words.unsetVariable}`,
-      fix: 'Add it to `env:` in the drill.',
+      fix: 'Set the variable under `env:` in the drill file.',
     })),
   ];
 }
@@ -140,7 +142,7 @@ const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
   detail: 'no restore target reads from a backup',
-  fix: 'Add a restore target to `restore`. With a runbook, name the target after the path on the manager where the runbook reads the backup: { /srv/backup: { files: / } }.',
+  fix: 'Add a restore target to `restore`. In a drill with a runbook, the key is the path where the runbook expects the backup on the manager node, e.g. { /srv/backup: { files: / } }.',
 };
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
@@ -267,7 +269,7 @@ export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
     orchestratorOf(request).unit === 'project'
-      ? 'Add the missing file, or set the missing variable in `.env` or in `env:` of the drill. `docker compose up` rejects this project, too.'
+      ? 'If a variable has no value, set it in `.env`, or under `env:` in the drill file. If a file is missing, add the file. `docker compose up` rejects this project, too.'
       : `Correct the compose file, or add the missing file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );
 }
@@ -285,7 +287,7 @@ function requireImageName(name: string, stacks: readonly StackFacts[]): void {
       .filter(({ isSet, position }) => !isSet && position.file === file && position.line >= line)
       .toSorted((a, b) => a.position.line - b.position.line);
     const where = `${relative(process.cwd(), file)}, line ${unset[0]?.position.line ?? line}`;
-    if (!unset[0]) throw usage(`${where}: ${service.name}: ${reasonOf(error)}`, hintOf(error) ?? '');
+    if (!unset[0]) throw usage(`${where}: service ${service.name}: ${reasonOf(error)}`, hintOf(error) ?? '');
     const lacksFile = stack.project && !stack.envFiles.some((one) => basename(one) === '.env');
     throw usage(
       `${where}: the image of ${service.name} is "${name}", because ${unset.map((one) => one.name).join(', ')} ${unset.length === 1 ? 'has' : 'have'} no value`,
@@ -323,7 +325,10 @@ function describeItem(
 ): string {
   const age = (Date.now() - Number(changedAt)) / 1000;
   const by = datedIn === undefined ? datedBy : `the newest file in ${datedIn}`;
-  const text = [`${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old by ${by}`, ...doubts].join('; ');
+  const text = [
+    `${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old according to ${by}`,
+    ...doubts,
+  ].join('; ');
   if (rpo === undefined || age <= rpo) return text;
   throw finding(`${text}, ${formatAge(rpo)} allowed`, {
     code: 'too-old',

@@ -121,7 +121,7 @@ async function restoreProject(request: RestoreRequest, agreed: Planned, opened: 
         await restoreState(job, machines[0], job.found.swarm, request.withManager);
       const planned = await showPlan(request, agreed);
       ({ plan } = planned);
-      requireNoStop(rowsOf(planned), 'The state of the swarm is restored, and its services are held back.');
+      requireNoStop(rowsOf(planned), 'The swarm state is restored, but its services are not started yet.');
       if (plan.placement.homeless.length === 0) await request.ask([plan]);
     }
     if (plan.placement.homeless.length > 0) return waitForNodes(plan);

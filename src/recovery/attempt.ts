@@ -38,7 +38,7 @@ export async function attemptInVain(
         );
         currentSignal().throwIfAborted();
         if (reason === undefined)
-          throw finding(`${what}: expected this to fail, but it worked`, {
+          throw finding(`the attempt "${what}" was expected to fail, but it worked`, {
             code: 'worked-anyway',
             hint: 'The drill passes this operation to `recoveries.attemptInVain`, which requires it to fail. If the operation is now meant to work, remove that call from the drill.',
           });

@@ -37,7 +37,7 @@ export async function reconnectNodes(
         limit,
         code: 'not-reconnected',
         blame: 'finding',
-        hint: 'No manager answers at the addresses that these nodes know. Run `docker swarm leave --force` on each, and join it again.',
+        hint: 'No manager answers at the manager addresses that these nodes have stored. On each of these nodes, run `docker swarm leave --force` and then `docker swarm join`.',
       },
     ),
   );

@@ -24,7 +24,7 @@ const LIMIT = seconds(120);
 export async function switchVolume(swarm: Swarm, service: string, { from, to }: VolumeSwitch): Promise<void> {
   if (from === to)
     throw usage(
-      `switchVolume: expected two volumes, got ${from} twice`,
+      `switchVolume: \`from\` and \`to\` are the same volume, ${from}`,
       'Set `from` to the volume that the service mounts now, and `to` to the volume that replaces it.',
     );
   const manager = await swarm.manager();

@@ -38,8 +38,10 @@ export async function mergeRuns(
   if (backups.size > 0) await writeAtomically(path.join(target, ACCOUNTING_FILE), toJson(accounting));
   await recordMissing(target, [...planned, ...shards.flatMap(({ selection }) => selection)], {
     reason:
-      shards.length > 0 ? `no shard ran it (merged: ${describeShards(shards)})` : 'no merged run ran it',
-    hint: 'Merge the reports of every shard, and start all shards with the same names, tags and earlier reports.',
+      shards.length > 0
+        ? `not run by the merged shards (${describeShards(shards)})`
+        : 'not run by the merged runs',
+    hint: 'Merge the reports of every shard. Start all shards with the same drill names and tags, and with a copy of the same reports directory.',
   });
   return writeRunReport(target, approval);
 }
@@ -56,7 +58,7 @@ export async function recordMissing(runDir: string, drills: readonly string[], w
 async function readDrills(directory: string) {
   const drills = requireDrills(
     directory,
-    'Pass the directories of runs, e.g. reports/latest of each machine.',
+    'Pass the report directory of one run for each machine, e.g. reports/latest.',
   );
   return Promise.all(
     drills.map(async (drill) => {

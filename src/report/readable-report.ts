@@ -10,7 +10,7 @@ import { Report } from './schema.ts';
 type Around = Parameters<typeof buildReport>[1];
 
 const HINT =
-  'A function of the drill did not return what its type says: correct it, and run the drill again.';
+  'A function in the drill returned a value that does not match its TypeScript type. Correct the return value, and run the drill again.';
 
 /** Builds the report of a journal, without the events that have no place in one. */
 export function buildReadableReport(events: readonly JournalEvent[], around: Around): Report {

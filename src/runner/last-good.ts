@@ -42,7 +42,7 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
   for (let at = request.at; ;) {
     const backups = await listBackups(plan, at);
     if (backups.length === 0) {
-      console.log(`Every stored backup of ${drill.name} has these findings.`);
+      console.log(`No good backup of ${drill.name} was found. See the errors above for each backup tried.`);
       return EXIT.finding;
     }
     const isNewest = newest === undefined;

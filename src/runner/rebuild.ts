@@ -45,7 +45,7 @@ export async function rebuildRun(directory: string, tools: EvidenceTools, print:
         'Wait until the run ends, or stop that process. Then repeat this command.',
       );
     await recordMissing(directory, namesIn([plan]), {
-      reason: 'it was not started: the program that ran the drills had ended',
+      reason: 'the drill was not started: the program that ran the drills had ended',
       hint: 'Run it again with --last-failed.',
     });
   }

@@ -25,7 +25,7 @@ export function gnuTar(): string {
   // Without any, the caller says that it is missing.
   if (other === undefined) return 'tar';
   throw usage(
-    `expected GNU tar on this machine, got ${other}`,
+    `GNU tar is required, but this machine has ${other}`,
     'Install GNU tar: `apk add tar` on Alpine, `brew install gnu-tar` on macOS.',
   );
 }

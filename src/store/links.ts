@@ -4,7 +4,7 @@ import type { RecoveryPoint } from './store.ts';
 
 export const ONLY_A_LINK = 'is a symlink, and the backup has only the symlink, not its target';
 export const BACK_UP_TARGET =
-  'Make the job back up the path that `realpath` prints for it in production, and use that path in the drill.';
+  'In production, run `realpath` on the symlink to get its target. Make the backup job back up the target, and use that path in the drill file.';
 export const NAME_LOCAL_TARGET = `${BACK_UP_TARGET} If the symlink points to another backup directory, specify that directory in \`from\`.`;
 
 export const remedyForLink = (point: RecoveryPoint): string =>

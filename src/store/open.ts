@@ -34,6 +34,6 @@ async function fetchBackup(command: string, file: string | undefined, base: stri
     const reason = reasonOf(error).replace(/^sh: /, '');
     const hint =
       'Run the `fetch` command by hand in the directory of the drill file, and correct what makes it fail.';
-    throw usage(`${reason} (the \`fetch\` command)`, hint);
+    throw usage(`the \`fetch\` command failed: ${reason}`, hint);
   });
 }

@@ -87,7 +87,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
     const link = await findLinkAbove(of[0], outer);
     if (link !== undefined)
       throw missing(`no ${pattern} in ${name}: ${link} ${ONLY_A_LINK}`, remedyForLink(of[0]));
-    const newest = of[0].takenAt ? `the newest, ${describePoint(of[0])},` : 'it';
+    const newest = of[0].takenAt ? `the newest backup, ${describePoint(of[0])},` : 'it';
     const has = `${newest} has ${await nearestIn(of[0], pattern, now)}`;
     throw missing(`no ${pattern}${host === undefined ? '' : ` of host ${host}`} in ${name}; ${has}`);
   }
@@ -119,7 +119,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (isEmpty && !(type === 'directory' && (await options.mayBeEmpty?.(item))))
     throw missing(
       `${path}: empty in ${place}`,
-      'Check the log of the backup job, or correct the path. If production has nothing there, write { empty: <why> } in the drill.',
+      'Check the log of the backup job, or correct the path in the drill file. If the path is also empty in production, set its entry under `restore` to { empty: <why> }.',
     );
   return { ...item, doubts: [...ignored, ...item.doubts, ...(unchanged ? [unchanged.reason] : [])] };
 }

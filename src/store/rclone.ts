@@ -21,7 +21,7 @@ export async function findRemote(
   const tool: Tool = {
     program: 'rclone',
     install:
-      'Install it, with `apt-get install rclone` on Debian and Ubuntu, or download the backups to a directory with a `fetch` command.',
+      'Install rclone: `apt-get install rclone` on Debian and Ubuntu. Or set `from.fetch` in the drill file to a command that downloads the backups to a local directory.',
     store: name,
     env: { ...env, ...remote.env },
     cwd,

@@ -123,7 +123,7 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (!(error instanceof DrillError)) return error;
   const { program, store, install, reason: where, seen, check } = tool;
   if (error.code === 'command-missing')
-    return usage(`${store}: ${program} is needed to read it, but is not installed`, install);
+    return usage(`${store}: ${program} is needed to read these backups, but is not installed`, install);
   if (error.code !== 'command-failed') return error;
   const { command, output = '' } = error;
   if (NO_PASSWORD.test(output))
@@ -150,12 +150,12 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
   if (LOCKED.test(reason))
     return finding(text, {
       ...detail,
-      hint: 'Correct the password in the file that `env` names. Keep a copy of the password outside of production.',
+      hint: 'Correct the password in the env file that `from.env` names in the drill file. Keep a copy of the password outside of production.',
     });
   if (seen !== undefined && REPLACED.test(reason))
     return finding(text, {
       ...detail,
-      hint: `Find out who replaced the repository. If that was on purpose, remove ${seen}, which identifies the previous repository.`,
+      hint: `The repository seems to have been replaced since it was last read. Find out who replaced it. If the change was intended, remove ${seen}, which identifies the previous repository.`,
     });
   const damaged = {
     ...detail,
@@ -170,12 +170,12 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
     if (damage !== undefined) return finding(`${reasonIn(program, damage) ?? reason} (${store})`, damaged);
     return new DrillError(text, {
       ...detail,
-      hint: `The output of ${program} does not show whether the backup is damaged. Run the command by hand.`,
+      hint: `The output of ${program} does not show whether the backup is damaged. To find out, read the same backup with ${program} by hand.`,
     });
   }
   const hint = OTHER_KEY.test(output)
-    ? 'Add all host keys of the server to known_hosts, which rclone before 1.63 needs: get them with `ssh-keyscan`, and verify them first. If ssh also refuses the server, the host key has changed.'
-    : 'Correct the address in `from` of the drill file, or the `env` file that it names, and try again.';
+    ? 'rclone older than 1.63 needs all host keys of the server in known_hosts. Get the keys with `ssh-keyscan`, verify them, and add them. If `ssh` also rejects the host key, the key has changed.'
+    : 'Check the backup address under `from` in the drill file, and the settings in the env file that `from.env` names. Then try again.';
   return new DrillError(text, { ...detail, blame: 'usage', hint });
 }
 

@@ -22,18 +22,18 @@ const PACKED = /\.(rar|(?:zip|7z)(?=\.\d))(?:\.\d+)?$/i;
 /** A drill decrypts those of GPG and age, and `init` can't look into them. */
 const ENCRYPTED = new RegExp(String.raw`\.(?:sql|dump|dmp|psql|bak)(?:\.\w+)?(?:${ENCRYPTION}|\.enc)$`, 'i');
 
-/** Returns what is there as an object of "has": `3 rar files, which can not be read`; undefined if no file is known to be such a backup. */
+/** Returns what is there as an object of "has": `3 rar files, which swarm-drill cannot read`; undefined if no file is known to be such a backup. */
 export function describeUnreadable(paths: readonly string[]): string | undefined {
   const known = FORMATS.find(([name]) => paths.some((path) => name.test(path)));
   if (known) return known[1];
   const encrypted = paths.filter((path) => ENCRYPTED.test(path));
   const isKnown = encrypted.some((path) => !/\.enc$/i.test(path));
   if (encrypted.length > 0)
-    return `${count(encrypted.length, 'encrypted dump')}${isKnown ? ': specify one here, and set `key` in `from`' : ', which can not be read'}`;
+    return `${count(encrypted.length, 'encrypted dump')}${isKnown ? ': specify one here, and set `key` in `from`' : ', which swarm-drill cannot read'}`;
   const [[kind, files] = []] = [...groupBy(paths, (path) => PACKED.exec(path)?.[1]?.toLowerCase())].filter(
     ([ending]) => ending !== undefined,
   );
-  return files && `${count(files.length, `${kind} file`)}, which can not be read`;
+  return files && `${count(files.length, `${kind} file`)}, which swarm-drill cannot read`;
 }
 
 /** Only a directory has dumps as they are. */
@@ -47,13 +47,13 @@ export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>
     dumps > 0
       ? [
           `${count(dumps, 'dump')} and no archive`,
-          'Copy them into a directory with a `fetch` command, and set `directory` to it.',
+          'In the drill file, set `from.fetch` to a command that copies the dumps to a local directory. Then set `from.directory` to that directory.',
         ]
       : unreadable === undefined
         ? ['no backup', 'Correct the address of the backup repository, or make a backup first.']
         : [
             unreadable,
-            'Restore the files into a directory with a `fetch` command, and name that directory in `from`.',
+            'In the drill file, set `from.fetch` to a command that extracts the backup to a local directory. Then set `from.directory` to that directory.',
           ];
   return finding(`${name}: has ${has}`, { code: 'not-in-store', hint });
 }

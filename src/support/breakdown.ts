@@ -31,8 +31,8 @@ export function explainBreakdown(error: unknown): unknown {
   const [first] = causes as (NodeJS.ErrnoException & { readonly address?: string })[];
   if (first?.syscall === 'connect' && /docker\.sock$/.test(first.address ?? '')) return engineStopped();
   if (!/^(?:EPIPE|ECONNRESET)$/.test(first?.code ?? '')) return error;
-  return labFailure(`a connection broke: ${reasonOf(error)}`, {
+  return labFailure(`a connection was closed unexpectedly: ${reasonOf(error)}`, {
     code: 'connection-broke',
-    hint: 'Check the log of the Docker engine, and the network if the engine is remote. Then try again. This says nothing about the backup.',
+    hint: 'Check the log of the Docker engine, and the network if the engine is remote. Then try again. This error says nothing about the backup.',
   });
 }

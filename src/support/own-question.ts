@@ -4,7 +4,7 @@ import { DrillError, labFailure, reasonOf, wordsOf } from './errors.ts';
 const CANNOT_ASK = 'cannot-ask';
 
 const REPORT_IT =
-  'This says nothing about the backup. Query the service with a `command` in `expect`, and report this image as unsupported.';
+  'This error says nothing about the backup. Under `expect` in the drill file, add a `command` that queries the service. Tell the swarm-drill maintainers that the image of this service is unsupported.';
 
 /** @param doing follows "cannot": `count the rows` */
 export const cannotAsk = (doing: string, error: DrillError, hint = REPORT_IT): DrillError =>

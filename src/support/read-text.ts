@@ -57,7 +57,10 @@ export function requireSize(bytes: number, name: string, limit: SizeLimit): void
 }
 
 const unreadable = (file: string, error: unknown): DrillError =>
-  usage(`${file}: ${systemReason(error)}`, 'Correct the path, or the file permissions.');
+  usage(
+    `${file}: ${systemReason(error)}`,
+    'Check that the path is correct, and that the file exists and is readable.',
+  );
 
 /**
  * Returns the text without its byte order mark, with line ends as on Linux.
@@ -77,7 +80,7 @@ export function decodeText(bytes: Uint8Array, name: string): string {
   const lines = before.split(/\r\n?|\n/);
   throw usage(
     `${name}, line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}: not valid UTF-8`,
-    'Save the file as UTF-8. To convert one from an old Windows program, use `iconv -f WINDOWS-1252 -t UTF-8`.',
+    'Save the file as UTF-8. If an old Windows program wrote the file, convert it with `iconv -f WINDOWS-1252 -t UTF-8`.',
   );
 }
 

@@ -3,8 +3,8 @@ import { DrillError, reasonOf } from './errors.ts';
 
 const OTHER_PATH = 'Correct the path.';
 const HINTS: Readonly<Record<string, string>> = {
-  EACCES: 'Give this user access to the path, or use another path.',
-  EPERM: 'Give this user access to the path, or use another path.',
+  EACCES: 'Give the user who runs swarm-drill access to the path, or use another path.',
+  EPERM: 'Give the user who runs swarm-drill access to the path, or use another path.',
   EROFS: 'Use a path on a writable file system.',
   ENOSPC: 'Free some disk space.',
   EDQUOT: 'Free some disk space, or raise the quota of this account.',
@@ -27,7 +27,8 @@ export function explainSystemError(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof DrillError) return error;
   const { code, syscall, path } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined) return error;
-  const text = path === undefined ? error.message : `${path}: ${systemReason(error)} (${syscall})`;
+  const text =
+    path === undefined ? error.message : `${path}: ${systemReason(error)} (system call: ${syscall})`;
   const hint = HINTS[code];
   return new DrillError(text, { code: 'system', hint });
 }

@@ -19,7 +19,9 @@ async function ask(question: Question): Promise<string | undefined> {
   const { cancel, log, select, text } = await import('@clack/prompts');
   const answered = <T>(answer: T | symbol): T => {
     if (typeof answer !== 'symbol') return answer;
-    cancel('Stopped. No drill with an open question was written; `init` asks again for those.');
+    cancel(
+      'Stopped. Drill files with unanswered questions were not written. Run `init` again to answer the questions.',
+    );
     return process.exit(INTERRUPTED);
   };
   const message = inOneLine(`${readableField(about)}: ${what}`);

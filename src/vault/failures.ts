@@ -39,17 +39,17 @@ export const FAILURES = {
   },
   incomplete: {
     code: 'incomplete',
-    reason: 'the program left something out',
-    hint: 'Fix the error in the output, and try again. Do not use the incomplete result.',
+    reason: 'the backup tool did not copy everything',
+    hint: 'Fix the error that the backup tool reported, and try again. Do not use the incomplete copy.',
   },
   interrupted: {
     code: 'interrupted',
-    reason: 'the program was interrupted',
-    hint: 'Try again. Do not use the incomplete result.',
+    reason: 'the command was interrupted',
+    hint: 'Try again. Do not use the data that the interrupted command wrote: it is incomplete.',
   },
   damaged: {
     code: 'artifact-damaged',
-    reason: 'the vault returns other data than was stored',
+    reason: 'the data read from the vault differs from the data that was stored',
     hint: "Restore another recovery point, and check the vault's disk. Nothing was restored from the damaged data.",
   },
   full: {

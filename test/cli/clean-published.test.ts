@@ -102,7 +102,9 @@ describe('what 3110a09c has published', () => {
     const before = signed();
     expect((await project.run('status')).stdout).toMatch(SECRETS);
     const { stdout } = await project.run('clean', '--published');
-    expect(stdout).toContain(`${SIGNED}: stays, a signature covers it`);
+    expect(stdout).toContain(
+      `${SIGNED}: cannot be cleaned, because a signature protects this run against changes`,
+    );
     expect(stdout).toContain('crm: cannot send the … of … to …: the server refused the password … (mailer)');
     expect(signed()).toEqual(before);
     expect(showing(project, 'reports').filter((name) => !name.startsWith(SIGNED))).toEqual([

@@ -71,7 +71,7 @@ test('replaces a drill only when it is told to', async () => {
   await write('drills/shop.drill.yml', 'mine');
   const refused = await init('deploy/shop.yml');
   expect(refused.exitCode).toBe(64);
-  expect(refused.stderr).toMatch(/^swarm-drill: drills\/shop\.drill\.yml: exists\n.*--force/);
+  expect(refused.stderr).toMatch(/^swarm-drill: drills\/shop\.drill\.yml: already exists\n.*--force/);
   const counts = await init('deploy/shop.yml', '--counts');
   expect(counts.stdout).toMatch(/^echo .*psql.*>"\$dump.counts"\nfind .*uploads.*>>"\$dump.counts"$/);
   expect(await read('drills/shop.drill.yml')).toBe('mine');

@@ -106,8 +106,8 @@ test('a drill that is killed, exits or throws is inconclusive with the reason, a
   const { runner, printed } = runnerFor(drills, 3);
   await runner.run();
   expect(await reasons()).toEqual({
-    killed: 'inconclusive: its process was killed by SIGKILL',
-    exits: 'inconclusive: its process ended with exit code 3',
+    killed: 'inconclusive: the drill process was killed by SIGKILL',
+    exits: 'inconclusive: the drill process ended with exit code 3',
     throws: expect.stringContaining("throws.drill.ts can't be loaded: no such module") as string,
   });
   expect(printed).toContain('exits: about to exit');
@@ -119,7 +119,7 @@ test('an engine that does not answer gets no more drills, and those that waited 
   expect(await reasons()).toEqual({
     first: expect.stringContaining('inconclusive: the harness stopped in provision: ') as string,
     second: expect.stringContaining(
-      'it was not started: no engine answers any more (unix:///nowhere',
+      'the drill was not started: no Docker engine is reachable any more (unix:///nowhere',
     ) as string,
   });
   expect(printed.join('\n')).toContain(
@@ -149,7 +149,7 @@ test('a drill whose end can’t be written, as on a full disk, ends no other one
   await rm(full);
   await running;
   expect(await reasons()).toEqual({
-    unwritable: 'inconclusive: its process ended with exit code 3',
+    unwritable: 'inconclusive: the drill process ended with exit code 3',
     other: expect.stringContaining('inconclusive: the harness stopped in provision: ') as string,
   });
 });
@@ -159,7 +159,7 @@ test('a run that is stopped starts no other drill', async () => {
   const running = runner.run();
   runner.stop();
   await running;
-  expect((await reasons())['second']).toBe('inconclusive: it was not started: the run was stopped');
+  expect((await reasons())['second']).toBe('inconclusive: the drill was not started: the run was stopped');
 });
 
 test('a drill writes down which others run on its machine', async () => {
@@ -188,7 +188,10 @@ test('kills a drill whose code never yields', async () => {
   hung.stop({ reason: 'the drill was stopped' });
   expect(await Promise.race([hung.ended, sleep(500, 'still there')])).toBe('still there');
   hung.kill();
-  expect(await hung.ended).toEqual<DrillEnd>({ kind: 'died', reason: 'its process was killed by SIGKILL' });
+  expect(await hung.ended).toEqual<DrillEnd>({
+    kind: 'died',
+    reason: 'the drill process was killed by SIGKILL',
+  });
 });
 
 test('a drill that hangs is killed after its limit, and the run goes on', async () => {
@@ -197,7 +200,9 @@ test('a drill that hangs is killed after its limit, and the run goes on', async 
   await runner.run();
   expect(await reasons()).toEqual({
     hangs: 'inconclusive: the drill timed out after 3.0 s; it did not end within 500 ms, and was killed',
-    next: expect.stringContaining('it was not started: no engine answers any more') as string,
+    next: expect.stringContaining(
+      'the drill was not started: no Docker engine is reachable any more',
+    ) as string,
   });
 });
 
@@ -212,7 +217,7 @@ test('what a drill started ends with it', async () => {
     run: settings(),
     print: printed.resolve,
   });
-  expect(await ended).toEqual<DrillEnd>({ kind: 'died', reason: 'its process was killed by SIGKILL' });
+  expect(await ended).toEqual<DrillEnd>({ kind: 'died', reason: 'the drill process was killed by SIGKILL' });
   const child = Number(await printed.promise);
   await expect.poll(() => isAlive(child), { timeout: LONGEST }).toBe(false);
 });
@@ -240,7 +245,7 @@ test('the journal of a drill that died gets the reason, and keeps what was recor
   await mkdir(join(directory, 'total-loss'));
   await writeFile(join(directory, 'total-loss', 'journal.jsonl'), cut);
   const completed = await completeJournal({
-    end: { reason: 'its process was killed by SIGKILL' },
+    end: { reason: 'the drill process was killed by SIGKILL' },
     drill: 'total-loss',
     run: settings(),
     lab: LAB,
@@ -249,7 +254,7 @@ test('the journal of a drill that died gets the reason, and keeps what was recor
   expect(completed).toBe(true);
   expect(await writeDrillReport(join(directory, 'total-loss'))).toMatchObject({
     verdict: 'inconclusive',
-    reason: 'the harness stopped in restore: its process was killed by SIGKILL',
+    reason: 'the harness stopped in restore: the drill process was killed by SIGKILL',
     title: 'total loss: the ledger comes back from the off-site backup',
     damagedLines: 1,
     complete: false,

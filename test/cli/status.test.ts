@@ -73,7 +73,7 @@ test('exits with 2 without any run', async () => {
   await using reports = await reportsWith([]);
   const { exitCode, stdout } = await swarmDrill('status', '--reports', reports.path);
   expect(exitCode).toBe(2);
-  expect(stdout).toContain(`no run is in ${reports.path}\n`);
+  expect(stdout).toContain(`found no runs in the directory ${reports.path}\n`);
 });
 
 test('exits with 64 for a file of facts that does not exist', async () => {

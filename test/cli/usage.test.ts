@@ -83,7 +83,11 @@ test.each([
   ],
   ['an empty argument', ['report', ''], ['expected a value for <directory>, got an empty string']],
   ['a subcommand, with its whole name', ['ci', 'init', 'foo'], ['usage: swarm-drill ci init [options]']],
-  ['a page without runs', ['history', '--page', '--reports', 'nowhere'], ['no run is in nowhere']],
+  [
+    'a page without runs',
+    ['history', '--page', '--reports', 'nowhere'],
+    ['found no runs in the directory nowhere'],
+  ],
   ['an extra argument', ['doctor', 'please'], ['too many arguments']],
   [
     'a period without its first day',
@@ -193,7 +197,7 @@ test('doctor names a tar that is not GNU tar, with the remedy', async () => {
     writeFileSync(join(bin, name), '#!/bin/sh\necho bsdtar 3.5.3\n', { mode: 0o755 });
   const env = { PATH: `${bin}:${process.env['PATH']}` };
   const { stdout } = await swarmDrillWith(env, 'doctor', '--engine', 'tcp://127.0.0.1:9');
-  expect(stdout).toMatch(/unproven +tar: .*got bsdtar 3\.5\.3\s+what to do: Install GNU tar/);
+  expect(stdout).toMatch(/unproven +tar: .*this machine has bsdtar 3\.5\.3\s+what to do: Install GNU tar/);
 });
 
 test('doctor says that the named engine is missing, not the embedded lab', async () => {

@@ -217,7 +217,7 @@ test.for([
       openLab({ images: [], engine }).then(() => 'opened', String);
     expect(await reason()).toMatch(
       isRefused
-        ? /the engine that was found, production, is part of a swarm, and may be a production engine/
+        ? /the auto-detected Docker engine \(production\) is part of a swarm, and may be a production engine/
         : /used/,
     );
     expect(await reason('production')).toMatch(/used/);

@@ -137,7 +137,7 @@ describe('a first night', () => {
 
   test('is red if the newest rows of an SQLite file find no file', () => {
     expect(outcome(reports.stale)).toMatch(
-      /^not-recovered: the newest 21 of 40 files that scan.path names are missing/,
+      /^not-recovered: the newest 21 of 40 files referenced by column scan.path are missing/,
     );
   });
 

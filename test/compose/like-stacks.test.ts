@@ -94,7 +94,10 @@ test('a job that fails is the reason for the service that waits for it, and the 
 
 describe('a project in `stack:`', () => {
   test.each([
-    ['host-name', "Swarm ignores container_name, and web can't reach it by that name"],
+    [
+      'host-name',
+      "Swarm ignores container_name, and web can't reach this service by the host name shop-cache",
+    ],
     ['tmpfs', 'Swarm ignores tmpfs'],
     ['quotes', 'Swarm keeps the quotes in the env_file value of POSTGRES_USER, POSTGRES_PASSWORD'],
   ])('%s: is inconclusive, with what a swarm does in another way', (name, cause) => {

@@ -147,7 +147,7 @@ describe.for(['docker', 'containerd'] as const)(
       await host.logIn('registry.example', LOGIN);
       expect(await host.swarmDrill(['validate', own])).toMatchObject({ exitCode: 0 });
       expect((await host.swarmDrill(['doctor'])).stdout).toContain(
-        'The node image is selected by its tag, docker:28.5.2-dind',
+        'Lab nodes use the image tag docker:28.5.2-dind',
       );
       // Nothing that Alpine lacks is needed on the user's side.
       const programs = await host.busyBox();

@@ -26,12 +26,12 @@ test(
     process.kill(await run.pidOf(OTHER), 'SIGKILL');
     const { exitCode, stdout } = await run.program;
     expect(exitCode).toBe(2);
-    expect(stdout).toContain(`${OTHER}: its process was killed by SIGKILL`);
+    expect(stdout).toContain(`${OTHER}: the drill process was killed by SIGKILL`);
     expect(await run.report(ONE)).toMatchObject({ verdict: 'recovered', sideBySide: { most: 1 } });
     const killed = await run.report(OTHER);
     expect(killed).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('its process was killed by SIGKILL') as string,
+      reason: expect.stringContaining('the drill process was killed by SIGKILL') as string,
       cleanup: { after: { containers: 0, networks: 0, volumes: 0 }, leaked: [], errors: [] },
     });
     expect(killed.cleanup?.before['containers']).toBeGreaterThan(2);

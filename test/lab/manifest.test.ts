@@ -383,7 +383,7 @@ while not select.select([sys.stdin], [], [], 0.001)[0]: file.write(b"x")`,
       );
       await expect(readManifest(busy)).rejects.toMatchObject({
         code: 'files-changed',
-        message: 'the files of busy could not be read: growing changed while the files were read',
+        message: 'the files of volume busy could not be read: growing changed while the files were read',
         hint: expect.stringContaining('Stop the service that writes') as string,
       });
     } finally {

@@ -22,7 +22,7 @@ test('finds the project from a directory below it, where its reports stay', asyn
   const { stdout, stderr } = await project.run('sh', '-c', 'cd deploy && npx swarm-drill list');
   expect(stdout, stderr).toContain('../drills/letters.drill.ts');
   const missing = await project.run('sh', '-c', 'cd deploy && npx swarm-drill status');
-  expect(missing.stdout).toContain('no run is in ../reports');
+  expect(missing.stdout).toContain('found no runs in the directory ../reports');
 });
 
 test('says how to start where there is no drill', async () => {

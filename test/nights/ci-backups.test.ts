@@ -88,7 +88,9 @@ test('a night on GitHub has the program and the files that open the backup', asy
   // What is committed needs no secret.
   expect(secrets).toHaveLength(4);
   for (const name of secrets) expect(next).toContain(`secret ${name}.`);
-  expect(next).toContain('Store ops/backup.env as the secret SWARM_DRILL_FILE_OPS_BACKUP_ENV.');
+  expect(next).toContain(
+    'Store ops/backup.env as the GitHub Actions secret SWARM_DRILL_FILE_OPS_BACKUP_ENV.',
+  );
   const read = await inClone('bash', writing?.run ?? '', {
     ...Object.fromEntries(secrets.map((name) => [name, ''])),
     // GitHub has no line break at the end of a secret.
@@ -176,7 +178,7 @@ test('a pull request on GitHub runs a backup job drill, with its tool, cached im
   await write('drills/shop.drill.yml', `${DRILL}backup: { in: db, command: /backup.sh }\n`);
   const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
   expect(next).toContain('Pull requests run the drills with the tag smoke: shop.');
-  expect(next).toMatch(/Pull requests get no secrets, but these drills read .*OTHER_TOKEN/);
+  expect(next).toMatch(/Pull requests get no secrets, but the drills with the tag smoke read .*OTHER_TOKEN/);
   const { jobs } = parse(text) as { jobs: { smoke: object } };
   expect(JSON.stringify(jobs.smoke)).toMatch(/setup-node.*docker load.* restic .*--tag smoke.*docker save/);
   expect(text).not.toContain('MySQL');
@@ -215,11 +217,11 @@ test('a secret, an env file and a config of a stack that git ignores are named, 
 });
 
 test('a file that only waits for its first commit is named as that', async () => {
-  expect((await init('gitlab', '.gitlab/swarm-drill.yml')).next).not.toContain('Neither');
+  expect((await init('gitlab', '.gitlab/swarm-drill.yml')).next).not.toContain('neither committed');
   await write('new.env', 'VERSION=17\n');
   await write('drills/shop.drill.yml', DRILL.replace('../ops/backup.env', '../new.env'));
   const { next } = await init('github', '.github/workflows/swarm-drill.yml');
-  expect(next).toContain('Neither committed nor ignored: new.env.');
+  expect(next).toContain('neither committed nor ignored by Git: new.env.');
 });
 
 test('a job writes files whose names look like YAML or like an option', async () => {

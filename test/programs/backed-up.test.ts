@@ -288,7 +288,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
   ] as const)('may have %j only if the drill allows it', async ([fields, what, name]) => {
     const volumes = { etc: { driver_opts: { type: 'none', o: 'bind', device: '/etc' } } };
     const files = { 'compose.yml': { services: { web, tool: { image: 'tool:1', ...fields } }, volumes } };
-    expect(await outcome(files)).toContain(`in the compose file of the backup, ${what}`);
+    expect(await outcome(files)).toContain(`in the backed-up compose file, ${what}`);
     expect((await read(files, { allow: { [name]: 'as in production' } })).services).toHaveLength(2);
     expect((await read(files, { 'leave-out': { tool: 'not needed' } })).services).toHaveLength(2);
   });

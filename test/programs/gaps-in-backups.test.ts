@@ -129,7 +129,9 @@ describe('an entry', () => {
 
   test('for a SQLite database does not stand for its volume', async () => {
     await compose({ db: web });
-    expect(await validate({ db: sqlite })).toMatch(/^unproven: none for uploads .*only db\.sqlite3/);
+    expect(await validate({ db: sqlite })).toMatch(
+      /^unproven: no restore target for uploads .*only db\.sqlite3/,
+    );
     expect(await validate({ db: sqlite, uploads: { empty: 'there is nothing else' } })).toBe('');
   });
 
@@ -137,7 +139,7 @@ describe('an entry', () => {
     'that is called like a service does not stand for all that it mounts: %o',
     async (entry) => {
       await compose({ db: { ...web, volumes: ['db:/srv', 'uploads:/uploads'] } });
-      expect(await validate({ shop_db: entry })).toContain('none for uploads');
+      expect(await validate({ shop_db: entry })).toContain('no restore target for uploads');
     },
   );
 });

@@ -202,7 +202,9 @@ describe('expectations', () => {
       ...compose({ db: DB }),
       [DRILL]: 'stack: { gitea: ../compose.yml }\nexpect: [{ sql: select 1, equals: 1.10 }]',
     });
-    expect(await validate()).toContain('unproven line 2: equals: 1.10 is a number, so 1.1 passes, too');
+    expect(await validate()).toContain(
+      'unproven line 2: `equals: 1.10` is read as a number, so the result 1.1 also passes',
+    );
   });
 });
 

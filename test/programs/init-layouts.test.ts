@@ -545,7 +545,7 @@ volumes: { pgdata: {}, media: {} }
   {
     tool: 'rar',
     files: (night) => ({ [night('backup.%Y%m%d.rar')]: 'Rar!' }),
-    restore: 'has 2 rar files, which can not be read',
+    restore: 'has 2 rar files, which swarm-drill cannot read',
   },
 ];
 
@@ -669,7 +669,9 @@ test.for([...LAYOUTS, ...UNCLEAR].map((layout) => [layout.tool, layout] as const
     const open = needs.filter(({ state, detail }) => state !== 'ok' && !detail.includes('TODO-'));
     // An expectation with a placeholder is ignored, which may leave the drill without any.
     expect(open.map(({ detail }) => detail)).toEqual([
-      ...(unfilled > 0 && unfilled === expectations.length ? ['none: the drill would be inconclusive'] : []),
+      ...(unfilled > 0 && unfilled === expectations.length
+        ? ['no expectations and no usable manifest: the drill would be inconclusive']
+        : []),
       ...Array<string>(unfilled).fill(UNFILLED),
     ]);
   },

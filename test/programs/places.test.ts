@@ -173,7 +173,7 @@ test('what services only read is a question, too, if git ignores it', async () =
     open: {
       './htpasswd (web: it is not in git)': '{ files: TODO-path }',
       './certs (web: it is not in git)': '{ files: TODO-path }',
-      './missing.yml (web: it is not here)': '{ files: TODO-path }',
+      './missing.yml (web: the path does not exist on this machine)': '{ files: TODO-path }',
       './conf/htpasswd (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
     },
     files: ['conf/a.conf'],
@@ -265,10 +265,10 @@ test('a submodule that is empty, and files that are locked, say how to get them'
   await git('submodule', '--quiet', 'deinit', '--force', 'conf/theme');
   const { open, files } = await look(['./conf:/conf:ro']);
   expect(open).toEqual({
-    './conf/theme (web: its submodule is empty here)':
+    './conf/theme (web: the Git submodule is not checked out)':
       'Run `git submodule update --init --recursive` before the drill.',
     './conf/key.pem (web: git-crypt has encrypted it)': 'Run `git-crypt unlock` before the drill.',
-    './conf/map.bin (web: it is only a Git LFS pointer)':
+    './conf/map.bin (web: the file is only a Git LFS pointer)':
       'Run `git lfs pull` before the drill, or check out with LFS.',
   });
   expect(files).not.toContain('conf/theme/theme.css');

@@ -43,12 +43,12 @@ export async function readManifest(
     const changed = exitCode === CHANGED;
     const detail = isHidden ? 'they change' : printed.trim();
     const reason = changed ? `: ${detail}` : ` (exit code ${exitCode})`;
-    throw new DrillError(`the files of ${name} could not be read${reason}`, {
+    throw new DrillError(`the files of volume ${name} could not be read${reason}`, {
       code: changed ? 'files-changed' : 'manifest',
       node: node.name,
       output: isHidden ? undefined : printed,
       ...(changed && {
-        hint: "Stop the service that writes to the volume. Or skip the changing path in your TypeScript drill, e.g. with `app.contents({ uploads: ['tmp'] })`.",
+        hint: "Stop the service that writes to the volume. Or skip the changing path in your TypeScript drill, e.g. with `app.contents({ uploads: ['tmp'] })` or `baselines.files(volume, ['tmp'])`.",
       }),
     });
   });

@@ -59,7 +59,7 @@ export const acceptSubcommand = new Command('accept')
         `${name}: there is nothing to accept, because no missing data or other problem is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
           ? 'Use `accept` after a built-in check of a drill has failed, e.g. because a table of an earlier backup is now missing. If one of your own checks failed instead, change it under `expect` in the drill file.'
-          : `Run the drill, or pass the branch that holds the CI ledger with --ledger-branch${failure === undefined ? '' : ` (${failure})`}.`,
+          : `Run the drill first, so that its findings are recorded. If the drill ran in CI, pass --ledger-branch with the Git branch on which CI records its runs${failure === undefined ? '' : ` (${failure})`}.`,
       );
     const by = options.by ?? (await ownName());
     const accepted = things.flatMap((thing) => {
@@ -84,7 +84,7 @@ export const acceptSubcommand = new Command('accept')
       );
     }
     console.log(
-      `Commit ${relative(process.cwd(), acceptedFile(drill.file))}: the next run of ${name} reads it.`,
+      `Commit ${relative(process.cwd(), acceptedFile(drill.file))}: later runs of the drill ${name} read the accepted findings from this file.`,
     );
   });
 

@@ -15,7 +15,7 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: Change each password that was exposed there, and delete the copies in CI and in mail. ' +
+  'what to do: Change each password that the listed lines exposed, and delete all copies of these reports, such as CI artifacts and emails. ' +
   'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
@@ -26,7 +26,11 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   if (!dryRun && runs.length > 0) await updateHistory({ reports, evidence });
   const showing = runs.filter((run) => placesIn(run).length > 0);
   for (const run of showing) {
-    const done = run.cover ? `stays, ${run.cover} covers it` : dryRun ? 'would be cleaned' : 'cleaned';
+    const done = run.cover
+      ? `cannot be cleaned, because ${run.cover} protects this run against changes`
+      : dryRun
+        ? 'would be cleaned'
+        : 'cleaned';
     console.log(`${join(reports, run.directory)}: ${done}`);
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }
@@ -44,7 +48,7 @@ const removePublished = async (reports: string): Promise<PublishedRun[]> =>
     if (running)
       throw usage(
         `${join(reports, running.directory)}: the run has not ended`,
-        'Wait until it ends. Nothing was changed.',
+        'Wait until that run has ended, then repeat this command. Nothing was changed.',
       );
     const runs = await findPublished(history);
     const uncovered = runs.filter(({ cover }) => !cover);

@@ -47,7 +47,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   if (isShorter(seconds, recorded))
     throw usage(
       `can't keep runs for only ${keep}: the last run (${last?.directory}) recorded a retention period of ${recorded}`,
-      `Pass --keep ${recorded} or longer. Or run a drill first: a shorter \`retention\` in evidence.yml applies only after a run has recorded it.`,
+      `Pass --keep ${recorded} or longer. To keep runs for less time, set a shorter \`retention\` in evidence.yml, run a drill to record the new period, and repeat this command.`,
     );
   const plan = planRetention(history, seconds, utcNow());
   const loaded = await readSigningKey({ file, descriptor });

@@ -60,14 +60,18 @@ export const historySubcommand = new Command('history')
     if (history.damaged.size > 0) console.error(`warning: ${describeDamage(history)}`);
     if (options.saveBaseline) return await saveBaseline(history, options);
     if (options.page) {
-      if (!existsSync(reports)) throw noRuns(`no run is in ${reports}`);
+      if (!existsSync(reports)) throw noRuns(`found no runs in the directory ${reports}`);
       const file = await refreshHistory({ reports, evidence });
       return console.log(`page: ${relative(process.cwd(), file)}`);
     }
     if (drill !== undefined) return await listResults(history, drill, options);
     const runs = history.runs().take(last).toArray();
     if (options.json) return console.log(JSON.stringify(runs, undefined, 2));
-    console.log(runs.length === 0 ? `no run is in ${reports}` : formatTable([RUN_HEAD, ...runs.map(runRow)]));
+    console.log(
+      runs.length === 0
+        ? `found no runs in the directory ${reports}`
+        : formatTable([RUN_HEAD, ...runs.map(runRow)]),
+    );
   });
 
 const RUN_HEAD = ['run', 'started', 'verdict', 'recovered', 'duration', 'commit', 'notes'];

@@ -24,14 +24,14 @@ export async function printAccounting(
     if (error !== undefined) console.log(`\n${name} could not be listed: ${error}`);
     if (open.length === 0) continue;
     hasOpen = true;
-    console.log(`\nIn ${name}, no drill restores:`);
+    console.log(`\nIn ${name}, no drill restores these items:`);
     for (const item of open.slice(0, SHOWN)) console.log(inOneLine(describe(item)));
     if (open.length > SHOWN)
       console.log(`  and ${open.length - SHOWN} more, which the page of each run lists`);
   }
   if (hasOpen)
     console.log(
-      `Add each to \`restore\` of a drill, or with the reason to ${relative(process.cwd(), join(base, WITHOUT_DRILL))}.`,
+      `Add each item under \`restore\` in a drill file. To exclude an item instead, add \`<path>: <reason>\` to ${relative(process.cwd(), join(base, WITHOUT_DRILL))}.`,
     );
 }
 

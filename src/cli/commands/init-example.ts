@@ -14,8 +14,8 @@ export async function initExample(composeFiles: readonly string[]): Promise<void
   for (const file of await writeExample(FILES)) console.log(`wrote ${relative('.', file)}`);
   const steps = [
     ...(await findNotIgnored([`${DEFAULT_REPORTS}/`])).map((path) => `Add ${path} to .gitignore.`),
-    '`swarm-drill run` seeds the stack, runs its backup job, destroys it, restores it, and compares the data.',
-    `Break the backup: in ${projectFile('example/backup.sh')}, change \`pg_dump\` to \`pg_dump --exclude-table-data=orders\`. The next run is red.`,
+    '`swarm-drill run` fills the example stack with test data, runs the backup job, destroys and restores the stack, and compares the data.',
+    `Break the backup: in ${projectFile('example/backup.sh')}, change \`pg_dump\` to \`pg_dump --exclude-table-data=orders\`. Run the drill again to see it fail.`,
     'To drill your own backup job, read docs/backup-job.md.',
   ];
   console.log(

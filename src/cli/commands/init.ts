@@ -158,7 +158,7 @@ function describeDecision(
   const [kind, list] = isProject ? ['project', 'docker compose ls'] : ['stack', 'docker stack ls'];
   return [
     objection &&
-      `This is a \`docker compose\` project (${objection.reason}). If production runs on a swarm, pass --stack.`,
+      `The drill uses \`docker compose\`, because the compose file is not written for Swarm (${objection.reason}). If production runs on a swarm, pass --stack.`,
     !isProject &&
       !options.stack &&
       'The drill deploys the stack to a swarm. If production runs `docker compose`, pass --compose.',

@@ -40,7 +40,7 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
   const width = Math.max(...ports.map((port) => nameOf(port).length));
   console.log(
     [
-      `${drill.name}, kept in the lab ${drill.lab}:`,
+      `The services of the drill ${drill.name} (lab ${drill.lab}) are available at:`,
       ...ports.map((port) => `  ${nameOf(port).padEnd(width)}  ${lines.get(port)}`),
       'Other users of this machine can reach the application and its data while this command runs.',
       'The application may redirect your browser to production. Check the address bar before you change anything.',

@@ -87,7 +87,8 @@ export async function runRestore(names: readonly string[], options: RestoreOptio
     onRollback: (script) => console.log(`rollback script: ${script}`),
     async ask(plans) {
       if (plans.length > 1) console.log(`Order: ${plans.map(({ job }) => job.name).join(', ')}`);
-      if (dryRun) console.log('Nothing was changed. Without --dry-run, this plan is carried out.');
+      if (dryRun)
+        console.log('Nothing was changed. To carry out this plan, run the command again without --dry-run.');
       else if (!yes) await withSignal(stopped.signal, () => requireYes(plans));
       return !dryRun;
     },

@@ -32,7 +32,7 @@ export async function selectToRestore(
   if (!all && drills.length > names.length)
     throw usage(
       `${names.length > 1 ? 'at least one of ' : ''}${quoteNames(names)} names a file that declares several drills`,
-      'Pass the full name of the drill to restore, in the form <file>.<variant>. `swarm-drill list` shows the names.',
+      'Pass the full name of the drill to restore, as shown by `swarm-drill list`.',
     );
   const job = drills.find(({ plan }) => isJobPlan(plan));
   if (!all && job)

@@ -51,14 +51,18 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
   [
     /^(?:age-encryption\.org|-----BEGIN (?:AGE|PGP)|[\x84\x85\x8c\xc1\xc3]..?[\x03\x04])/s,
     'is encrypted',
-    'Decrypt the dump first, e.g. in a `fetch` command.',
+    'Decrypt the dump first. In a drill file, set `from.fetch` to a command that writes a decrypted copy, and `from.directory` to the directory of that copy.',
   ],
   [
     /^(?:PK\x03\x04|7z\xbc\xaf|Rar!)/,
     'is a zip, 7z or rar archive',
     'Unpack the archive first, or back up the dump itself.',
   ],
-  [/^[^]*\0/, 'has none of the known formats', "Back up the output of the database's dump program."],
+  [
+    /^[^]*\0/,
+    'is not in any dump format that swarm-drill knows',
+    "Back up the output of the database's dump program.",
+  ],
 ];
 
 /** The message of a dump program that wrote its errors into the dump. After a warning, the dump follows. */
@@ -142,7 +146,7 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
   if (code === 'command-missing')
     return usage(
       `${name}: cannot be decompressed, because ${message}`,
-      'Install that program on this machine.',
+      'Install the missing decompression program on the machine that runs swarm-drill.',
     );
   if (code !== 'filter-failed' && !code.startsWith('Z_')) return cause;
   return hasTerminalLines ? throughTerminal(name) : damagedDump(name, cause);

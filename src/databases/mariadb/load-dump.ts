@@ -68,7 +68,7 @@ export async function loadMariadbDump(
   );
   const refused = problems.find((one) => one !== undefined);
   if (refused && server.user !== 'root' && NO_RIGHT.test(refused.message))
-    throw cannotAsk(`load the dump as ${server.user}`, refused, HOW_TO_LET_IN);
+    throw cannotAsk(`load the dump as database user ${server.user}`, refused, HOW_TO_LET_IN);
   const found = await askOwn('count the rows', async () => {
     const all = await listDatabases(server);
     const own = all.filter((name) => name === preferred || notes.databases.has(name));

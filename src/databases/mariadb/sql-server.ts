@@ -89,7 +89,7 @@ async function findAccount({ name, ...service }: NamedService): Promise<SqlAccou
   const { user, database } = await findServer(service);
   if (database !== undefined) return { ...service, user, database };
   throw usage(
-    `${name}: the service's environment does not name a database`,
+    `the environment of service ${name} does not name a database`,
     'In the compose file, set MARIADB_DATABASE or MYSQL_DATABASE for this service to the database that the application uses.',
   );
 }

@@ -30,7 +30,7 @@ export async function runDumpClient<T = string>(
   } catch (cause) {
     if (!(cause instanceof DrillError) || !LOCK_TIMEOUT.test(cause.output ?? '')) throw cause;
     const limit = formatSeconds(server.service.lockLimit ?? LOCK_LIMIT);
-    throw finding(`${argv[0]}: waited ${limit} for a table that another session has locked`, {
+    throw finding(`${argv[0]} waited ${limit} for a table that another session has locked`, {
       code: 'locked',
       node: server.task.node.name,
       output: cause.output ?? '',

@@ -92,6 +92,6 @@ const NO_RIGHT = /permission denied|must be (?:superuser|owner|member|able)/;
 function blameRights(server: PostgresServer, error: DrillError): DrillError {
   const lacksRights = server.isLimited === true && NO_RIGHT.test(error.message);
   return lacksRights || NOT_LET_IN.test(error.message)
-    ? cannotAsk(`load the dump as ${server.service.user}`, error, HOW_TO_LET_IN)
+    ? cannotAsk(`load the dump as database user ${server.service.user}`, error, HOW_TO_LET_IN)
     : error;
 }

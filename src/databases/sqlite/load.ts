@@ -17,7 +17,7 @@ const REFUSED = 3;
 /** An application may bring these along, and the SQLite of the drill lacks them. */
 const OF_OTHER_BUILD = /no such (?:module|collation sequence|tokenizer)|unknown function|no such function/;
 const AS_FILES =
-  'Restore its directory with `files`, and check the data through the application with `expect`.';
+  'The database needs an extension that the SQLite of swarm-drill lacks. In the drill file, use `files` instead of `sqlite` to restore the directory that contains the database. Then check the data through the application, with `expect`.';
 
 /**
  * Writes the file, and checks it with `PRAGMA integrity_check`. If that fails, a file that was there stays as it is.

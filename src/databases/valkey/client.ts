@@ -134,7 +134,7 @@ function parseReply(line: string, command: string | Buffer): unknown {
   try {
     return JSON.parse(line) as unknown;
   } catch {
-    throw finding(`${String(command)}: refused by the server: ${line.replace(/^error:/, '')}`, {
+    throw finding(`the server refused the command ${String(command)}: ${line.replace(/^error:/, '')}`, {
       code: 'refused',
       hint: hintFor(line),
     });
@@ -143,8 +143,8 @@ function parseReply(line: string, command: string | Buffer): unknown {
 
 function hintFor(refusal: string): string | undefined {
   if (/NOAUTH/.test(refusal))
-    return 'The server requires a password. Set `passwordFile`, and also `user` if the default user is disabled.';
+    return 'The server requires a password. In the TypeScript drill, add `passwordFile` (the path of the password file in the container) next to `service`. If the default user is disabled, also add `user`.';
   if (/unknown command/i.test(refusal))
-    return 'The server configuration renames or disables this command (rename-command). Use an ACL to deny the command to the application instead, or back up the volume while the service is stopped.';
+    return 'The server configuration renames or disables this command (rename-command). Remove that setting, and use an ACL to keep the application from running the command. Or back up the volume while the service is stopped.';
   return undefined;
 }

@@ -72,11 +72,14 @@ export async function requireSupported(client: ServiceClient): Promise<string[]>
       },
     );
   if ((await client.info('cluster'))['cluster_enabled'] === '1')
-    throw finding(`${service}: the server is a member of a cluster, and holds only some of its keys`, {
-      code: 'cluster-mode',
-      node: node.name,
-      hint: 'Stop each member of the cluster, and back up its volume while the member is stopped. The volume holds the cluster configuration as well as the data.',
-    });
+    throw finding(
+      `${service}: the server is a member of a cluster, and holds only some of the cluster's keys`,
+      {
+        code: 'cluster-mode',
+        node: node.name,
+        hint: 'Stop each member of the cluster, and back up its volume while the member is stopped. The volume holds the cluster configuration as well as the data.',
+      },
+    );
   const { contents } = await countContents(client);
   if (holdsNothing(contents))
     throw finding(`${service}: the server has no keys and no functions, so there is nothing to back up`, {

@@ -21,7 +21,7 @@ export async function destroyNodes(swarm: Swarm, targets: Targets): Promise<Afte
   const { nodes, others } = splitTargets(swarm, targets, 'destroyNodes');
   if (others.nodes.length === 0)
     throw usage(
-      `destroyNodes: expected 1 to ${swarm.nodes.length - 1} of ${swarm.nodes.length} nodes, got ${nodes.length}`,
+      `destroyNodes: you passed every node of the swarm (${namesOf(nodes)}), so no node would be left`,
       'Leave at least one node running, or use destroyAllNodes to destroy all nodes.',
     );
   return destroy(swarm, nodes, others);

@@ -56,7 +56,7 @@ export const tryAppend = (reports: string, entry: NewEntry, key?: SigningKey): P
     () => [],
     (error: unknown) => [
       `this run is not in the ledger: ${join(reports, LEDGER_FILE)} can't be written: ${reasonOf(error)}\n` +
-        `what to do: ${hintOf(error) ?? 'Free disk space or make the directory writable.'} The run goes on, and its page says that it is not in the ledger.`,
+        `what to do: ${hintOf(error) ?? 'Free disk space or make the directory writable.'} The run continues, and its report will say that the run is not in the ledger.`,
     ],
   );
 

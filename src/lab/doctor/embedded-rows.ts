@@ -14,7 +14,13 @@ export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
   const subject = 'embedded lab';
   const obstacle = embeddedObstacle();
   if (obstacle !== undefined)
-    return [impossible(subject, obstacle, 'Run as root on Debian or Ubuntu, or start Docker.')];
+    return [
+      impossible(
+        subject,
+        `swarm-drill can't start its own Docker engine, because ${obstacle}`,
+        'Run as root on Debian or Ubuntu, or start Docker.',
+      ),
+    ];
   return [
     ok(subject, 'Linux, root'),
     await checkNamespaces(),
@@ -59,5 +65,5 @@ async function checkDisk(): Promise<DoctorRow> {
 async function checkCache(): Promise<DoctorRow> {
   const names = await readdir(join(cacheDirectory(), 'images')).catch(() => []);
   const images = names.filter((name) => name.endsWith('.tar')).join(', ');
-  return ok('cached images', images || 'empty: the first run builds the images, which takes minutes');
+  return ok('cached images', images || 'none yet: the first run builds the images, which takes minutes');
 }

@@ -19,7 +19,7 @@ import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 const NEEDED_BYTES = 3e9;
 
 /** A digest as the default would rule out images from `docker load`, which have none. */
-const PINNED_BY_TAG = `The node image is selected by its tag, ${nodeRecipe.registry}; to pin it by digest, choose a version with \`run --engine-version\``;
+const PINNED_BY_TAG = `Lab nodes use the image tag ${nodeRecipe.registry}. If you want an image that is pinned by digest, choose a Docker version with \`run --engine-version\``;
 
 /** @param found as `findEngine` returns it @param named the engine that the user named */
 export async function checkEngine(
@@ -31,7 +31,7 @@ export async function checkEngine(
     const reasons = tried.join('; ');
     const usual = named
       ? 'Start it, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.'
-      : 'Start Docker, or specify an engine with --engine.';
+      : 'Start Docker, or specify an engine with --engine. Drills can also run without Docker, if the checks of the embedded lab below pass.';
     return [impossible(subject, reasons, howToReach(reasons) ?? usual)];
   }
   await using endpoint = await openEndpoint(host);

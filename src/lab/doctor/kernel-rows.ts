@@ -13,7 +13,7 @@ export const OTHER_KERNEL: DoctorRow = {
 /** Kernel features that nodes need. */
 export function checkKernel(): DoctorRow[] {
   return [
-    kernelPart('overlay', "can't", 'nodes need a fast storage driver'),
+    kernelPart('overlay', "can't", 'lab nodes have no fast storage driver'),
     kernelPart('vxlan', 'unproven', 'overlay networks carry no traffic between nodes'),
     kernelPart('ip_vs', 'unproven', 'virtual IPs and the routing mesh carry no traffic'),
     existsSync('/sys/fs/cgroup/cgroup.controllers')
@@ -56,13 +56,18 @@ function readProfiles(): string {
 function kernelPart(module: string, state: "can't" | 'unproven', consequence: string): DoctorRow {
   const subject = `kernel: ${module}`;
   if (isLoaded(module) || (isAvailable(module) && !NOT_LOADED_ON_DEMAND.includes(module)))
-    return ok(subject, `in ${release()}`);
+    return ok(subject, `available in kernel ${release()}`);
   if (isAvailable(module))
-    return { subject, state, detail: `not loaded: ${consequence}`, fix: `Run \`sudo modprobe ${module}\`.` };
+    return {
+      subject,
+      state,
+      detail: `the module is not loaded, so ${consequence}`,
+      fix: `Run \`sudo modprobe ${module}\`.`,
+    };
   return {
     subject,
     state,
-    detail: `missing in ${release()}: ${consequence}`,
+    detail: `kernel ${release()} does not have this module, so ${consequence}`,
     fix: `Load the module ${module}, or boot a kernel that has it.`,
   };
 }

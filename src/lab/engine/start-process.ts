@@ -126,7 +126,7 @@ export async function startProcess(
       const reason = io.firstOutput.trim();
       if (ExitCode === NOT_STARTED_EXIT_CODE && Pid === 0 && RUNTIME_FAILED.test(reason))
         throw labFailure(
-          `the engine did not start the command "${commandName(argv)}" (${reason || `the engine reported only the code ${ExitCode}`})`,
+          `the engine did not start the command "${commandName(argv)}" (${reason || `exit code ${ExitCode}, no error message`})`,
           {
             code: NOT_STARTED,
             command: argv.join(' ').slice(0, 500),

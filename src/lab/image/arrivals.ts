@@ -43,12 +43,12 @@ export async function watchArrivals<T>(
   const tick = (): void => {
     const silence = monotonic() - changed;
     if (silence > quiet && !now.isUnpacking) {
-      const reason = `${what}: nothing has arrived for ${formatSeconds(quiet)} (${describe(now)})`;
+      const reason = `${what}: timed out, no data received for ${formatSeconds(quiet)} (${describe(now)})`;
       return stalled.abort(labFailure(reason, { code: 'stalled', hint: STALLED }));
     }
     const isSilent = silence > 3 * line && !now.isUnpacking;
     if (now.bytes === 0 && !isSilent) return;
-    const text = `${describe(now)}${isSilent ? `; nothing has arrived for ${Math.floor(silence)} s` : ''}`;
+    const text = `${describe(now)}${isSilent ? `; no data received for ${Math.floor(silence)} s` : ''}`;
     if (monotonic() - told.at < line || text === told.text) return;
     told = { at: monotonic(), text };
     progress(`${what}: ${text}`);
@@ -71,7 +71,7 @@ export async function watchArrivals<T>(
   }
 }
 
-const STALLED = 'Check the connection to the registry, then start again.';
+const STALLED = 'Check the connection to the registry, then run the command again.';
 
 const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0);
 

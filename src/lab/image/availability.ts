@@ -60,7 +60,10 @@ async function askRegistry(
     const offered = (Platforms ?? []).map(({ os, architecture }) => `${os}/${architecture}`);
     // Engines pull an image for a single processor anywhere: the machine may emulate it.
     if (offered.length > 1 && !offered.includes(platform))
-      return unavailable(`its registry has it for ${offered.join(', ')}`, 'other-processor');
+      return unavailable(
+        `the registry has this image only for ${offered.join(', ')}, not for ${platform}`,
+        'other-processor',
+      );
     return { state: 'in the registry' };
   } catch (error) {
     const reason = reasonOf(error);
@@ -97,10 +100,10 @@ export function howToGet(
       return "Get the image for the engine's CPU architecture (`docker pull --platform …`, `docker buildx build --platform …`), or use --engine to select an engine that can run the image.";
     default:
       return [
-        'Give the engine access to the registry.',
+        'Give the engine access to the registry, and do not use --offline.',
         'Or run the drill once on a machine with registry access, save the images there with',
         `\`docker save --output images.tar ${loadable.join(' ')}\`, and load them here with \`docker load --input images.tar\`.`,
-        'As root on Debian or Ubuntu you need neither: swarm-drill builds the images from packages.',
+        'If you run swarm-drill as root on Debian or Ubuntu, it can build its own images from Debian packages instead.',
       ].join(' ');
   }
 }

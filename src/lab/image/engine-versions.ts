@@ -79,10 +79,13 @@ export function nodeImage({ kind, images, missingEngines = [] }: LabFacts, versi
   if (image) return image.reference;
   const missing = missingEngines.find((one) => one.version === version);
   if (missing)
-    throw labFailure(`this machine has no node image for Docker ${missing.version}: ${missing.reason}`, {
-      code: 'no-image',
-      hint: `${howToGetNodeImage(kind)} Or choose another Docker version, in the drill or with --engine-version.`,
-    });
+    throw labFailure(
+      `this machine has no image for lab nodes with Docker ${missing.version}: ${missing.reason}`,
+      {
+        code: 'no-image',
+        hint: `${howToGetNodeImage(kind)} Or choose another Docker version, in the drill or with --engine-version.`,
+      },
+    );
   throw new DrillError(
     `the drill needs a node with Docker ${version}, but does not declare that version in the options of \`drill()\``,
     {

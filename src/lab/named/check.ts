@@ -60,7 +60,7 @@ async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
     const gone = await source.whyGone?.(name);
     return {
       isThere: true,
-      detail: gone === undefined ? 'the engine has it' : describeGone(name.local, gone),
+      detail: gone === undefined ? 'already present in the Docker engine' : describeGone(name.local, gone),
     };
   }
   const { reason, failure, reference } = refusal;

@@ -5,7 +5,7 @@ import type { ImageRecipe, LabFacts, MissingImage, NamedImage } from '../lab.ts'
 const describe = ({ name, reason }: MissingImage): string => `no image "${name}": ${reason}`;
 
 export const HOW_TO_GET =
-  'Log in to its registry with `docker login`, or save it to a file with `docker save` and list that file under `images` in the drill file.';
+  'If the registry needs a login, run `docker login`. Or, on a machine that has the image, write the image to a file with `docker save`, and list that file under `images` in the drill file.';
 
 /** Precedence for several images: wrong names, then what would stop a real recovery, too. */
 const BLAMES: readonly Blame[] = ['usage', 'finding'];
@@ -24,7 +24,7 @@ export function requireImages(
     blame: decides,
     hint:
       decides === 'usage'
-        ? 'Correct the image name: an unset variable can leave it incomplete. If two drills need different digests of one image, run them separately.'
+        ? 'If the image name is invalid, correct the name, and check that all variables in it are set. If the error is about different digests of one image, run the drills separately.'
         : (missing.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET),
   });
 }

@@ -141,10 +141,13 @@ async function closeSegment(server: PostgresServer) {
   };
   const { mode, bytes, id, failed } = await selectRow(server, columns, ARCHIVER);
   if (mode === 'off')
-    throw finding(`${server.service.service}: the server archives no WAL (archive_mode is off)`, {
-      code: 'archiving-off',
-      hint: 'Start the Postgres server with archive_mode=on, and with an archive_command that copies each WAL file into a volume other than the data volume.',
-    });
+    throw finding(
+      `service ${server.service.service}: Postgres does not archive its WAL (archive_mode is off)`,
+      {
+        code: 'archiving-off',
+        hint: 'Start the Postgres server with archive_mode=on, and with an archive_command that copies each WAL file into a volume other than the data volume.',
+      },
+    );
   const { until } = await selectRow(server, { until: SERVER_TIME, transaction: 'txid_current()' });
   const { walFile, lsn } = await selectRow(
     server,

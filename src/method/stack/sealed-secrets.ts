@@ -74,19 +74,16 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
     );
   } catch (error) {
     if (/no identity matched/.test(String(error)))
-      throw finding('the sealed secrets were encrypted for another identity', {
+      throw finding('the secrets file was encrypted for another age identity (private key)', {
         code: 'wrong-identity',
-        hint: 'Pass the age identity (private key) that the secrets were encrypted for. Keep old identities for old backups.',
+        hint: 'In the call to `restoreInto`, make `secrets.identity` return the private key that matches this file. An old backup may need an old key, so keep your old keys.',
       });
-    throw damaged('is not a complete age file');
+    throw damaged('is truncated, damaged or not encrypted with age');
   }
 }
 
 const damaged = (reason: string, where: readonly string[] = []) =>
-  finding(
-    `the file of sealed secrets ${reason}${where.length > 0 ? ` (invalid: ${where.join(', ')})` : ''}`,
-    {
-      code: 'sealed-damaged',
-      hint: 'Use another copy of that file. No secret was created from this copy.',
-    },
-  );
+  finding(`the secrets file ${reason}${where.length > 0 ? ` (invalid: ${where.join(', ')})` : ''}`, {
+    code: 'sealed-damaged',
+    hint: 'In the call to `restoreInto`, make `secrets.sealed` return an intact copy of the age-encrypted secrets file. No Docker secret was created from the invalid file.',
+  });

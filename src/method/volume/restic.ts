@@ -16,8 +16,8 @@ const RESTIC: Program = {
   failures: {
     2: {
       code: 'restic-crashed',
-      reason: 'it crashed',
-      hint: 'Use the restic version that created the repository, and report its output to the restic project.',
+      reason: 'restic crashed',
+      hint: 'Try again with the restic version that created the repository. Also report the crash, with the error output, to the restic project.',
     },
     3: FAILURES.incomplete,
     10: FAILURES.noRepository,

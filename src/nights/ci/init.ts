@@ -103,7 +103,8 @@ const SUMMARY = '{ kind: github-summary }';
 /** Writes evidence.yml for these schedules if there is none. @returns the steps that are left */
 export async function proposeRules(directory: string, kind: CiKind): Promise<string[]> {
   const file = join(directory, 'evidence.yml');
-  const ping = 'add a ping target under `notify:`, because a machine that is down cannot send mail.';
+  const ping =
+    'add a target with `kind: ping` under `notify:`. A monitoring service such as healthchecks.io can then alert you if the scheduled runs stop.';
   if (existsSync(file)) {
     const text = decodeText(await readFile(file), file);
     const hasRules = /^frequency:/m.test(text);
@@ -111,7 +112,7 @@ export async function proposeRules(directory: string, kind: CiKind): Promise<str
     return [
       `In evidence.yml, ${hasRules ? '' : 'set how often drills must pass (`frequency:`), and '}${ping}`,
       ...(lacksSummary
-        ? [`To see results on the job's summary page, add ${SUMMARY} to \`notify:\` there.`]
+        ? [`To see results on the job's summary page, add ${SUMMARY} to \`notify:\` in evidence.yml.`]
         : []),
     ];
   }

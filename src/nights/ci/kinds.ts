@@ -23,7 +23,7 @@ const NOTIFY =
   'Set up notifications in evidence.yml (`notify:`), and test them with `swarm-drill notify test`.';
 /** @param owner who has to be able to read them */
 const secretsFile = (owner: string): string =>
-  `Write the URLs and tokens for notify: (url-env, token-env) to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
+  `If notification targets use \`url-env\` or \`token-env\`, write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
 const INSTALL = isStartedByPath ? `${programFrom(FILES)} doctor` : 'npm ci';
 
 export const CI: Readonly<Record<CiKind, CiTemplates>> = {
@@ -33,9 +33,9 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     inCheckout: true,
     next: [
       'Commit the file. Scheduled jobs start once the file is on the default branch.',
-      `Store the private key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
+      `Store the private signing key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
-      `${NOTIFY} github-summary and github-comment need no secret. Pass the secrets of other targets in env: of the step "Drill".`,
+      `${NOTIFY} The targets github-summary and github-comment need no secret. Pass the secrets of other targets in \`env:\` of the workflow step "Drill".`,
     ],
   },
   gitlab: {
@@ -45,7 +45,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     next: [
       'Include the file in .gitlab-ci.yml (`include: [{ local: .gitlab/swarm-drill.yml }]`), and commit both.',
       'Create two pipeline schedules with the variable SWARM_DRILL_TAG: nightly (17 1 * * *) and weekly (47 3 * * 0).',
-      `Store the private key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
+      `Store the private signing key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
       'Store a project access token with write_repository as the protected, masked variable SWARM_DRILL_LEDGER_TOKEN.',
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
       NOTIFY,
@@ -57,9 +57,9 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     inCheckout: true,
     next: [
       'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill, and run it once.',
-      'Give a disposable agent the label swarm-drill and the directories /var/lib/swarm-drill and /var/cache/swarm-drill.',
-      'For pull requests, add a multibranch pipeline with the same script that discovers only pull requests, and an agent with the label swarm-drill-smoke and /var/cache/swarm-drill.',
-      `Store the private key as the secret file swarm-drill-signing-key. ${SIGNING}`,
+      'Set up a disposable Jenkins agent with the label swarm-drill. It needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
+      'For pull requests, add a multibranch pipeline that uses the same script path and discovers only pull requests. Also add an agent with the label swarm-drill-smoke and the writable directory /var/cache/swarm-drill.',
+      `Store the private signing key as the secret file swarm-drill-signing-key. ${SIGNING}`,
       NOTIFY,
     ],
   },
@@ -74,7 +74,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     next: [
       'Create the account: useradd --system --home-dir /var/lib/swarm-drill --groups docker swarm-drill',
       `Install the dependencies as root once, since the service can’t write there: ${INSTALL}`,
-      'Copy the private key to /etc/swarm-drill/signing-key.pem (owner root, mode 600), or remove swarm-drill@.service.d. ' +
+      'Copy the private signing key to /etc/swarm-drill/signing-key.pem (owner root, mode 600), or remove swarm-drill@.service.d. ' +
         SIGNING,
       'Copy the units: cp -r ci/systemd/swarm-drill* /etc/systemd/system/',
       'Without Docker: install -D -m 644 -t /etc/systemd/system/swarm-drill@.service.d/ ci/systemd/embedded-lab.conf',
@@ -92,9 +92,9 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     },
     next: [
       'Create an account that may use Docker: useradd --system --home-dir /var/lib/swarm-drill --groups docker swarm-drill',
-      'Give it the directories /var/lib/swarm-drill and /var/cache/swarm-drill.',
-      `Copy the private key to /etc/swarm-drill/signing-key.pem (owner swarm-drill, mode 600). ${SIGNING}`,
-      'Install the crontab: crontab -u swarm-drill ci/cron/swarm-drill.crontab (without Docker: -u root, for the embedded lab)',
+      'Create the directories /var/lib/swarm-drill and /var/cache/swarm-drill, owned by the user swarm-drill.',
+      `Copy the private signing key to /etc/swarm-drill/signing-key.pem (owner swarm-drill, mode 600). ${SIGNING}`,
+      'Install the crontab: crontab -u swarm-drill ci/cron/swarm-drill.crontab (if Docker is not installed, use -u root: swarm-drill then starts its own Docker engine, which needs root)',
       REPORTS,
       NOTIFY,
       secretsFile('swarm-drill'),

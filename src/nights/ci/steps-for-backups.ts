@@ -32,7 +32,7 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
   return [
     ...(needs.uncommitted.length > 0
       ? [
-          `Neither committed nor ignored: ${needs.uncommitted.join(', ')}. Commit the files that contain no secrets and run this command again with --force. You then do not need to store them as described below.`,
+          `The drills read files that are neither committed nor ignored by Git: ${needs.uncommitted.join(', ')}. Commit the files that contain no secrets and run this command again with --force. Committed files do not need to be stored as CI secrets.`,
         ]
       : []),
     ...secretsOf(kind, needs).map(STORE[kind]),
@@ -50,7 +50,7 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
     ...(directories.length > 0
       ? [
           onAgent
-            ? `Give the agent the backups: ${directories.join(', ')}`
+            ? `Give the Jenkins agent read access to the backups: ${directories.join(', ')}`
             : `The backups in ${directories.join(', ')} are on this machine, where a hosted runner cannot read them. Set \`from:\` to a remote copy, or use a self-hosted runner.`,
         ]
       : []),
@@ -64,7 +64,7 @@ const OWN_KEY =
 
 const STORE: Readonly<Record<WithCheckout, (secret: SecretFile) => string>> = {
   github: ({ name, file, path }) =>
-    `Store ${file} as the secret ${name}. The nightly job writes it to ${path}.`,
+    `Store ${file} as the GitHub Actions secret ${name}. The nightly job recreates the file ${path} from this secret.`,
   gitlab: ({ name, file, path }) =>
     `Store ${file} as the protected variable ${name} of the type File. The nightly job copies it to ${path}.`,
   jenkins: ({ name, file, path }) =>

@@ -21,7 +21,7 @@ export async function loadRecipients(named: string | undefined, fallback: string
   const text = decodeText(await readBytes(path, name), name);
   const { notify } = parseYaml(NotifyFile, text, { name, hint: HINT, hideValues: true });
   if (named !== undefined && !notify?.length)
-    throw usage(`${name}: expected a list \`notify\` with at least one target`, HINT);
+    throw usage(`${name}: the field \`notify\` must list at least one notification target`, HINT);
   return { targets: notify ?? [], directory: dirname(path) };
 }
 

@@ -58,9 +58,9 @@ export function requireAllowed(
     (name.startsWith('/') && [name, `${name}/`].some((one) => Object.hasOwn(restore, one)));
   const open = stacks.flatMap((stack) => findReach(stack, leftOut)).filter(({ name }) => !isNamed(name));
   if (open.length === 0) return;
-  const lines = Object.fromEntries(open.map(({ name }) => [name, '<why>']));
+  const lines = Object.fromEntries(open.map(({ name }) => [name, '<your reason>']));
   throw usage(
-    `in the compose file of the backup, ${open.map(({ what }) => what).join('; ')}, but the drill does not allow this`,
+    `in the backed-up compose file, ${open.map(({ what }) => what).join('; ')}, but the drill does not allow this`,
     `A compose file from a backup needs your permission for any access outside its project directory. To permit it, add \`${yamlLine({ allow: lines })}\` to the drill. Or list the service in \`leave-out\` to run the drill without it.`,
   );
 }

@@ -26,7 +26,7 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
   if (from.fetch !== undefined)
     throw usage(
       `a drill that has \`from.fetch\` can't read ${pattern} from the backup`,
-      'Remove the `fetch` field from the drill file. Before each run, download the backup yourself to the location that `from` names. The drill needs this file before it would start its own download.',
+      'The drill needs this file before the `fetch` command has downloaded the backup. Remove the `fetch` field from the drill file. Before each run, download the backup yourself to the location that `from` names.',
     );
   const item = await findItem(from, pattern, {
     base,
@@ -75,6 +75,6 @@ export async function followLinks(
   if (near?.file.type === 'file') return { ...near, target };
   throw missing(
     `the project needs ${path}, and ${item.pointName} ${near ? 'has a folder in its place' : 'lacks it'}`,
-    'Add the file itself to the backup.',
+    `Change your backup job so that it includes the file ${path}, then make a new backup.`,
   );
 }

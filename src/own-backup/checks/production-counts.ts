@@ -30,7 +30,7 @@ export async function readCountsOf(
   if (!counts || !hasServer(target) || counts.counted[target.name]?.amounts.tables) return counts;
   return {
     ...counts,
-    problem: `${item.path}${COUNTS} has no table: the backup job failed to write the row counts to it`,
+    problem: `${item.path}${COUNTS} lists no tables: the backup job failed to write the row counts to it`,
   };
 }
 
@@ -57,7 +57,7 @@ export async function checkCounts(stored: readonly StoredTarget[], drill: Drill)
               subject,
               state: 'unproven',
               detail: `${counts.problem}; ${describe(counts)}`,
-              fix: 'Run the commands that write this file by hand to see the error. They are part of the backup job.',
+              fix: 'In your backup job, find the commands that write this file. Run them by hand to see the error.',
               isNotice: true,
             },
       );

@@ -97,7 +97,7 @@ function servicesWithData({ session, targets, runbook }: RestoredStacks): Servic
 }
 
 const advise = (services: readonly ServiceFacts[]): string =>
-  `Add to \`expect\`, and fill in: ${proposeLine(services)}`;
+  `Add this line to \`expect\`, and replace any TODO: ${proposeLine(services)}`;
 
 function explainNoProof(restored: RestoredStacks, worthless: readonly string[]): string {
   const { answers, session } = restored;

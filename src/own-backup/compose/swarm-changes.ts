@@ -26,7 +26,10 @@ export async function checkSwarmChanges(
           host === name
             ? []
             : services.filter((one) => one.name !== name && namesHost(one, host)).map((one) => one.name);
-        const use = clients.length === 0 ? '' : `, and ${clients.join(', ')} can't reach it by that name`;
+        const use =
+          clients.length === 0
+            ? ''
+            : `, and ${clients.join(', ')} can't reach this service by the host name ${host}`;
         note('container_name', `Swarm ignores container_name${use}`, clients);
       }
       if (fields.tmpfs !== undefined)
@@ -75,4 +78,4 @@ export function findBreaking(
 }
 
 export const USE_COMPOSE =
-  'If production starts the file with `docker compose`, write `compose:` instead of `stack:` in the drill.';
+  'If production starts these services with `docker compose`, write `compose:` instead of `stack:` in the drill.';

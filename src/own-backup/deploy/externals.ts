@@ -96,7 +96,7 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
   const printed = await buffer(program).catch((error: unknown) => {
     const { exitCode } = (error as { cause?: { exitCode?: number } }).cause ?? {};
     throw usage(
-      `${where}: its command failed (exit code ${exitCode})`,
+      `${where}: the command that provides the value failed (exit code ${exitCode})`,
       'To see why the command fails, run it by hand in the directory of the drill file. swarm-drill does not show its output, which may contain a secret.',
     );
   });
@@ -104,7 +104,7 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
   const value = printed.at(-1) === 10 ? printed.subarray(0, -1) : printed;
   if (value.length === 0)
     throw usage(
-      `${where}: its command printed nothing`,
+      `${where}: the command that provides the value printed nothing`,
       'Correct the command in the drill file: it must print the value to standard output.',
     );
   return value;

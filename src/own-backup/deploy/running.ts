@@ -109,7 +109,7 @@ export async function findCrash(
   return undefined;
 }
 
-export const ENDS_AGAIN = 'it ends again and again';
+export const ENDS_AGAIN = 'the container keeps exiting';
 
 /** Adds the services for which one of a project is still waiting. */
 async function withAwaited(swarm: Swarm, services: readonly RunningService[]): Promise<RunningService[]> {

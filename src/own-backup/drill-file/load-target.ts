@@ -87,7 +87,7 @@ function readPhysical(
   ) as (typeof PHYSICAL_TOOLS)[number];
   if (database && familyOf(of) !== familyOf(database))
     throw usage(
-      `restore.${name}: ${field} restores ${of}, but ${name} is ${database}`,
+      `restore.${name}: \`${field}\` restores only ${of} databases, but the service ${name} runs ${database}`,
       'Rename this restore target: it must have the name of the service whose database was backed up.',
     );
   const values: Readonly<Record<string, unknown>> = entry;

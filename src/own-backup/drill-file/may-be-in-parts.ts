@@ -7,7 +7,7 @@ import { isAbout } from './is-about.ts';
 import type { Target } from './targets.ts';
 
 export const WHOLE_DATABASE =
-  'Remove `part`: a database needs all of its files. Add separate restore targets for the other directories.';
+  'Remove `part` from this target: `part` restores only some of the files, and a database needs all of its files. To use `part` for directories without database files, give them separate restore targets.';
 
 /** Returns the database that keeps its files in this place. */
 export const databaseIn = (target: Target, stacks: readonly StackFacts[]): string | undefined =>

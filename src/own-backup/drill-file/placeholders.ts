@@ -18,7 +18,7 @@ export const withoutUnfilledLines = (drill: BackupDrill): BackupDrill => ({
   ...(drill.copies && { copies: Object.fromEntries(Object.entries(drill.copies).filter(isFilledIn)) }),
 });
 
-export const UNFILLED = 'this expectation has a placeholder, and is ignored';
+export const UNFILLED = 'this entry under `expect` is ignored, because it still contains a TODO placeholder';
 
 /** Names each expectation that is ignored. */
 export async function checkUnfilledLines(file: string): Promise<CheckedNeed[]> {
@@ -31,7 +31,7 @@ export async function checkUnfilledLines(file: string): Promise<CheckedNeed[]> {
           subject: `line ${tree.nearestTo(['expect', index], 'value').line}`,
           state: 'unproven',
           detail: UNFILLED,
-          fix: 'Fill it in, or remove it.',
+          fix: 'In the drill file, replace the placeholder with a real value, or remove the entry.',
           isNotice: true,
         },
   );

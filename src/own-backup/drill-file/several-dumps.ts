@@ -42,7 +42,7 @@ export function listDumps(
   if (unclear)
     throw usage(
       `restore.${entry}: can't tell from the file name which database ${unclear[1]} belongs to`,
-      'In this `restore` entry of the drill file, name the database of each dump: { shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }.',
+      'In this `restore` entry of the drill file, replace the list of dumps with a map from database name to dump, e.g. `{ shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }`.',
     );
   const own = ownDatabaseOf(service);
   return named

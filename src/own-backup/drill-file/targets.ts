@@ -140,7 +140,7 @@ function findTarget(
   if ('project' in entry) {
     if (!name.startsWith('/'))
       throw usage(
-        `restore.${name}: \`project\` works only for a bind mount, but ${name} is not the host path of a bind mount`,
+        `restore.${name}: the field \`project\` works only for a bind mount, but the key \`${name}\` is not a host path`,
         `If ${name} is a volume, replace \`project\` with \`files: <path inside the backup>\`. If you mean a bind mount, replace the key \`${name}\` with the host path from the compose file, e.g. \`./conf\`.`,
       );
     sourceOf(name, stacks);

@@ -16,8 +16,8 @@ export async function checkNumbers(file: string, { expect }: BackupDrill): Promi
     return {
       subject: `line ${index + 1}`,
       state: 'unproven',
-      detail: `equals: ${written} is a number, so ${number} passes, too`,
-      fix: `Write '${written}' for a string, or ${number} for the number.`,
+      detail: `\`equals: ${written}\` is read as a number, so the result ${number} also passes`,
+      fix: `To compare as text, add quotes: '${written}'. To compare as a number, write ${number}.`,
       isNotice: true,
     };
   });

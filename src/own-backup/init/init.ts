@@ -73,8 +73,8 @@ export async function initDrill(
   const file = isBeside ? join(project, 'drills', `${stackName}-runbook.drill.yml`) : own;
   if (existsSync(file) && !force && !countsOnly)
     throw usage(
-      `${relative(process.cwd(), file)}: exists`,
-      'Pass --force to replace it, or --name to write another drill.',
+      `${relative(process.cwd(), file)}: already exists`,
+      'Pass --force to overwrite this file, or --name to write the drill under a different name.',
     );
 
   const fromDrill = (path: string): string => relative(dirname(file), path);

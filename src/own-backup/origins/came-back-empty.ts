@@ -35,7 +35,7 @@ export function findEmptyParts(
     const line = yamlLine({ [written]: { empty: '<why>' } });
     return {
       name: written,
-      advice: `If production has files there, fix the backup job. If not, set \`${line}\` in \`restore\`.`,
+      advice: `If this volume or directory has files in production, fix the backup job. If it is empty in production too, set \`${line}\` in \`restore\`.`,
     };
   };
   if (target.kind === 'empty') return target.reason === NOTHING_IN_BACKUP ? [part(target.name)] : [];

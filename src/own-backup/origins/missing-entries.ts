@@ -9,20 +9,20 @@ import { FIRST_START } from '../places/kept.ts';
 
 /** What `restore` has to say of a place, in words. */
 export interface MissingEntry extends PlaceWithoutEntry {
-  /** `./conf (web: it is not here)`. */
+  /** `./conf (web: the path does not exist on this machine)`. */
   readonly text: string;
   /** A line for `restore`, with the most likely value; undefined where no entry helps. */
   readonly line: string | undefined;
 }
 
 const OTHERS =
-  '{ files: … } restores it from the backup, { project: <why> } takes it from the project, { empty: <why> } leaves it empty';
+  '{ files: … } restores the volume or bind mount from the backup, { project: <why> } uses the files in your project directory, and { empty: <why> } leaves it empty';
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
   const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
   const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add these lines to \`restore\`, and correct them: ${OTHERS}.`;
+  const paste = `Add the suggested lines under \`restore\` in the drill file, and adjust their values: ${OTHERS}.`;
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',

@@ -193,7 +193,7 @@ function describeMounted(
   const isUnchanged = files.every(({ otherIn }) => otherIn === undefined);
   const isCommitted = files.length > 0 && lacks.length === 0 && isUnchanged && hasContent(mounted);
   const facts: readonly (readonly [boolean, string])[] = [
-    [isInside && type === undefined, 'it is not here'],
+    [isInside && type === undefined, 'the path does not exist on this machine'],
     [isInside && files.length === 0 && lacks.length > 0, 'it is not in git'],
     [type === 'file' && !isUnchanged, 'it has changed since the last commit'],
     [lacks.length > 0, 'some of its files are not in git'],
@@ -215,7 +215,7 @@ async function findMissing({ path, real, type, clone, except }: ProjectPath): Pr
     return [
       {
         name: path,
-        why: 'it is not here',
+        why: 'the path does not exist on this machine',
         mend: 'Create the missing file or directory before the drill runs.',
       },
     ];
@@ -231,7 +231,7 @@ async function findMissing({ path, real, type, clone, except }: ProjectPath): Pr
   return [
     ...empty.map((one) => ({
       name: asMounted(one),
-      why: 'its submodule is empty here',
+      why: 'the Git submodule is not checked out',
       mend: 'Run `git submodule update --init --recursive` before the drill.',
     })),
     ...lacks.map((one) => ({

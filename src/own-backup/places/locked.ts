@@ -5,7 +5,7 @@ const LOCKED: readonly (readonly [start: string, why: string, mend: string])[] =
   ['\0GITCRYPT\0', 'git-crypt has encrypted it', 'Run `git-crypt unlock` before the drill.'],
   [
     'version https://git-lfs.github.com/',
-    'it is only a Git LFS pointer',
+    'the file is only a Git LFS pointer',
     'Run `git lfs pull` before the drill, or check out with LFS.',
   ],
 ];

@@ -98,6 +98,6 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   const meant = nearestName(name, known);
   return usage(
     `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} named "${name}"`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? `The compose files have no ${what} at all.` : `Use one of these: ${[...new Set(known)].join(', ')}.`}`,
+    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? `The compose files have no ${what} at all. Add the ${what} to a compose file, or remove "${name}" from the drill.` : `Use one of these: ${[...new Set(known)].join(', ')}.`}`,
   );
 }

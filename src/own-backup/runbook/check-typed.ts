@@ -82,11 +82,11 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
 const SKIPPED: Readonly<Record<Exclude<Skipped['because'], 'another section'>, readonly [string, string]>> = {
   'no command': [
     'this block is skipped: it contains only output or comments',
-    'Begin each command with `$ `, or the block with ```sh.',
+    'If the block contains commands, start each command with the prompt `$ `, or open the block with ```sh.',
   ],
   'no language': [
     'this block is skipped: it has no language tag',
-    'Begin the block with ```sh, or set `section` to the heading that it is under.',
+    'To run the block, open it with ```sh. Or, in the drill file, set `runbook.section` to the heading above the block.',
   ],
   'another language': [
     'this block is skipped: it is not a shell block',

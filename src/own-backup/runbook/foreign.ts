@@ -19,12 +19,14 @@ export interface Foreign {
   readonly fix: string;
 }
 
-const PLACE = 'If the operator copies this file to the manager, list it in `runbook.place`.';
+const PLACE =
+  'If the operator copies this path to the manager node before a real restore, add the path to `runbook.place` in the drill file.';
 const OTHER =
-  'The lab cannot reach that host. If the backup is there, name its address in `restore`: { user@host:/path: { files: … } }.';
+  'The lab cannot reach that host. If the runbook fetches the backup from that host, add the backup address as a key under `restore` in the drill file: { user@host:/path: { files: … } }.';
 
 const OLD_NODE = 'a node of the old swarm';
-const LOOK_UP = 'Look up the node name at run time: `$(hostname)` is the node where the runbook runs.';
+const LOOK_UP =
+  'In the runbook, look up the node name at run time. For example, `$(hostname)` gives the node where the runbook runs.';
 
 const IN_WORDS: readonly (readonly [RegExp, string, string])[] = [
   [/(?<![\d.])(?!0\.0\.0\.0|127\.|255\.)(?:\d{1,3}\.){3}\d{1,3}(?![\d.])/g, 'an address', OTHER],
@@ -125,7 +127,11 @@ export function findForeign(
     for (const path of [...words, ...outputs, ...call.inputs].flatMap(pathsIn)) namedBefore.add(path);
     return [
       ...named,
-      ...files.map((path) => ({ line, what: `${shownPath(path)}, which nothing brings there`, fix: PLACE })),
+      ...files.map((path) => ({
+        line,
+        what: `${shownPath(path)}, which the drill does not copy to the manager node`,
+        fix: PLACE,
+      })),
     ];
   });
   const docker = dockerCallsIn(calls);
@@ -150,11 +156,11 @@ export function findForeign(
     ...found,
     ...wanted
       .filter(({ name }) => !isCreated(name) && !(name in (drill.secrets ?? {})))
-      .map(({ name, line }) => ({ line, fix, what: `secret ${name}, which no line creates` })),
+      .map(({ name, line }) => ({ line, fix, what: `secret ${name}, which the runbook does not create` })),
     ...secrets.map(({ fullName, position }) => ({
       line: 0,
       fix,
-      what: `secret ${fullName} (${posix.basename(position.file)}, line ${position.line}), which no line creates`,
+      what: `secret ${fullName} (${posix.basename(position.file)}, line ${position.line}), which the runbook does not create`,
     })),
   ];
 }
@@ -179,7 +185,7 @@ export async function checkRunbook(
   return foreign.map(({ line, what, fix }) => ({
     subject: line === 0 ? subject : `${subject}, line ${line}`,
     state: 'unproven',
-    detail: what,
+    detail: `depends on ${what}`,
     fix,
     isNotice: true,
   }));

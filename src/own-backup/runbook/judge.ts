@@ -132,8 +132,8 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'If the line fails only in the lab, and the rest of the runbook works without it, add a piece of its text to the list `runbook.may-fail`.'
-    : 'The report shows the runbook line by line.';
+    ? 'If this runbook line fails only in the lab, and the rest of the runbook works without it, add part of its text to the list `runbook.may-fail` in the drill file.'
+    : 'Open the report, which shows the runbook line by line, and find the first line that failed. Then fix the runbook or the backup.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })
     : finding(text, { code: 'runbook-stopped', hint });

@@ -54,7 +54,7 @@ export function findRecordStorage(
   const services = servicesOf(session);
   if (write ?? read)
     throw usage(
-      `expected both \`write\` and \`read\`, got only \`${write ? 'write' : 'read'}\``,
+      `test records need both options, \`write\` and \`read\`, but the drill sets only \`${write ? 'write' : 'read'}\``,
       'In the options of `stack()` or `composeProject()`, set `write` to a command that stores a test record with the id "$ID", and `read` to a command that prints the ids of all stored records.',
     );
   const server = services.find(runsSql);
@@ -69,8 +69,8 @@ export function findRecordStorage(
     if (volume && mount.disposable === undefined) return { kind: 'files', volume, service, path };
   }
   throw usage(
-    `the drill has nowhere to write its test records: it found no Postgres, MariaDB or MySQL service and no named volume for files in ${session.stacks.map(({ name }) => name).join(', ')}`,
-    'Add `write: { in: "<service>", command: "…" }` and a `read` of the same form to the options of `stack()` or `composeProject()`. The `write` command must store one record with the id in $ID. The `read` command must print all stored ids, so that the drill can see which records survived.',
+    `the drill has nowhere to write its test records: in the application ${session.stacks.map(({ name }) => name).join(', ')}, it found no Postgres, MariaDB or MySQL service, and no named volume that stores plain files`,
+    'Add `write: { in: "<service>", command: "…" }` and `read: { in: "<service>", command: "…" }` to the options of `stack()` or `composeProject()`. The `write` command must store one record with the id in $ID. The `read` command must print all stored ids, so that the drill can see which records survived.',
   );
 }
 

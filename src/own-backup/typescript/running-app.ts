@@ -64,7 +64,7 @@ export class RunningApp {
     const connect = runsSql(server) ? sqlServerOf(server.database).connectPg : undefined;
     if (!connect)
       throw usage(
-        `${service}: expected a Postgres server, got ${server.database ?? 'a service without a database'}`,
+        `service ${service}: expected a Postgres server, got ${server.database ?? 'a service without a database'}`,
         'Pass the name of a Postgres service to `app.postgres`. To query another kind of database, run its client with `app.run(service, command)`.',
       );
     return await connect(await this.database(service), (port) => ports.dial(server, port), options);

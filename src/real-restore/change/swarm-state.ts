@@ -45,7 +45,10 @@ export async function planState(
   withManager: WithManager,
 ): Promise<Row | undefined> {
   const { manifest, unlockKey } = file;
-  const goesOn = note('state', 'an earlier restore of the swarm state is unfinished, and will be completed');
+  const goesOn = note(
+    'swarm state',
+    'an earlier restore of the swarm state is unfinished, and will be completed',
+  );
   if ((await engine.info()).Swarm.Cluster?.ID === manifest.cluster.id)
     return (await engine.nodes.list()).some(isPaused) ? goesOn : undefined;
   try {
@@ -59,11 +62,11 @@ export async function planState(
         count(manifest.objects[kind].length, kind.slice(0, -1)),
       );
       const what = `will be restored first (${contents.join(', ')}): Docker restarts, and all services are held back. The plan for the data is shown afterwards`;
-      return note('state', [what, ...warnings].join('; '));
+      return note('swarm state', [what, ...warnings].join('; '));
     });
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    return stop('state', reasonOf(error), hintOf(withoutYes(error)));
+    return stop('swarm state', reasonOf(error), hintOf(withoutYes(error)));
   }
 }
 

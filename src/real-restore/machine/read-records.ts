@@ -112,5 +112,5 @@ async function readReleased(machine: Machine): Promise<FoundRecord | undefined> 
 const unreadable = ({ name }: Machine, removal: string): Error =>
   usage(
     `${name}: the record of an unfinished restore is damaged, or was written by a newer version of swarm-drill`,
-    `Continue with the swarm-drill version that started the restore. Or delete the record with \`${removal}\` on ${name}: the next restore then treats the partly restored data as existing data.`,
+    `Continue with the swarm-drill version that started the restore. Or delete the record with \`${removal}\` on ${name}: the next restore then treats the partly restored data as existing data, and replaces that data only with --set-aside.`,
   );

@@ -37,7 +37,7 @@ export async function listLeftToDo(
   );
   return [
     ...onNewMachine(
-      'If this is a new machine, make sure that the old machine is off, and stays off: two of them would both send mail and make backups.',
+      'If this is a new machine, make sure that the old machine is off, and stays off: two running copies of the application would both send mail and make backups.',
     ),
     ...(await ofExpectations(plan)),
     say(adviseOnUse(job, result)),
@@ -56,8 +56,9 @@ export async function listLeftToDo(
 
 function adviseOnUse(job: Job, result: Outcome['result']): string {
   if (result === 'check-failed')
-    return `Send no users here yet, and remove the cause of the failed check. ${adviseRetry(job)} For an older backup, add --at with an earlier day.`;
-  if (job.only) return 'Check the application: its other data may be newer than what was restored.';
+    return `Do not send users to the restored application yet. Fix the cause of the failed check. ${adviseRetry(job)} To restore an older backup, add --at with an earlier day.`;
+  if (job.only)
+    return 'Check the application: the data that was not restored may be newer than the restored data.';
   return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;
 }
 
@@ -133,7 +134,7 @@ const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
       .filter(([volume]) => places.some(({ source, entries }) => source === volume && entries.length > 0))
       .map(([volume, path]) =>
         say(
-          `Add the external volume ${volume} to ${name} in the compose file, at ${path}. The compose file mounts no named volume at that path, so a new container would start without this data.`,
+          `The compose file mounts no named volume at ${path}, so a new container would start without the restored data. Add the external volume ${volume} to service ${name} in the compose file, at that path.`,
         ),
       ),
   );
@@ -149,7 +150,7 @@ async function ofSwarm(plan: Plan): Promise<Task[]> {
   return [
     ...tiedServices(plan).map(({ name, fullName }) =>
       say(
-        `Add a placement constraint to ${name} for the node ${homesOf(placement).get(fullName)}, which has its data. The service is pinned to that node only until your next \`docker stack deploy\`.`,
+        `The data of service ${name} is on node ${homesOf(placement).get(fullName)}, and the service is pinned to that node only until your next \`docker stack deploy\`. Add a placement constraint for that node to the compose file.`,
       ),
     ),
     ...withCommands(

@@ -27,7 +27,7 @@ export const isFinished = ({ result }: Outcome): boolean => result === 'restored
 
 export const adviseRetry = ({ remaining }: Plan['job']): string =>
   remaining
-    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options: the other projects are restored.`
+    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options: the earlier projects are already restored.`
     : 'Run the same command again to resume the restore.';
 
 export function judgeChecks(

@@ -76,8 +76,8 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
         {
           name,
           isDeclared: false,
-          reason: `${place.service.name} is in \`leave-out\`, and ${reason}`,
-          fix: `${fix} If the data is not needed, set \`${yamlLine({ [name]: { empty: '<why>' } })}\`.`,
+          reason: `service ${place.service.name} is in \`leave-out\`, and ${reason}`,
+          fix: `${fix} If the data is not needed, set \`${yamlLine({ [name]: { empty: '<why>' } })}\` in \`restore\`.`,
         },
       ];
       try {
@@ -86,7 +86,7 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
         if (!data) return [];
         const loadDump = `A dump can only be loaded into a running database server: remove ${place.service.name} from \`leave-out\`, and add the dump to \`restore\`.`;
         return gap(
-          `the backup has its data at ${data.pattern}`,
+          `the backup has this service's data at ${data.pattern}`,
           data.isDump ? loadDump : adviseEntry(name, data, job),
         );
       } catch (error) {

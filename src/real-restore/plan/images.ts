@@ -78,7 +78,7 @@ const refuseUnbuildable = ({ local }: ImageName): Row =>
   stop(
     `image ${local}`,
     'has to be built, and its build context has no Dockerfile',
-    'Add the sources to the project, or keep the image in an archive that `images` in the drill file names.',
+    'Add the Dockerfile and the sources to the project. Or save the image to an archive, and list the archive under `images` in the drill file.',
   );
 
 interface ArchiveSearch {
@@ -107,7 +107,7 @@ async function findWay(
   const subject = `image ${name.local}`;
   const reference = referenceOf(name);
   if (await ignoreNotFound(engine.images.inspect(reference)))
-    return { from: 'engine', row: ok(subject, 'the engine has it') };
+    return { from: 'engine', row: ok(subject, 'already present in the Docker engine') };
   const { archived, reasons } = await searchArchives(job, name, platformOf(info.Architecture));
   if (archived && canBeLoaded(name))
     return { from: 'archive', ...archived, row: ok(subject, `will be loaded from ${archived.path}`) };

@@ -19,8 +19,8 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
     return [
       stop(
         source,
-        'the restore reads it while it runs, so it can’t also replace it',
-        'Write { project: <why> } as its restore target, or let the services mount another path.',
+        'the restore itself needs this path, so the path can’t be replaced from the backup',
+        'To keep the existing files, set the restore target of this path to { project: <why> } in the drill file. Or let the services mount another path.',
       ),
     ];
   return job.targets.flatMap((target) => {
@@ -32,8 +32,8 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
       .map((path) =>
         stop(
           path,
-          `has to stay, and the restore tool of ${target.name} may overwrite all of its directory`,
-          'Move it out of the data directory.',
+          `must be kept, but the restore tool for the target ${target.name} may overwrite the whole data directory`,
+          `Move ${path} out of the data directory.`,
         ),
       );
   });
@@ -69,8 +69,8 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     return place
       ? stop(
           describePlace(place),
-          `also has data without a restore target: ${text}`,
-          'Add a restore target for it, and select both.',
+          `would be replaced as a whole, but also has data without a restore target, in the mount ${text}`,
+          'Add a restore target for that mount to the drill file, and select that target too with --only.',
         )
       : [];
   });

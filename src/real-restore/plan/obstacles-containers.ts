@@ -15,13 +15,13 @@ import { note, type Row, stop } from './row.ts';
 import { isDefined, type SeenMachine, type Survey } from './survey.ts';
 
 export const SET_ASIDE =
-  'Is this the right machine? Then add --set-aside: it keeps what is there under another name, and writes a rollback script.';
+  'Check that this is the right machine. If so, add --set-aside: the restore then keeps the existing data under another name, and writes a rollback script.';
 
 export async function judgeUse(job: Job, survey: Survey, placement: Placement): Promise<Row[]> {
   const { inUse, machines, scope } = survey;
   const { creates: subject, hasNodes } = orchestratorOf(job);
   if (inUse.length > 0 && !job.setsAside)
-    return [stop(subject, `there already: ${inUse.join(', ')}`, SET_ASIDE)];
+    return [stop(subject, `already exist: ${inUse.join(', ')}`, SET_ASIDE)];
   const containers = machines.flatMap((seen) => seen.containers);
   const defined = containers.filter((one) => isDefined(one, job));
   const replaced = defined.filter((one) => scope.replaced.has(serviceOf(one)));
@@ -141,8 +141,8 @@ export function judgeNameConflicts(job: Job, seen: SeenMachine): Row[] {
       .map((one) =>
         stop(
           `container ${containerName(one)}`,
-          `belongs to a ${isOfSwarm(one) ? 'stack' : 'project'} with the same name`,
-          'Remove that stack or project first, or restore on another machine.',
+          `belongs to a ${isOfSwarm(one) ? 'stack' : 'project'} with the same name as the application to restore`,
+          'Remove the existing stack or project first, or restore on another machine.',
         ),
       ),
     ...strangers

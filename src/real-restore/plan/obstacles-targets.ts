@@ -21,8 +21,8 @@ export function judgePlaces(job: Job, seen: SeenMachine): Row[] {
       .map(({ volume }) =>
         note(
           `volume ${volume?.Name}`,
-          'exists with another driver or other options than in the compose file, and is used as it exists',
-          'To apply the compose file, save its data and remove the volume first.',
+          'already exists with a different driver or different options than in the compose file, and the restore keeps these settings',
+          'To get the settings of the compose file, save the data of the volume and remove the volume before you restore.',
         ),
       ),
     ...judgeNameConflicts(job, seen),
@@ -38,7 +38,7 @@ function judgeWriters({ setsAside }: Job, { foreign }: SeenMachine, place: SeenP
       : stop(
           describePlace(place),
           detail,
-          'Add --set-aside to stop those containers during the restore, or select the other targets with --only.',
+          'Add --set-aside to stop those containers during the restore. Or use --only to restore just the targets that are not in use.',
         ),
   ];
 }
@@ -60,8 +60,8 @@ function judgeOtherFiles({ only, targets }: Job, place: SeenPlace): Row[] {
   return [
     stop(
       describePlace(place),
-      `also has other files than ${databases.join(', ')}`,
-      'Add a `files` restore target for the other files and select both targets, or restore without --only.',
+      `would be replaced as a whole, but also has files other than ${databases.join(', ')}`,
+      'Add a `files` restore target for the other files, and select that target too with --only. Or restore without --only.',
     ),
   ];
 }
@@ -115,7 +115,7 @@ export function judgeImmovable(seen: SeenMachine, place: SeenPlace): Row | undef
   if (mount === undefined) return undefined;
   return stop(
     describePlace(place),
-    `contains another file system at ${mount}, which can't be set aside`,
-    `Unmount it, or write { empty: <why> } as the restore target of ${source}/${mount} in the drill: it then stays as it is.`,
+    `can't be set aside, because another file system is mounted at ${source}/${mount}`,
+    `Unmount that file system. Or, to leave it untouched, set the restore target of ${source}/${mount} to { empty: <why> } in the drill file.`,
   );
 }

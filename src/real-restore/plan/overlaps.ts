@@ -32,8 +32,8 @@ export function judgeOverlaps(plans: readonly Plan[]): Row[] {
       .map(({ drill, place }) =>
         stop(
           describePlace(covers(place, one.place) ? one.place : place),
-          `${one.drill} and ${drill} restore different data there`,
-          'Write { empty: <why> } as its restore target in one of these drills.',
+          `the drills ${one.drill} and ${drill} both restore to this location, with different data`,
+          'In one of the two drills, set the restore target of this location to { empty: <why> }.',
         ),
       ),
   );

@@ -23,7 +23,7 @@ export function judgeProjectFiles(job: Job, places: readonly Place[], machine: M
     return [
       stop(
         machine.name,
-        'is a remote machine, but compose files from the backup can only be restored locally',
+        'is a remote machine, but this drill takes its compose files from the backup, and they can be restored only to the machine that runs swarm-drill',
         'Copy the drill file to that machine, and run the restore there.',
       ),
     ];

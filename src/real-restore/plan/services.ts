@@ -61,7 +61,7 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
     note(
       DRILL_LITERALS,
       listLiterals(job.drill).join(', '),
-      'A secret or config that the swarm lacks is created with the `value` in the drill file. Specify the production value with `file`, `env` or `command` before you restore.',
+      'If one of these secrets or configs does not exist in the swarm, the restore creates it with the `value` in the drill file. Before you restore, replace `value` with `file`, `env` or `command` to supply the production value.',
     ),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
@@ -87,8 +87,8 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
         if (isOfCluster || isPerTask(textOf(fields.name).replaceAll(/\{\{\s*\.Task\.Slot\s*\}\}/g, '')))
           return stop(
             `volume ${name}`,
-            'exists only once its task starts, so it can’t be restored in advance',
-            'Make it a volume with a fixed name, or write { empty: <why> } as its restore target and fill it yourself.',
+            'is a cluster volume or has a templated name, so it is not available before a task starts and can’t be restored',
+            'Use an ordinary volume with a fixed name. Or set the restore target of the volume to { empty: <why> } in the drill file, and restore the data yourself.',
           );
         return isPerTask(textOf(fields.name))
           ? note(
@@ -103,7 +103,7 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
       stop(
         `${kind} ${name}`,
         'is external, which `docker compose` refuses',
-        `Define it with \`file:\` in the compose file, and remove it from \`${kind}s:\` in the drill file.`,
+        `Define the ${kind} with \`file:\` in the compose file, and remove the ${kind} from \`${kind}s:\` in the drill file.`,
       ),
   );
   return [...volumes, ...values];

@@ -82,12 +82,12 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
   if (names === '') return [];
   const remedy = project
     ? `Remove ${names} from \`env:\` in the drill file, so that the drill and the real restore both take the values from .env. If CI has no .env, create one there with test values.`
-    : 'Set `env:` in the drill file to the path of that .env.';
+    : 'Set `env:` in the drill file to the path of this .env file.';
   return [
     stop(
       subject,
-      `the drill's \`env:\` would override ${names} with a different value in production`,
-      `${remedy} If the drill has production's value, correct .env instead.`,
+      `a real restore would override ${names} with a different value, taken from \`env:\` in the drill file`,
+      `${remedy} If the value in the drill file is the right one for production, correct .env instead.`,
     ),
   ];
 }

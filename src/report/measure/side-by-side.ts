@@ -52,9 +52,9 @@ export function warnOfUnequalLoad(drills: readonly Pick<Report, 'name' | 'sideBy
   const most = rest.at(-1);
   if (!least || !most || most.others - least.others <= SAME) return null;
   return (
-    `Recovery times are not comparable: while it recovered, ${least.name} shared its machine with ` +
-    `${formatOthers(least.others)} and ${most.name} with ${formatOthers(most.others)}. ` +
-    'Run them with --jobs 1 to compare them.'
+    `Recovery times are not comparable: during recovery, drill ${least.name} shared its machine with ` +
+    `${formatOthers(least.others)}, but drill ${most.name} shared its machine with ${formatOthers(most.others)}. ` +
+    'For comparable times, run the drills with --jobs 1.'
   );
 }
 

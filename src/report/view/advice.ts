@@ -11,14 +11,14 @@ const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.
 const READ_LOG =
   'Run the drill with `--keep`, and read the log of this service. Its data may be damaged, or from another version. If the service must not run in drills, add it to `leave-out`.';
 const ASK_PRODUCTION =
-  'Run the same query against production. If it passes there, the backup lacks this data: fix the backup job. If not, change the expectation.';
+  'Run the same query against production. If production meets the expectation, the backup lacks this data: fix the backup job. Otherwise, change the expectation.';
 
 const ASK_RUNBOOK =
   'Run the drill with `--keep`, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
 
 const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
 const FIX_JOB =
-  'Make the backup job save this data, and add a target for it to `restore`. If it needs no backup, declare that there with `{ empty: <reason> }`.';
+  'Make the backup job save this data, and add a target for it to `restore`. If the data needs no backup, set its target in `restore` to `{ empty: <reason> }`.';
 
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
@@ -26,45 +26,45 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['baseline-files', FIX_JOB],
   [
     'matches-production',
-    'Production had this data when the backup was made. Check that the backup job saves it, and that a target in `restore` covers it. If it is excluded on purpose, run the `accept` command of the finding once.',
+    'Production had this data when the backup was made. Check that the backup job saves it, and that a target in `restore` covers it. If the data is excluded on purpose, run the `accept` command that is shown with the finding.',
   ],
   [
     'has-all',
-    'Keep the older backups: `swarm-drill run --last-good` finds the newest complete one. If production still has the data, fix the backup job. If production lost it, restore it. If it was deleted on purpose, run the `accept` command that is shown with the failure.',
+    'Keep the older backups: `swarm-drill run --last-good` finds the newest complete one. If production still has the data, fix the backup job. If production lost the data, restore it from that backup. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
   ],
   [
     'database-intact',
-    'Keep the older backups, and run the database checker in production. If production is intact, the job probably copies the files of a running server: stop the server first, or use a dump or its backup tool.',
+    'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
   ],
   ['backup-recent', BACKUP_JOB],
   ['runbook-works', FIX_RUNBOOK],
   ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],
   [
     'files-whole',
-    'Keep the older backups, and check the same files in production: `--in-full <file>` lists them. If they are intact there, repair the backup job. If they are broken there, too, restore them from an older backup, or accept the finding.',
+    'Keep the older backups, and check the same files in production. To get their paths, run the drill with `--in-full <file>`. If the files are intact in production, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the finding.',
   ],
   [
     'rows-find-files',
-    'Look for the same files in production: `--in-full <file>` lists some. If they are there, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them, too, accept the finding.',
+    'Look for the missing files in production. To get some of their names, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the `accept` command that is shown with the finding.',
   ],
   [
     'application-answers',
-    'Request the same pages from production: `--in-full <file>` lists them, and `--keep` lets you open the restored application. If the pages fail only in the lab, accept the finding.',
+    'Request the same pages from production. Run the drill with `--in-full <file>` to list the pages, or with `--keep` to open the restored application. If the pages fail only in the lab, run the `accept` command that is shown with the finding.',
   ],
   ['services-run', READ_LOG],
   ['expectation', ASK_PRODUCTION],
 ];
 
 const IN_THE_LAB =
-  'Read the error of the service: `--keep` lets you inspect it with its data. If it rejects the data, repair the backup. If it only fails because the lab has no internet access, record that with the `accept` command of this finding.';
+  'Run the drill with `--keep`, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
 const OF_FOLDERS =
-  'Compare the directory that the job copies with the one that production writes to. If they are the same, and production has no other files, record the reason with the `accept` command of this finding.';
+  'Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
 
 const NEW_DATABASE =
-  'Check which database production uses. Set `database:` to its name in the restore target of its dump, or add it to the backup job. If it needs no backup, use the `accept` command of this finding.';
+  'Check which database production uses. If the dump belongs in the new database, set `database:` to that name in the restore target of the dump. Otherwise, add the new database to the backup job. If the new database needs no backup, run the `accept` command that is shown with the finding.';
 
 const REPAIR =
-  'This would happen in an emergency, too. Repair the backup or its restore, and run the drill again.';
+  'This would happen in an emergency, too. Fix the backup job or the restore procedure, and run the drill again.';
 
 export function adviseOn(report: Report): string {
   const { verdict, failure, checks, stored, complete } = report;
@@ -75,7 +75,7 @@ export function adviseOn(report: Report): string {
       failure.hint ??
       (isRed
         ? REPAIR
-        : 'This result says nothing about the backup. Check the machine with `swarm-drill doctor`, and run the drill again.')
+        : 'This result says nothing about the backup. If the error is in the code of the drill, correct that code. Otherwise, check the machine with `swarm-drill doctor`. Then run the drill again.')
     );
   const lacksManifest = checks.some(
     (one) =>
@@ -90,7 +90,7 @@ export function adviseOn(report: Report): string {
   if (!isRed)
     return complete && stored
       ? `The drill could not tell whether the backup is good. Change \`${report.file ?? 'the drill file'}\` as the verdict above says, and run the drill again.`
-      : 'This result says nothing about the backup. Remove the cause, and run the drill again.';
+      : 'This result says nothing about the backup. Fix the problem that the verdict above describes, and run the drill again.';
   // A loss is why expectations fail, too.
   const failed = checks.filter(({ result }) => result === 'fail');
   const [, advice] = OF_FAILED.find(([kind]) => failed.some((check) => isOfKind(check, kind))) ?? [];
@@ -101,7 +101,7 @@ export function adviseOn(report: Report): string {
   if (advice === ASK_PRODUCTION && report.runbooks) return ASK_RUNBOOK;
   if (advice === FIX_JOB && failed.some((check) => isOfKind(check, 'runbook-works'))) return FIX_RUNBOOK;
   if (advice === ASK_PRODUCTION && report.job)
-    return 'The data equals the baseline. Check this expectation against the fixtures.';
+    return 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.';
   if (failed.length > 0) return advice ?? REPAIR;
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
   if (missed === 'RTO') return 'Speed up the longest step in the report, or agree on a longer RTO.';
@@ -110,7 +110,7 @@ export function adviseOn(report: Report): string {
 
 function adviseOnRestore(report: Report): string | undefined {
   if (refusalsOf(report).length > 0)
-    return 'No check has failed, but a real restore would refuse to start. Fix that now, and confirm it with `swarm-drill validate`.';
+    return 'No check has failed, but a real restore would refuse to start. Fix the cause that the warning describes, and confirm the fix with `swarm-drill validate`.';
   const gaps = openGapsOf(report);
   const names = gaps.map(({ subject }) => subject).join(', ');
   return gaps[0] && `No check has failed, but a real restore would skip ${names}. ${gaps[0].fix ?? ''}`;
@@ -137,6 +137,6 @@ function adviseOnGreen({ checks, stored }: Report): string {
 function adviseOnRemarks(remarked: Report['checks']): string {
   if (remarked.length === 0) return 'Nothing needs fixing.';
   return remarked.every((check) => isOfKind(check, 'files-survive'))
-    ? 'No check has failed. Keep a current copy of the listed files in git or the backup.'
+    ? 'No check has failed. For each file in the warnings, keep a current copy in git or in the backup.'
     : 'No check has failed. Check whether the warnings apply to production too.';
 }

@@ -47,11 +47,11 @@ export function startDrillProcess({
   child.once('exit', kill);
   const ended = new Promise<DrillEnd>((done) => {
     child.once('error', (error) =>
-      done({ kind: 'died', reason: `its process did not start: ${error.message}` }),
+      done({ kind: 'died', reason: `the drill process did not start: ${error.message}` }),
     );
     child.once('close', (code, signal) => {
       const how = signal ? `was killed by ${signal}` : `ended with exit code ${code}`;
-      done(last ?? { kind: 'died', reason: `its process ${how}` });
+      done(last ?? { kind: 'died', reason: `the drill process ${how}` });
     });
   });
   send({ type: 'start', drill: { name, file }, ...start });

@@ -151,11 +151,14 @@ export class JobRunner {
 
   #reasonNotStarted(): Cause {
     if (this.#isStopping)
-      return { reason: 'it was not started: the run was stopped', hint: 'Run it again with --last-failed.' };
+      return {
+        reason: 'the drill was not started: the run was stopped',
+        hint: 'Run it again with --last-failed.',
+      };
     const engines = [...this.#lost].map(([address, reason]) => `${address}: ${reason}`);
     return {
-      reason: `it was not started: no engine answers any more (${engines.join('; ')})`,
-      hint: 'Start the engine again, and run the drill with --last-failed.',
+      reason: `the drill was not started: no Docker engine is reachable any more (${engines.join('; ')})`,
+      hint: 'Start the Docker engine, and run the drill again with --last-failed.',
     };
   }
 }

@@ -30,7 +30,7 @@ export const recordNotStarted = (run: RunSettings, drill: Drill, why: Cause): Pr
   const options = drillOptions(run, drill.name);
   return recordUnstarted(
     options.dir,
-    { ...why, hint: why.hint ?? 'Check the output of the drill process.' },
+    { ...why, hint: why.hint ?? 'Look for the cause in the console output of this run.' },
     { drill, options },
   );
 };

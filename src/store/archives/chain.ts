@@ -44,5 +44,5 @@ function adviseFor({ directory, pattern }: NonNullable<Chain['local']>): string 
     .map((part) => (part === '' ? '' : commandLine([part])))
     .join('*');
   const command = `(mkdir -p unpacked && for one in ${all}; do tar --incremental -xpf "$one" -C unpacked || exit; done)`;
-  return `Unpack all of them, the oldest first: \`${command}\`. In the drill, set \`fetch\` to that command, and replace \`archives\` with \`directory: unpacked\`.`;
+  return `Unpack all archives of the chain, oldest first: \`${command}\`. Under \`from\` in the drill file, set \`fetch\` to that command, and replace \`archives\` with \`directory: unpacked\`.`;
 }

@@ -45,7 +45,7 @@ const REASON =
 function explain(error: unknown, password: string | undefined): unknown {
   const output = error instanceof DrillError ? (error.output ?? '') : '';
   const hint =
-    'Set `passphrase-file` in `from` to a file with the password, or set ZIP_PASSWORD in the file that `from.env` names.';
+    'Set `from.passphrase-file` in the drill file to a file that contains the password, or set ZIP_PASSWORD in the env file that `from.env` names.';
   if (/Wrong password/i.test(output))
     return password === undefined
       ? usage('is password-protected', hint)

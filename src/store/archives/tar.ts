@@ -19,7 +19,7 @@ const LINE = new RegExp(
 );
 
 export const UNPACK_CHAIN =
-  'Use a `fetch` command that unpacks the last full archive and each later one, oldest first, with `tar --incremental`. Set `directory` to the result.';
+  'In the drill file, set `from.fetch` to a command that unpacks the last full archive and each later one, oldest first, with `tar --incremental`. Set `from.directory` to the directory with the unpacked files.';
 
 /** @throws a finding if there is no file in it, or only what changed since another archive */
 export async function listTar(tar: Readable): Promise<StoredFile[]> {

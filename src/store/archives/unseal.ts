@@ -40,7 +40,7 @@ export async function unseal(bytes: Readable, keys: Keys, stored = bytes): Promi
 }
 
 const NAME_KEY =
-  'Set `key` or `passphrase-file` in `from`, or set GPG_PASSPHRASE or AGE_PASSPHRASE in the `from.env` file.';
+  'Set `key` or `passphrase-file` under `from` in the drill file, or set GPG_PASSPHRASE or AGE_PASSPHRASE in the env file that `from.env` names.';
 
 /** By itself: the options of `base64` differ between machines. Each line but the last has whole groups of four characters. */
 async function* withoutArmor(input: Readable): AsyncGenerator<Buffer> {

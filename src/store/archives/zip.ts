@@ -86,14 +86,14 @@ function withSafePaths(listed: readonly ZipEntry[]): ZipEntry[] {
   )
     throw damaged(`has a name or symlink target of more than ${LONGEST_PATH} characters`);
   if (entries.some(leadsOut))
-    throw damaged('has a path that escapes its directory, with .. or through a symlink');
+    throw damaged('has a path that could escape the extraction directory, through ".." or a symlink');
   return entries;
 }
 
 const damaged = (reason: string): DrillError =>
   finding(reason, {
     code: 'archive-damaged',
-    hint: 'Find out what created this archive: backup tools do not write such names.',
+    hint: 'Find out which program created or changed this archive: backup tools do not write archives like this.',
   });
 
 async function addAll(tar: Pack, entries: readonly ZipEntry[], contents: Readable): Promise<void> {

@@ -51,7 +51,7 @@ export async function openBorg(source: BorgSource, base: string): Promise<Store>
   const tool: Tool = {
     program: 'borg',
     check: 'borg check --verify-data',
-    install: 'Install it, with `apt-get install borgbackup` on Debian and Ubuntu.',
+    install: 'Install borg: `apt-get install borgbackup` on Debian and Ubuntu.',
     store: `borg repository ${collected?.address ?? redactPasswords(repository)}`,
     env: {
       // Fail instead of asking: nobody may be there to answer.
@@ -130,7 +130,7 @@ async function blameVersion(tool: Tool, error: unknown): Promise<never> {
   const [version = '', major] = /(\d+)\.\d+\S*/.exec(printed) ?? [];
   if (Number(major) >= 2)
     throw usage(
-      `expected borg 1 on this machine, got ${version}`,
+      `borg 1.x is required, but this machine has borg ${version}`,
       'Put borg 1.2 or 1.4 first on the PATH. If borg 2 created the repository, set `from.fetch` in the drill file to a command that extracts the backup. Then set `from.directory` to the directory with the extracted files.',
     );
   throw error;

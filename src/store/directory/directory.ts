@@ -130,8 +130,8 @@ export async function openDirectory(
     async points() {
       await readdir(root).catch((error: unknown) => {
         throw usage(
-          `${systemReason(error)} (${name})`,
-          'Correct the path, or mount the backup storage there.',
+          `cannot read the backups in ${name}: ${systemReason(error)}`,
+          'Correct the path of the backup directory, or mount the backup storage at that path.',
         );
       });
       return [point];

@@ -52,7 +52,7 @@ export async function openRestic(source: ResticSource, base: string): Promise<St
   const repository = isRemote ? restic : resolvePath(base, restic.replace(/^local:/, ''));
   const tool: Tool = {
     program: 'restic',
-    install: 'Install it, with `apt-get install restic` on Debian and Ubuntu.',
+    install: 'Install restic: `apt-get install restic` on Debian and Ubuntu.',
     store: `restic repository ${collectedOf(source)?.address ?? redactPasswords(repository)}`,
     // Newer versions list only the snapshots of this host.
     env: { RESTIC_HOST: undefined, ...env, RESTIC_REPOSITORY: repository, RESTIC_REPOSITORY_FILE: undefined },

@@ -38,7 +38,8 @@ export function parseForShell(text: string, name: string, outer: NodeJS.ProcessE
 const keepOrRefuse =
   (subject: string, { text: whole }: { readonly text: string }) =>
   (part: Unexpanded): string => {
-    const hint = 'Write the value itself: this file is parsed, not executed.';
+    const hint =
+      'Write the literal value instead: swarm-drill parses this file, and does not run it in a shell.';
     // A password may contain two backticks.
     const isInPassword = part.text.startsWith('`') && ![part.text, `"${part.text}"`].includes(whole);
     if (part.type === 'SimpleExpansion' || isInPassword) return part.text;

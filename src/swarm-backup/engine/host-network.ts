@@ -34,10 +34,10 @@ async function adviseToTake(address: string): Promise<string> {
   const all = listAddresses().filter((one) => isIPv6(one.address) === isIPv6(address));
   const near = all.find(({ cidr }) => isInRange(address, cidr));
   if (near)
-    return `add that address: \`ip address add ${address}/${near.cidr.split('/')[1]} dev ${near.card}\``;
+    return `add ${address} to this host: \`ip address add ${address}/${near.cidr.split('/')[1]} dev ${near.card}\``;
   const usual = await findDefaultCard();
   const far = all.find(({ card }) => card === usual) ?? all[0];
-  const add = `add that address: \`ip address add ${address}/${isIPv6(address) ? 128 : 32} dev ${far?.card ?? 'lo'}\``;
+  const add = `add ${address} to this host: \`ip address add ${address}/${isIPv6(address) ? 128 : 32} dev ${far?.card ?? 'lo'}\``;
   if (!far) return add;
   return `${add}. The address is outside this host's subnet, so each other node needs a route: \`ip route add ${address} via ${far.address}\``;
 }

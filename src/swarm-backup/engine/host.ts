@@ -84,7 +84,10 @@ export async function openHostManager(options: HostOptions): Promise<Manager> {
         'the engine to stop',
         async () => {
           if ((await unreachableReason(engine)) === undefined)
-            return { notYet: 'it still answers (a socket unit that starts it again must be stopped too)' };
+            return {
+              notYet:
+                'the engine still answers; if a systemd socket unit restarts the engine, stop that unit too',
+            };
           const holders = await findOpenFileHolders(join(path, SWARM));
           return holders.length === 0
             ? { done: true }

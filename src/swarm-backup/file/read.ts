@@ -70,10 +70,16 @@ async function skip(_fact: FileFact, content: Content): Promise<void> {
 
 async function readManifest(header: Header, content: Content, name: string): Promise<Manifest> {
   const foreign = (reason: string, hint: string): DrillError =>
-    finding(`${name} is not a swarm file: ${reason}`, { code: 'not-a-swarm-file', hint });
+    finding(`${name} is not a swarm state backup that this swarm-drill can read: ${reason}`, {
+      code: 'not-a-swarm-file',
+      hint,
+    });
   const ours = 'Pass the file that `swarm-drill swarm backup` wrote.';
   if (header.name !== MANIFEST || (header.size ?? 0) > MANIFEST_LIMIT)
-    throw foreign(`expected ${MANIFEST} first, got ${header.name} of ${header.size ?? 0} bytes`, ours);
+    throw foreign(
+      `expected ${MANIFEST} as the first file in the archive, got ${header.name} (${header.size ?? 0} bytes)`,
+      ours,
+    );
   let json: unknown;
   try {
     json = JSON.parse((await buffer(content)).toString('utf8'));
@@ -83,7 +89,7 @@ async function readManifest(header: Header, content: Content, name: string): Pro
   const { format, version } = json as { format?: unknown; version?: unknown };
   if (format === FORMAT && version !== VERSION)
     throw foreign(
-      `its version is ${String(version)}`,
+      `its file format version is ${String(version)}`,
       `This swarm-drill reads file format version ${VERSION}. Upgrade swarm-drill.`,
     );
   const parsed = manifestSchema.safeParse(json);

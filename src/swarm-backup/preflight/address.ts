@@ -21,8 +21,8 @@ export async function requireAddress(
   const own = await manager.addresses();
   if (own.includes(address)) return addressIsFree ? undefined : requireOnlyHere(manager, address, name);
   const first = isTaken
-    ? `A machine still answers at ${address}, though not as a manager of this swarm. If that is ${name}, restore there, or start its engine. Otherwise shut it down, or give it another address.`
-    : `No manager answers at ${address}. Make sure that ${name} is permanently shut down, and not just unreachable.`;
+    ? `A machine still answers at ${address}, though not as a manager of this swarm. If that machine is the old manager "${name}", start its Docker engine, or run the restore there instead. Otherwise, shut that machine down, or give it another address.`
+    : `No manager answers at ${address}. Make sure that the old manager "${name}" is permanently shut down, and not just unreachable.`;
   const then = (await manager.network?.adviseToTake(address)) ?? 'use a machine that has this address.';
   throw finding(
     `the backup is from the manager at ${address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,

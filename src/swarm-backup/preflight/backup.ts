@@ -39,7 +39,7 @@ export async function requireManager(
         probe.state === 'locked'
           ? 'Unlock the swarm first: docker swarm unlock.'
           : ((probe.state === 'pending' ? await adviseOnQuorum({ root }) : undefined) ??
-            'Check with `docker node ls` whether the swarm is still starting. If it is not, copy the swarm directory before you try a repair.'),
+            `The swarm may still be starting: check with \`docker node ls\`. If the swarm does not become active, make a copy of ${root.path}/swarm before you try a repair.`),
     });
   await requireSameEngine({ root, engine }, probe.nodeId);
   await requireKey();

@@ -24,7 +24,7 @@ export async function adviseOnQuorum(
   const known = settings ?? parsePool(await root.read(ENGINE_STATE));
   const command = forceCommand({ ListenAddr: '', ...known, AdvertiseAddr: self.address, ...unlocked(known) });
   const pool = known ? '' : ' If the swarm uses a custom --default-addr-pool, add that option.';
-  return `${start} If they are gone for good, keep the state of this manager, and force a new cluster here: \`${command}\`.${pool} If Docker then refuses networks ("${OUTSIDE_SWARM}"), restart Docker.`;
+  return `${start} If the other managers are gone for good, force a new cluster on this manager, which keeps its swarm state: \`${command}\`.${pool} If Docker then refuses networks ("${OUTSIDE_SWARM}"), restart Docker.`;
 }
 
 /** Somebody may have turned autolock off since the backup. */

@@ -31,7 +31,7 @@ export async function requireConsent(
       code: 'swarm-exists',
       hint: own.mayBeNewer
         ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes. The current swarm directory is kept under another name.`
-        : 'Pass --yes to replace it. The current swarm directory is kept under another name.',
+        : 'Pass --yes to replace the existing swarm with the one in the backup. The current swarm directory is kept under another name.',
     });
   const replaced = `the swarm on ${manager.name} ${own.standing}`;
   await step(`${replaced}: --yes replaces it`, () => undefined);
@@ -79,7 +79,7 @@ async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manif
     return `Docker can't start the existing swarm (${probe.reason}): first check whether it can be repaired.`;
   if (state === 'manager') return 'The existing swarm works, so it needs no restore.';
   if (state === 'worker')
-    return 'First check whether a manager of that swarm is running: `docker info` lists the manager addresses.';
+    return 'First check whether a manager of the existing swarm is running (`docker info` lists the manager addresses). If a manager is running, do not restore.';
   if (state === 'locked')
     return 'First unlock the existing swarm (`docker swarm unlock`), and check whether it works.';
   if (state === 'silent')

@@ -47,7 +47,7 @@ export function updateObjection({ UpdateStatus }: ServiceInspection): Objection 
   const state = UpdateStatus?.State ?? '';
   if (!UPDATING.includes(state)) return undefined;
   return {
-    reason: `must not be changed while its update is unfinished (its state is ${state}): the change would continue the update`,
+    reason: `can't be stopped safely, because it has an unfinished update (state: ${state}): scaling the service to 0 would continue that update`,
     hint: 'Finish the update or roll it back, then back up.',
   };
 }

@@ -147,7 +147,7 @@ const GONE = /no such file or directory/i;
 const MISSING: FailureKind = { ...FAILURES.damaged, reason: 'the vault does not have this artifact' };
 const WRONG_KEY: FailureKind = {
   code: 'wrong-key',
-  reason: 'the key does not decrypt the artifact',
+  reason: 'the private key of the vault does not decrypt this backup file',
   hint: 'Use the key that the vault had when the backup was made. Look for it where you keep the keys of the vault.',
 };
 

@@ -30,7 +30,7 @@ test.each([
   [
     'files that are three weeks older than the rows',
     staleFiles,
-    /^not-recovered: the newest 46 of 75 files that attachment\.uuid names are missing/,
+    /^not-recovered: the newest 46 of 75 files referenced by column attachment\.uuid are missing/,
   ],
   ['files of zeros', zeros, /^not-recovered: .* of \.\/gitea have zeros instead of their contents/],
   ['a cut pack of git', cutPack, /^not-recovered: 1 of 5 git repositories .* is refused by git fsck/],

@@ -16,7 +16,7 @@ test.each([
   [
     'files that are three weeks older than the rows',
     staleFiles,
-    /^not-recovered: the newest \d+ of \d+ files that image\.img_name names are missing/,
+    /^not-recovered: the newest \d+ of \d+ files referenced by column image\.img_name are missing/,
   ],
   ['files of zeros', zeros, /^not-recovered: .* pictures of images have zeros instead of their contents/],
   ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures of images are truncated/],

@@ -38,7 +38,7 @@ test.for([volumeArchive(), borg(), restic(), rsync()])(
       await writing;
     });
     expect(artifacts.at(-1)?.warnings).toEqual([
-      expect.stringMatching(/during the backup: \d+ entries \("active\//),
+      expect.stringMatching(/during the backup, so not compared after a restore: \d+ entries \("active\//),
     ]);
     await kept.restoreInto(site.volume(`from ${method.name}`.replaceAll(/\W+/g, '-')));
   },

@@ -130,7 +130,7 @@ test('a backup refuses to interrupt a running job, and stops nothing', async () 
     await using store = await openArtifactStore();
     expect(await findingOf(stopped.backup(site.volume('files'), store.writer))).toMatchObject({
       code: 'not-pausable',
-      message: 'service long: is a running job, and would run again from its beginning',
+      message: 'service long: is a running job, which would start over if it were stopped and restarted',
     });
     expect(await stateOf(site.swarm, 'web')).toEqual(web);
     await site.swarm.converged();
@@ -175,7 +175,7 @@ test('a backup does not continue an update that is paused, as any change of the 
     await using store = await openArtifactStore();
     expect(await findingOf(stopped.backup(site.volume('files'), store.writer))).toMatchObject({
       code: 'not-pausable',
-      message: expect.stringContaining('its state is paused'),
+      message: expect.stringContaining('(state: paused)'),
     });
     expect(await state()).toBe('paused');
     // The reason for the refusal.

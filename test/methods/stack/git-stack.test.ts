@@ -257,14 +257,18 @@ describe('a backup', () => {
 
   test('refuses commits that are not pushed', async () => {
     await git('commit --quiet --allow-empty --message unpushed');
-    expect(await backupError()).toMatch(/branch main of origin is at \w+ \(expected \w+\)/);
+    expect(await backupError()).toMatch(
+      /branch main of origin is at commit \w+, but the local work tree is at commit \w+/,
+    );
   });
 
   test('refuses a work tree that is behind its remote', async () => {
     await git('commit --quiet --allow-empty --message newer');
     await git('push --quiet origin main');
     await git('reset --quiet --hard HEAD~1');
-    expect(await backupError()).toMatch(/branch main of origin is at \w+ \(expected \w+\)/);
+    expect(await backupError()).toMatch(
+      /branch main of origin is at commit \w+, but the local work tree is at commit \w+/,
+    );
   });
 
   test('refuses a remote that has diverged', async () => {
@@ -272,7 +276,9 @@ describe('a backup', () => {
     await git('push --quiet origin main');
     await git('reset --quiet --hard HEAD~1');
     await git('commit --quiet --allow-empty --message ours');
-    expect(await backupError()).toMatch(/branch main of origin is at \w+ \(expected \w+\)/);
+    expect(await backupError()).toMatch(
+      /branch main of origin is at commit \w+, but the local work tree is at commit \w+/,
+    );
   });
 
   test('refuses a remote whose commit is not in this clone', async () => {
@@ -288,7 +294,9 @@ describe('a backup', () => {
       ]);
     const foreign = await bare('commit-tree', '-m', 'from another clone', 'main^{tree}');
     await bare('update-ref', 'refs/heads/main', foreign);
-    expect(await backupError()).toMatch(/branch main of origin is at \w+ \(expected \w+\)/);
+    expect(await backupError()).toMatch(
+      /branch main of origin is at commit \w+, but the local work tree is at commit \w+/,
+    );
   });
 
   test('refuses a remote without the branch', async () => {
@@ -548,7 +556,7 @@ describe('a restore', () => {
   test('refuses another identity before anything is created', async () => {
     const { identity } = await createAgeIdentity();
     expect(await refusal({ secrets: sealedFor({ shop_token: TOKEN }, identity) })).toMatch(
-      /encrypted for another identity/,
+      /encrypted for another age identity/,
     );
   });
 

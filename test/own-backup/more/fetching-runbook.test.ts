@@ -188,7 +188,7 @@ test('the password of the runbook has to be that of the real repository', () => 
 
 test('a host that no entry names blames nobody', () => {
   expect(resultOf(reports.host)).toMatch(
-    /^inconclusive: line 6: .*no outside network access to nas2: .*`restore`/,
+    /^inconclusive: line 6: .*no outside network access to nas2\. .*`restore`/,
   );
 });
 

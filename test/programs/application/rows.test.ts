@@ -132,7 +132,7 @@ describe.each<[string, (id: number) => string, (id: number) => string]>([
 
   test('fails with files that are three weeks older than the rows', async () => {
     expect(await drill({ tables, files: filesOf(rows(19), file) })).toBe(
-      'fail: the newest 21 of 40 files that upload.place names are missing: the newest file is from 2026-11-28, the newest row of 2026-12-19',
+      'fail: the newest 21 of 40 files referenced by column upload.place are missing: the newest file is from 2026-11-28, the newest row of 2026-12-19',
     );
   });
 });
@@ -185,10 +185,10 @@ test('counts old gaps, and fails each night from when there are more, until some
   const night = (...gaps: number[]) =>
     drill({ tables: scans(rows(40)), files: filesOf(without(...gaps)) }, nights);
   expect(await night(3, 9)).toBe(
-    'pass: 2 of 40 files that scan.path names are missing: production may lack them, too',
+    'pass: 2 of 40 files referenced by column scan.path are missing: production may lack them, too',
   );
   const more =
-    'fail: 7 of 40 files that scan.path names are missing, and 2 of 40 were missing in an earlier backup';
+    'fail: 7 of 40 files referenced by column scan.path are missing, and 2 of 40 were missing in an earlier backup';
   expect(await night(3, 9, ...rows(15, 11))).toBe(more);
   expect(await night(3, 9, ...rows(15, 11))).toBe(more);
   await nights.accept('a disk broke');
@@ -208,7 +208,7 @@ test('knows a column from the night before when none of its files came back', as
 test('misses the newest files of a table that is ordered by name', async () => {
   const byName = rows(40).toSorted((a, b) => sha256(`${a}`).localeCompare(sha256(`${b}`)));
   expect(await drill({ tables: scans(byName), files: filesOf(rows(12)) })).toMatch(
-    /^fail: the newest 28 of 40 files that scan.path names are missing/,
+    /^fail: the newest 28 of 40 files referenced by column scan.path are missing/,
   );
 });
 

@@ -98,7 +98,7 @@ describe('mariadb', needs('MariaDB', 'root'), () => {
     const folder = execFileSync('tar', ['-c', 'package.json']);
     expect(await failureOf(load(folder))).toMatchObject({
       blame: 'usage',
-      message: 'expected a dump as SQL, got a tar file or a directory (service shop_db)',
+      message: 'expected an SQL dump, got a tar file or a directory (service shop_db)',
       hint: expect.stringContaining('mydumper'),
     });
     const { database: _, ...service } = server.service;

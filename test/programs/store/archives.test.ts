@@ -70,7 +70,7 @@ test('does not look in older archives for what the newest one lacks', async () =
   await expect(pick('lacks', '/backup/shop_uploads')).rejects.toMatchObject({
     blame: 'finding',
     message: expect.stringMatching(
-      /^no \/backup\/shop_uploads in .*; the newest, archive backup-2024-12-19\.tar\.gz of 2024-12-19/,
+      /^no \/backup\/shop_uploads in .*; the newest backup, archive backup-2024-12-19\.tar\.gz of 2024-12-19/,
     ) as string,
   });
 });
@@ -80,7 +80,7 @@ test('does not look in older archives when their job begins to encrypt them', as
   await stage.run({}, 'cp', 'gz/backup-2024-12-20T03-00-00.tar.gz', 'sealed/backup-2024-12-18.tar.gz');
   await stage.run({}, 'cp', 'gz/backup-2024-12-19T03-00-00.tar.gz', 'sealed/backup-2024-12-19.tar.gz.gpg');
   await expect(pick('sealed', '/backup/shop_uploads')).rejects.toMatchObject({
-    message: expect.stringMatching(/the newest, archive backup-2024-12-19\.tar\.gz\.gpg /) as string,
+    message: expect.stringMatching(/the newest backup, archive backup-2024-12-19\.tar\.gz\.gpg /) as string,
   });
 });
 

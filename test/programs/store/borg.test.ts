@@ -93,7 +93,7 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
     await expect(pick('dump/shop-*.dump')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /the newest, archive shop 2 of .*, has .*\/dumps\/shop-2\.dump$/,
+        /the newest backup, archive shop 2 of .*, has .*\/dumps\/shop-2\.dump$/,
       ) as string,
     });
   });
@@ -160,7 +160,10 @@ describe('a borg repository', { ...needs('borg'), timeout: 240_000 }, () => {
     vi.stubEnv('PATH', `${join(stage.path, 'borg-2')}:${path}`);
     const error: unknown = await open().catch((thrown: unknown) => thrown);
     vi.stubEnv('PATH', path);
-    expect(error).toMatchObject({ blame: 'usage', message: 'expected borg 1 on this machine, got 2.0.0b14' });
+    expect(error).toMatchObject({
+      blame: 'usage',
+      message: 'borg 1.x is required, but this machine has borg 2.0.0b14',
+    });
   });
 
   test('fails with a finding when the repository lost the contents of a file', async () => {

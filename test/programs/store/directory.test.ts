@@ -138,6 +138,6 @@ test('says that the directory is missing', async () => {
   const store = await openStore({ directory: 'not-mounted' }, { base: stage.path });
   await expect(pickItem(store, '/x', { now })).rejects.toMatchObject({
     blame: 'usage',
-    message: `no such file or directory (directory ${join(stage.path, 'not-mounted')})`,
+    message: `cannot read the backups in directory ${join(stage.path, 'not-mounted')}: no such file or directory`,
   });
 });

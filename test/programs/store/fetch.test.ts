@@ -28,7 +28,7 @@ test('gives the reason of the command, and not the command', async () => {
   );
   expect(error).toMatchObject({
     blame: 'usage',
-    message: 'rsync: connection refused (the `fetch` command)',
+    message: 'the `fetch` command failed: rsync: connection refused',
   });
   expect(describeError(error)).not.toContain('Geheimnis');
 });
@@ -37,7 +37,7 @@ test('does not repeat a password that the command printed', async () => {
   const fetch = 'echo "login as $NAS_PASSWORD failed" >&2; exit 1';
   await expect(
     openStore({ fetch, env: 'nas.env', directory: 'stage' }, { base: stage.path }),
-  ).rejects.toMatchObject({ message: 'login as … failed (the `fetch` command)' });
+  ).rejects.toMatchObject({ message: 'the `fetch` command failed: login as … failed' });
 });
 
 test('finds the newest backup of the swarm state', async () => {

@@ -41,7 +41,7 @@ describe('with tar of', needs('busybox', 'bsdtar'), () => {
         vi.stubEnv('PATH', programs);
         await expect(list()).rejects.toMatchObject({
           blame: 'usage',
-          message: expect.stringContaining('expected GNU tar on this machine, got ') as string,
+          message: expect.stringContaining('GNU tar is required, but this machine has ') as string,
           hint: expect.stringContaining('`apk add tar` on Alpine') as string,
         });
         await symlink(gnu, join(programs, 'gtar'));

@@ -92,7 +92,7 @@ describe('a restic repository', { ...needs('restic'), timeout: 240_000 }, () => 
   test('does not look in older snapshots for what the newest one lacks, unless one is named', async () => {
     await expect(pick('old/*.dump')).rejects.toMatchObject({
       blame: 'finding',
-      message: expect.stringMatching(/^no \S+\/old\/\*\.dump in .*; the newest, snapshot/) as string,
+      message: expect.stringMatching(/^no \S+\/old\/\*\.dump in .*; the newest backup, snapshot/) as string,
     });
     expect(await readText(await pick('old/*.dump', { at: oldest }))).toBe('only in old snapshots');
   });
@@ -151,7 +151,7 @@ describe('a restic repository', { ...needs('restic'), timeout: 240_000 }, () => 
     await expect(pick('dump/shop-*.dump')).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /^no .*\/backup\/dump\/shop-\*\.dump in restic repository .*; the newest, snapshot \w+ of .*, has .*\/backup\/dumps\/shop-2\.dump$/,
+        /^no .*\/backup\/dump\/shop-\*\.dump in restic repository .*; the newest backup, snapshot \w+ of .*, has .*\/backup\/dumps\/shop-2\.dump$/,
       ) as string,
     });
   });

@@ -131,7 +131,9 @@ describe('zip and 7z', needs('7-Zip', 'zip', 'python3'), () => {
     "i = ZipInfo('uploads/up'); i.external_attr = 0o120777 << 16; z.writestr(i, '../..'); z.writestr('uploads/up/dump.sql', 'x')",
   ])('a name that leads out is refused: %s', async (lines) => {
     await python(lines);
-    await expect(pick('/a.zip/uploads')).rejects.toThrow('has a path that escapes its directory');
+    await expect(pick('/a.zip/uploads')).rejects.toThrow(
+      'has a path that could escape the extraction directory',
+    );
     expect(await readFile(join(home, 'dump.sql'), 'utf8')).toBe(DUMP);
   });
 

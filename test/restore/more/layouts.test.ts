@@ -208,7 +208,7 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
       await ok('cp -r /srv/backup/files /srv/backup/other');
       await writeEntry({ files: '/other' });
       expect((await restore('--all')).said).toContain(
-        'refused: volume media: traefik and shop restore different data',
+        'refused: volume media: the drills traefik and shop both restore to this location, with different data',
       );
       await writeEntry({ empty: 'shop restores it' });
       await restored('shop');
@@ -320,7 +320,7 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
         /refused: .*also has the data of inner/,
       );
       expect((await restore('shop --only web --set-aside')).said).toMatch(
-        /refused: .*also has other files than app.db/,
+        /refused: .*also has files other than app.db/,
       );
     });
 

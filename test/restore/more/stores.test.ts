@@ -74,7 +74,7 @@ describe('every kind of entry', needs('root', 'micromamba'), () => {
   test('SQLite beside the compose file, and a tar for a volume without a name', async () => {
     const said = await machine.ann.ok('cd /srv/shop; swarm-drill restore notes --yes');
     expect(said).toContain('1 table with 3 rows');
-    expect(said).toContain('Add the external volume notes_unnamed-files to unnamed');
+    expect(said).toContain('Add the external volume notes_unnamed-files to service unnamed');
     expect(await machine.ann.ok('ls -A /srv/shop/notes; docker exec notes-unnamed-1 ls /files')).toBe(
       'compose.yml\nnotes.db\ncompose.yml',
     );

@@ -147,7 +147,9 @@ mkdir /mnt/state; swarm-drill swarm backup --output /mnt/state/swarm.age --passp
         "docker service inspect shop_db shop_web --format '{{.Spec.TaskTemplate.Placement.Constraints}}' | uniq",
       ),
     ).toBe('[node.labels.data == yes]');
-    expect(said).toContain('Add a placement constraint to gallery for the node manager-1');
+    expect(said).toMatch(
+      /The data of service gallery is on node manager-1, .*Add a placement constraint for that node/,
+    );
     expect(await worker.root.ok('docker ps -a; docker volume ls; docker images')).not.toContain(
       'swarm-drill',
     );

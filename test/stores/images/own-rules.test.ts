@@ -109,13 +109,14 @@ const PROJECTS = {
 
 const SAID: Readonly<Record<keyof typeof PROJECTS, RegExp>> = {
   'postgres-count': /the drill cannot count the rows: .*json_build_array/,
-  'postgres-rights': /the drill cannot load the dump as app: .*POSTGRESQL_POSTGRES_PASSWORD/,
+  'postgres-rights': /the drill cannot load the dump as database user app: .*POSTGRESQL_POSTGRES_PASSWORD/,
   'postgres-start': /failed to start before any data was loaded: .*a password is needed/,
   'mariadb-count': /the drill cannot count the rows: .*ERROR 1104/,
   'mariadb-login': /the drill cannot sign in: .*ERROR 1045.*MARIADB_ROOT_PASSWORD/,
   'redis-count': /the drill cannot count the keys: .*unknown command/,
   'mongo-shell': /the drill cannot prepare the restore/,
-  sqlite: /the drill cannot check the database: .*no such collation.*Restore its directory with `files`/,
+  sqlite:
+    /the drill cannot check the database: .*no such collation.*use `files` instead of `sqlite` to restore the directory/,
 };
 
 const reports = await drillEach(PROJECTS);

@@ -135,7 +135,8 @@ test('refuses a service of which one task has finished, and stops no service', a
   lab.endTasks('workers', { count: 1 });
   expect(await failureOf(withVolumeUnused(lab.volume('files'), async () => {}))).toMatchObject({
     ...finding('not-pausable'),
-    message: 'service workers: has 1 tasks that have ended, which would run again',
+    message:
+      'service workers: 1 of its tasks exited, and would run again if the service were stopped and restarted',
   });
   expect(lab.startsOf('workers')).toBe(2);
   expect(await lab.stateOf('web')).toEqual(before);
@@ -167,7 +168,7 @@ test('refuses a copy during which a container used the volume', async () => {
   });
   expect(await failureOf(refused)).toMatchObject({
     ...finding('volume-in-use'),
-    message: 'volume files: used during the backup by cron',
+    message: 'volume files: used during the backup by container cron',
   });
   expect(await lab.stateOf('web')).toEqual(before);
 });

@@ -112,7 +112,7 @@ test(
     expect(await failureOf(compare())).toMatchObject({
       code: 'restore-incomplete',
       message: expect.stringContaining(
-        'restored 6 entries with 18 bytes (expected 5 entries with 12 bytes): 1 missing, 1 with another type or size, 2 added',
+        'restored 6 entries with 18 bytes (expected 5 entries with 12 bytes): 1 missing, 1 with a different file type or size, 2 unexpected',
       ),
       output: expect.stringContaining('missing: "kept/in/a"\nchanged: "kept/two\\nlines"'),
     });

@@ -131,7 +131,11 @@ describe('an entry', () => {
   test.for([
     ['neo4j:5', { load: '/a.dump' }, 'has no built-in restore command for neo4j:5'],
     ['mongo:8', { load: '/a', into: 'shop', with: 'cat' }, '`into` has no effect'],
-    ['mariadb:11', { pgbackrest: '/repo' }, 'pgbackrest restores postgres, but store is mariadb'],
+    [
+      'mariadb:11',
+      { pgbackrest: '/repo' },
+      '`pgbackrest` restores only postgres databases, but the service store runs mariadb',
+    ],
   ] as const)('is refused for %s: %j', async ([image, entry, reason]) => {
     await expect(targetOf(image, entry)).rejects.toThrow(reason);
   });

@@ -88,6 +88,6 @@ test('the report shows attached images and links to other files, even if the che
 test('attaching a missing file, or outside a drill, is a mistake in the drill', async () => {
   const { verdict, reason } = await drillWith(check('orders', () => attach('log', 'missing.log')));
   expect(verdict).toBe('inconclusive');
-  expect(reason).toContain('cannot read the file for "log" (ENOENT)');
+  expect(reason).toContain('cannot read the file for the attachment "log" (ENOENT)');
   await expect(attach('log', import.meta.filename)).rejects.toThrow('no drill is running');
 });

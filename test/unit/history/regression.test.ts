@@ -143,7 +143,7 @@ test('refuses a file that is not a baseline', async () => {
     'expected a baseline (swarm-drill/baseline@1), got other',
   );
   await expect(readBaseline(join(reports.path, 'nowhere.json'))).rejects.toThrow(
-    'no baseline can be read: no such file or directory',
+    "can't read the baseline (the saved timings of earlier runs): no such file or directory",
   );
 });
 

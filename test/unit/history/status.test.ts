@@ -172,7 +172,7 @@ test('is 2 without any run', async () => {
   const status = await statusOf([], nightly, MONDAY);
   expect(status.exitCode).toBe(2);
   expect(status.problems.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/^no run is in /),
+    expect.stringMatching(/^found no runs in the directory /),
     'no drill of this project with the tag nightly ever ran to completion',
   ]);
 });

@@ -114,7 +114,9 @@ test.for(misfit)(
     expect(broken).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringContaining(reason) as string,
-      failure: { hint: expect.stringContaining('correct it, and run the drill again') as string },
+      failure: {
+        hint: expect.stringContaining('Correct the return value, and run the drill again') as string,
+      },
     });
     // All else that is known of it is there.
     expect(broken?.checks).toEqual(good?.checks);

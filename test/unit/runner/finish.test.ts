@@ -165,7 +165,7 @@ test('a run without a lab has a report, a page and an end in the ledger', async 
   expect(printed).toContain(`report: ${join(reports.path, directoryOf(AT), 'index.html')}`);
   expect(await eventsIn(reports.path)).toEqual(['start', 'end']);
   expect(await readFile(join(reports.path, 'index.html'), 'utf8')).toContain(
-    'it was not started: no engine answers',
+    'the drill was not started: no engine answers',
   );
 });
 
@@ -203,6 +203,6 @@ test('refuses to start without the baseline that it is asked to compare with', a
   await using reports = await reportsWith([]);
   const options = { reports: reports.path, failOnRegression: true };
   await expect(prepareObservers([], options, () => undefined)).rejects.toThrow(
-    'no baseline can be read: no such file or directory',
+    "can't read the baseline (the saved timings of earlier runs): no such file or directory",
   );
 });

@@ -60,7 +60,7 @@ test('says how to enter what was kept, and how to remove it', () => {
 
 test('names drills that were not started together, by the reason', () => {
   const unstarted = (name: string, why: string) => {
-    const reason = `it was not started: ${why}`;
+    const reason = `the drill was not started: ${why}`;
     const failed = {
       event: 'failed',
       phase: 'plan',
@@ -84,10 +84,10 @@ test('names drills that were not started together, by the reason', () => {
   ]);
   expect(formatSummary(run, 'reports/x', PLAIN).split('\n').slice(0, 6)).toEqual([
     '',
-    'inconclusive: one, three: it was not started: no lab',
+    'inconclusive: one, three: the drill was not started: no lab',
     '  what to do: Wait.',
     '',
-    'inconclusive: two: it was not started: stopped',
+    'inconclusive: two: the drill was not started: stopped',
     '  what to do: Wait.',
   ]);
 });

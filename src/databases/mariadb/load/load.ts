@@ -24,8 +24,8 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
   if (kind !== 'sql') {
     stream.destroy();
     throw usage(
-      `expected a dump as SQL, got ${DUMP_KIND_NAMES[kind]} (service ${server.task.service})`,
-      'Use a dump from mariadb-dump or mysqldump. For a dump from mydumper, use a `load` restore target that runs myloader, under `restore` in the drill file.',
+      `expected an SQL dump, got ${DUMP_KIND_NAMES[kind]} (service ${server.task.service})`,
+      'Use a dump from mariadb-dump or mysqldump. For a dump from mydumper, write `{ load: <dump>, with: <myloader command> }` under `restore` in the drill file.',
     );
   }
   const notes = new DumpNotes(head);
@@ -58,7 +58,7 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
       {
         node,
         code: 'dump-has-message',
-        hint: 'In the backup job, send standard error of the dump program to a separate file (no `2>&1`). Then make a new backup. The drill continued past this message, but a normal restore stops at it.',
+        hint: 'In the backup job, send standard error of the dump program to a separate file (no `2>&1`). Then make a new backup. The drill continued past that line of the dump, but a manual restore would stop there.',
       },
     );
   if (!notes.isCutOff) return undefined;

@@ -50,7 +50,7 @@ export async function runToEnd(
     isOwnOutput: true,
     hint: LOST.test(reason)
       ? 'Raise the packet limit of the server to fit the largest row, e.g. with --max-allowed-packet=1G, and load the dump again.'
-      : 'The output lists every statement that the server rejected.',
+      : 'Fix the cause of this error, and load the dump again. Any further errors from the server are listed under "output" in the error details (for a drill, in its report).',
   });
   return { problem, harmless };
 }

@@ -42,7 +42,7 @@ export async function asSql(
   // pg_restore never ends if such a tar does so too early.
   const input =
     kind === 'pg-tar'
-      ? verifyWholeTar(stream, `service ${server.service.service}: the dump`, CUT_OFF)
+      ? verifyWholeTar(stream, `service ${server.service.service}: the dump cannot be read`, CUT_OFF)
       : stream;
   try {
     await runClient(server, argv, { input, read });

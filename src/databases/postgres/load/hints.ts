@@ -11,7 +11,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /^relation ".*" already exists|^duplicate key/,
-    'The database was not empty. Load the dump before the application starts, because the application may create its tables.',
+    'The database was not empty: the application may have created its tables first. Load the dump into an empty database, before the application starts.',
   ],
   [
     /violates .* constraint|^could not create unique index/,
@@ -24,11 +24,11 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /^(?:function|operator) .* does not exist/,
-    'Rows, check constraints or indexes need this function or operator. A dump is loaded with an empty search path, so a function without its own search path finds only schema-qualified names. In the source database, run ALTER FUNCTION … SET search_path = public on the calling function, and make a new dump.',
+    'One of your functions probably uses this function or operator without a schema name. That fails because a dump is loaded with an empty search path. Your function runs during the load if a generated column, check constraint or index uses it. In the source database, run `ALTER FUNCTION <your function> SET search_path = public`, and make a new dump.',
   ],
   [
     /No space left on device|disk full/i,
-    'Give the lab more disk space: the database is larger than its dump.',
+    'A restored database needs more disk space than its dump. Free disk space on the machine that runs the database (in a drill, the machine that runs the lab).',
   ],
   [
     /encoding "/,
@@ -56,8 +56,11 @@ export function explainRefusal(
     return { hint, code: MISSING_EXTENSION.test(reason) ? 'missing-extension' : 'postgres-failed' };
   if (dumped !== undefined && Number.parseInt(dumped) > Number.parseInt(server))
     return {
-      hint: `The dump is from Postgres ${dumped}, and the server is ${server}: use the same version or a newer one.`,
+      hint: `The dump is from Postgres ${dumped}, but the service runs the older version ${server}. Use an image with Postgres ${dumped} or newer for the service.`,
       code: 'older-server',
     };
-  return { hint: 'The output lists every statement that the server rejected.', code: 'postgres-failed' };
+  return {
+    hint: 'Fix the cause of this error, and load the dump again. Any further errors from the server are listed under "output" in the error details (for a drill, in its report).',
+    code: 'postgres-failed',
+  };
 }

@@ -38,7 +38,7 @@ export const PGBACKREST: Tool = {
     const stanza = into ?? (stanzas.length === 1 ? stanzas[0] : undefined);
     if (stanza === undefined || !stanzas.includes(stanza))
       throw usage(
-        `${path}: ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}, but the drill file selects none of them`}`,
+        `${path} ${stanzas.length === 0 ? 'is not a pgBackRest repository' : `has the stanzas ${stanzas.join(', ')}, but the drill file selects none of them`}`,
         stanzas.length === 0
           ? 'In the drill file, set `pgbackrest` to the directory that contains `archive` and `backup`.'
           : 'In the drill file, name the stanza to restore: `{ pgbackrest: <directory>, stanza: <name> }`.',

@@ -25,11 +25,14 @@ export async function readWalCoverage(
 ) {
   // Mounting a missing volume by name would create it, empty.
   if (!(await inspectVolume(archive)))
-    throw finding(`${archive.node.name}: there is no volume ${archive.name} with archived WAL`, {
-      code: 'no-volume',
-      node: archive.node.name,
-      hint: 'Restore the archived WAL first, on the node of the database. If you have no archived WAL, create an empty volume with that name.',
-    });
+    throw finding(
+      `the volume ${archive.name} for the archived WAL does not exist on node ${archive.node.name}`,
+      {
+        code: 'no-volume',
+        node: archive.node.name,
+        hint: 'Restore the archived WAL first, on the node of the database. If you have no archived WAL, create an empty volume with that name.',
+      },
+    );
   const chain = chainSegments(lastSegment, await listArchive(archive, path, segmentBytes), segmentBytes);
   const [first] = chain.contiguous;
   if (first === undefined)

@@ -37,7 +37,7 @@ export function parseTarget(to: string, baseEnded: string): RecoveryTarget {
   if (Number.isNaN(whole.getTime()))
     throw usage(
       `recovery target: expected a time with a time zone, got "${to}"`,
-      'Set `to` to a time like 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, or to "base" or "latest".',
+      'Set the restore option `to` to a time like 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, to "base" (the end of the base backup), or to "latest" (the end of the archived WAL).',
     );
   // Postgres writes microseconds into its WAL, which a Date does not have.
   const target = `${whole.toISOString().slice(0, 19)}.${fraction.padEnd(6, '0')}Z`;

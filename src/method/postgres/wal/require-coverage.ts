@@ -37,7 +37,7 @@ export function requireOneArchive(
           : `archived WAL was restored to ${describePlace(one.volume, one.path)}, but the recovery reads only ${describePlace(archive, path)}`,
         one.path === path
           ? `Set the restore option \`archive\` to "${one.volume}", or restore the WAL into the volume ${archive}. All WAL must be in one volume.`
-          : 'In the restore, use only WAL backups that were made from one archive directory.',
+          : 'The WAL backups of this restore were made from different directories. Restore only WAL backups that have the same archive directory.',
       );
     if (one.server !== base.server)
       throw finding(
@@ -102,12 +102,15 @@ function endsEarly(
   if (damage !== undefined)
     return finding(`archived WAL: damaged ${gap}`, { code: 'wal-damaged', output: damage, hint });
   if (unreachable.length > 0)
-    return finding(`archived WAL: segment ${missing} is missing or truncated ${gap}`, {
-      code: 'wal-gap',
-      output: `later segments: ${unreachable.join(' ')}`,
-      isOwnOutput: true,
-      hint,
-    });
+    return finding(
+      `archived WAL: segment ${missing} is missing or truncated, so recovery would stop ${gap}`,
+      {
+        code: 'wal-gap',
+        output: `later segments: ${unreachable.join(' ')}`,
+        isOwnOutput: true,
+        hint,
+      },
+    );
   return finding(
     `the archived WAL ends with segment ${contiguous.at(-1) ?? base.lastSegment}, so it stops ${gap}`,
     {

@@ -51,7 +51,7 @@ export async function runPreflight(
   if (reasons.length > 0)
     throw finding(`cannot deploy the stack (nothing was created): ${reasons.join('; ')}`, {
       code: 'not-deployable',
-      hint: 'Create any external network, config or volume that is missing. Add missing secret values to the sealed file (the age-encrypted file of secrets). Remove or rename objects that conflict with the stack.',
+      hint: 'Create any external network, config or volume that is missing. If a secret has no value, add the value to the sealed file (your age-encrypted secrets file). If the error lists an existing network, config or volume that conflicts with the stack, remove or rename that object.',
     });
   return missing.map((spec) => {
     const value = spec.Driver ? undefined : values.get(spec.Name);

@@ -20,8 +20,8 @@ const Rendered = z.object({
 });
 
 const RENDERED = {
-  name: 'the rendered compose files',
-  hint: 'Report this error to the swarm-drill project, with the version of your docker CLI.',
+  name: 'the output of `docker stack config`',
+  hint: 'swarm-drill cannot read this output. Report this error to the swarm-drill project, with the version of your docker CLI.',
   hideValues: true,
 };
 

@@ -66,7 +66,7 @@ export async function pushToVault(
 const REWRITTEN: FailureKind = {
   code: 'history-rewritten',
   reason: 'the remote branch has commits that are not in the local history',
-  hint: 'Find out who rewrote the history or pushed to the vault; push to a new branch to keep both histories.',
+  hint: 'Either the local git history was rewritten, or someone else pushed to the vault. Find out which. To keep both histories, set the backup option `branch` to a new branch name.',
 };
 
 /** What only git prints; the rest is common to all programs. */

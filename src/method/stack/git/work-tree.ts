@@ -126,8 +126,8 @@ export async function requireBranchAt(
   });
   const [theirs = ''] = answer.split(/\s/);
   if (theirs === commit) return;
-  const place = theirs ? `is at ${theirs.slice(0, 12)}` : 'does not exist';
-  const reason = `branch ${branch} of ${remote} ${place} (expected ${commit.slice(0, 12)})`;
+  const place = theirs ? `is at commit ${theirs.slice(0, 12)}` : 'does not exist';
+  const reason = `branch ${branch} of ${remote} ${place}, but the local work tree is at commit ${commit.slice(0, 12)}`;
   // What this clone has never seen is no ancestor either.
   if (!theirs || (await tryGit(top, ['merge-base', '--is-ancestor', theirs, commit])) !== undefined)
     throw finding(reason, {

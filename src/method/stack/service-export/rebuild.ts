@@ -31,14 +31,14 @@ export function swarmBuilder(
   const readyNodes = [...desired.nodes].filter(([host]) => current.nodes.get(host)?.ready);
 
   const stopped = (reason: string, cause?: unknown): Error =>
-    finding(`rebuild stopped: ${reason}`, {
+    finding(`stopped restoring the exported services: ${reason}`, {
       code: 'rebuild-stopped',
       output: `created before the error: ${created.join(', ') || 'nothing'}`,
       isOwnOutput: true,
       hint:
         created.length === 0
-          ? 'Fix the cause, then run the restore again.'
-          : 'Fix the cause, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that this restore has already created. The output lists them.',
+          ? 'Fix the problem that the error describes, then run the restore again. No object was created in the swarm.'
+          : 'Fix the problem that the error describes, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that this restore has already created. The error output lists these objects after "created before the error".',
       cause,
     });
   const refuseDifferences = (what: string, found: readonly string[]): void => {

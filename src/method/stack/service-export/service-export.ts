@@ -77,7 +77,7 @@ export function serviceExport(): Method<Swarm, RebuildTarget, RebuiltServices> {
       if (objects.services.length === 0)
         throw finding('the swarm has no service to export', {
           code: 'nothing-to-export',
-          hint: 'Check that this is the right swarm.',
+          hint: 'Deploy your services before the backup, or pass the swarm that runs them to `vault.keep`.',
         });
       for (const kind of KINDS)
         await artifact.put(`${kind}.json`, Readable.from([JSON.stringify(objects[kind], null, 2)]));

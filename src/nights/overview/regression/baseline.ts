@@ -91,7 +91,10 @@ export async function writeBaseline(file: string, baseline: Baseline): Promise<v
 export async function readBaseline(file: string): Promise<Baseline> {
   const hint = `Save a baseline with \`swarm-drill history --save-baseline\` after some runs, or pass an existing baseline file with --baseline.`;
   const bytes = await readFile(file).catch((error: unknown) => {
-    throw usage(`${file}: no baseline can be read: ${systemReason(error)}`, hint);
+    throw usage(
+      `${file}: can't read the baseline (the saved timings of earlier runs): ${systemReason(error)}`,
+      hint,
+    );
   });
   const value = parseLoosely(decodeText(bytes, file)) as Partial<Baseline> | null | undefined;
   if (value?.schema !== SCHEMA || typeof value.drills !== 'object')

@@ -75,7 +75,7 @@ function describeRunProblems(history: History, states: readonly DrillStatus[], r
   // One that was withdrawn without any drill never began: no person was there to see it.
   if (newest?.state === 'withdrawn' && newest.planned.length === 0)
     texts.push(`the last night: ${newest.removed}`);
-  if (states.length === 0) texts.push(`no run is in ${history.reports}`);
+  if (states.length === 0) texts.push(`found no runs in the directory ${history.reports}`);
   for (const rule of rules.frequency ?? [])
     if ('tag' in rule && !tags.has(rule.tag))
       texts.push(`no drill of this project with the tag ${rule.tag} ever ran to completion`);

@@ -87,9 +87,9 @@ function findingOf(
     return {
       ...finding,
       is: 'fault',
-      text: `${newest === all ? 'all' : `the newest ${newest} of`} ${all} files that ${label} names are missing${describeDates(matched)}`,
+      text: `${newest === all ? 'all' : `the newest ${newest} of`} ${all} files referenced by column ${label} are missing${describeDates(matched)}`,
     };
-  const text = `${missing} of ${all} files that ${label} names ${missing === 1 ? 'is' : 'are'} missing`;
+  const text = `${missing} of ${all} files referenced by column ${label} ${missing === 1 ? 'is' : 'are'} missing`;
   return before && missing > mostUsual(before, all)
     ? {
         ...finding,

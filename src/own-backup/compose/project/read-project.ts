@@ -108,7 +108,7 @@ function variablesOf(
   const first = variables.find(({ name }) => required.includes(name));
   if (first)
     notes.refused(
-      `${required.join(', ')}: no value, and Compose refuses the project without ${required.length === 1 ? 'it' : 'them'}`,
+      `${required.join(', ')}: ${required.length === 1 ? 'this required variable has' : 'these required variables have'} no value`,
       first.position,
     );
   return variables;

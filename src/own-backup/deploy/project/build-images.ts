@@ -51,7 +51,7 @@ async function buildImage(
   const output = await runCompose(swarm, stack, ['--file', 'build.yml', 'build']);
   if (output === undefined) return;
   throw labFailure(
-    `${name}: its image can't be built in the lab, which has no network: ${lastLine(output) ?? ''}`,
+    `the image of the service ${name} can't be built in the lab, which has no network: ${lastLine(output) ?? ''}`,
     {
       code: 'not-built',
       output,

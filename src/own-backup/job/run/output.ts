@@ -59,7 +59,7 @@ export class JobOutput {
       hint:
         hint ??
         (isInit
-          ? 'If the job creates the repository itself, add `creates-repository: true` to `backup`. Otherwise the drill creates the repository before the job runs.'
+          ? 'By default, the drill creates the repository before the job runs. If your job creates the repository itself, add `creates-repository: true` under `backup` in the drill file.'
           : "Read the job's output in the report. The lab has no internet access: the only backup storage that it simulates is at the address in `from`."),
     });
   }

@@ -84,7 +84,7 @@ export async function runJob(session: Session, { steps }: PlannedJob): Promise<v
         if (error !== timedOut) throw error;
         throw output.failure(
           timedOut.message,
-          'Name the command that makes one backup and exits, or raise `timeout` in `backup`. The job can reach only the servers that `from` names.',
+          'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. In the lab, the only external servers that the job can reach are those in the field `from`.',
         );
       });
     });

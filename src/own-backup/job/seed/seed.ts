@@ -51,7 +51,7 @@ function findRunning(name: string, where: string, { stacks, leftOut }: Stacks): 
   const service = findService(name, stacks, where);
   if (!leftOut.has(service.fullName)) return service;
   throw usage(
-    `${where}: ${name} does not run in this drill`,
+    `${where}: the service ${name} does not run in this drill, because it is listed under \`leave-out\``,
     'Remove the service from `leave-out` in the drill file.',
   );
 }

@@ -50,6 +50,6 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),
-    note: 'That directory is part of the backup; adjust the path if it differs in production.',
+    note: 'The output directory is part of the backup; adjust the path if it differs in production.',
   };
 }

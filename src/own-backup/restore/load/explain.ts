@@ -42,7 +42,8 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
   const known = isTyped(by) ? dataStoreOf(service)?.tool?.(service) : undefined;
   const hint =
     error.hint ??
-    (known && `If the backup is good, remove \`with\`: swarm-drill then runs ${known.name} itself.`);
+    (known &&
+      `If the backup is good, your \`with\` command may be wrong. Remove \`with\` from \`restore.${name}\` in the drill file: swarm-drill then runs ${known.name} itself.`);
   if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all))) {
     const program = missingProgramIn(all);
     return usage(
@@ -64,9 +65,9 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
     );
   if (!isTyped(by) && NOT_LET_IN.test(all))
     return cannotAsk(
-      `sign in to ${name}`,
+      `sign in to the service ${name}`,
       new DrillError(message, { code }),
-      'Set the credentials in the environment of the service, using the variables of its image. Or set `with` to a command that loads the backup.',
+      'In the compose file, give the service its credentials in the environment variables that its image documents. Or, in the drill file, add `with` to the `restore` entry of the service, and set it to your own restore command.',
     );
   return blame === 'finding'
     ? finding(`${message} (service ${name})`, { code, hint })

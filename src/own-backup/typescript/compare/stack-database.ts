@@ -35,8 +35,8 @@ export function sqlOf(service: ServiceFacts): SqlServer {
 
 export const noSqlServer = ({ name, database }: Pick<ServiceFacts, 'name' | 'database'>): Error =>
   usage(
-    `${name}: expected a Postgres, MariaDB or MySQL server, got ${database ?? 'a service without a database'}`,
-    `Replace "${name}" with the name of the service that runs such a server. To restore the files of "${name}" instead, list its volume in the \`volumes\` option of \`restoreInto()\`.`,
+    `service ${name}: expected a Postgres, MariaDB or MySQL server, got ${database ?? 'a service without a database'}`,
+    `Replace "${name}" with the name of the service that runs the database. To restore the files of "${name}" instead, list its volume in the \`volumes\` option of \`restoreInto()\`.`,
   );
 
 export interface StackDatabase extends DatabaseContents {

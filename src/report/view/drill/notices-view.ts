@@ -50,7 +50,7 @@ function noticesOf(check: CheckResult): Notice[] {
 
 function remarksOf(check: CheckResult): Notice[] {
   const next = isOfKind(check, 'files-survive')
-    ? 'Keep a copy in git or in the backup, or name its location under `copies` in the drill file'
+    ? 'Keep a copy in git or in the backup. If a copy exists elsewhere, add its location to `copies` in the drill file'
     : undefined;
   return (check.findings ?? []).filter(({ is }) => is === 'remark').map(({ text }) => ({ text, next }));
 }

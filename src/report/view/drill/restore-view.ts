@@ -32,6 +32,6 @@ function findObstacle(report: Report): string | null {
   if (failure?.phase === 'plan' || failure?.phase === 'backup')
     return 'The drill stopped before it could plan a real restore. Fix the cause, and run the drill again.';
   if (failure?.phase === 'restore' && failure.blame === 'finding')
-    return 'A real restore of this backup would fail as the drill did. `swarm-drill run --last-good` finds the newest backup that works.';
+    return 'A real restore of this backup would fail in the same way as this drill. Run `swarm-drill run --last-good` to find the newest backup that works.';
   return null;
 }

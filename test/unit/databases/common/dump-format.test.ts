@@ -68,7 +68,7 @@ test.for([
   ],
   ['-----BEGIN PGP MESSAGE-----\n', 'unknown-dump', /is encrypted/],
   ['PK\x03\x04\x14', 'unknown-dump', /is a zip/],
-  ['one\0two', 'unknown-dump', /none of the known formats/],
+  ['one\0two', 'unknown-dump', /not in any dump format that swarm-drill knows/],
   [
     'pg_dump: error: connection to server failed: fe_sendauth: no password supplied\n',
     'dump-is-message',

@@ -112,7 +112,7 @@ test('blames the lab when the engine never starts it', async () => {
     code: 'exec-not-started',
     blame: 'lab',
     node: 'helper',
-    message: 'the engine did not start the command "sh" (the engine reported only the code 126)',
+    message: 'the engine did not start the command "sh" (exit code 126, no error message)',
   });
   expect(asked.count).toBe(3);
 });

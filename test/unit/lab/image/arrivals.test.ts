@@ -54,11 +54,11 @@ test('says that nothing arrives, and gives up after three minutes of it', async 
   const { lines, error } = await download({ 1: { bytes: 10e6, total: 90e6 } }, 200);
   expect(lines.slice(0, 2)).toEqual([
     'pulling web:1: 10 of 90 MB',
-    expect.stringMatching(/^pulling web:1: 10 of 90 MB; nothing has arrived for 3\d s$/),
+    expect.stringMatching(/^pulling web:1: 10 of 90 MB; no data received for 3\d s$/),
   ]);
   expect(error).toMatchObject({
     code: 'stalled',
     blame: 'lab',
-    message: 'pulling web:1: nothing has arrived for 3 min (10 of 90 MB)',
+    message: 'pulling web:1: timed out, no data received for 3 min (10 of 90 MB)',
   });
 });

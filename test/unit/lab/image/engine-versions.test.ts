@@ -35,7 +35,7 @@ test('blames the lab for an image that could not be prepared, and the plan for o
   expect(() => nodeImage(lab, '20.10')).toThrow(
     expect.objectContaining({
       blame: 'lab',
-      message: 'this machine has no node image for Docker 20.10: no registry',
+      message: 'this machine has no image for lab nodes with Docker 20.10: no registry',
     }),
   );
   expect(() => nodeImage(lab, '26.1')).toThrow(

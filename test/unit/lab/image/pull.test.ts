@@ -65,6 +65,6 @@ test('ends the pull in the engine when nothing arrives any more', async () => {
   const { error } = await pull([layer('a', 'Downloading', 50_000, 207e6)], { ends: false });
   expect(error).toMatchObject({
     code: 'stalled',
-    message: 'pulling web:1: nothing has arrived for 2.0 s (0.1 of 207 MB)',
+    message: 'pulling web:1: timed out, no data received for 2.0 s (0.1 of 207 MB)',
   });
 });

@@ -42,7 +42,7 @@ test('returns the exact bytes from a binary and an armored file', async () => {
 test('refuses another identity without showing either key', async () => {
   const { identity: other } = await createAgeIdentity();
   const message = await textOfError(open(await sealSecrets(values, recipient), other));
-  expect(message).toMatch(/encrypted for another identity/);
+  expect(message).toMatch(/encrypted for another age identity/);
   expect(message).not.toContain('AGE-SECRET-KEY-1');
 });
 

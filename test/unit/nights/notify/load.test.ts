@@ -34,7 +34,7 @@ test('refuses a named file that is missing, or informs no one', async () => {
     'none.yml: no such file or directory',
   );
   await expect(loadRecipients(await file('notify: []\n'), 'evidence.yml')).rejects.toThrow(
-    'expected a list `notify` with at least one target',
+    'the field `notify` must list at least one notification target',
   );
 });
 

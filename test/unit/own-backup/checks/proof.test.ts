@@ -129,7 +129,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     required: true,
     detail:
       'no service was queried for its data: data/*.db: at least 1 only finds files that the restore itself copied. ' +
-      'Add to `expect`, and fill in: - { http: ":8080/TODO-page", contains: TODO-text }',
+      'Add this line to `expect`, and replace any TODO: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations fail without the data']).toMatchObject({
     result: 'pass',
@@ -165,7 +165,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     required: false,
     detail:
       'no expectation queries etcd for its data. ' +
-      'Add to `expect`, and fill in: - { count: "*", in: etcd, at-least: 1 }',
+      'Add this line to `expect`, and replace any TODO: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({

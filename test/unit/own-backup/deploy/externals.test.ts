@@ -38,7 +38,9 @@ test('~ is the home directory in every path of a drill file, also where no shell
 test('a command that fails or prints nothing is a mistake in the drill, and not repeated', async () => {
   await expect(read({ command: 'echo Geheimnis >&2; exit 3' })).rejects.toMatchObject({
     blame: 'usage',
-    message: 'secrets.key: its command failed (exit code 3)',
+    message: 'secrets.key: the command that provides the value failed (exit code 3)',
   });
-  await expect(read({ command: 'echo' })).rejects.toThrow('secrets.key: its command printed nothing');
+  await expect(read({ command: 'echo' })).rejects.toThrow(
+    'secrets.key: the command that provides the value printed nothing',
+  );
 });

@@ -129,14 +129,14 @@ test('the drill of a runbook is written beside the one that there is', async () 
   expect(drill.stack).toEqual({ shop: '../deploy/shop.yml' });
   expect(await readFile(join(home, 'drills/shop.drill.yml'), 'utf8')).toBe('mine');
   expect(await readFile(join(home, 'drills/shop-runbook.drill.yml'), 'utf8')).toContain('bring shop back');
-  await expect(propose(script)).rejects.toThrow(/shop-runbook\.drill\.yml: exists$/);
+  await expect(propose(script)).rejects.toThrow(/shop-runbook\.drill\.yml: already exists$/);
 });
 
 test('a drill of a runbook is not written twice', async () => {
   const script = 'docker stack deploy -c /opt/shop/shop.yml shop';
   await write({ 'deploy/shop.yml': 'services: { web: { image: web:1 } }' });
   await propose(script);
-  await expect(propose(script)).rejects.toThrow(/\/shop\.drill\.yml: exists$/);
+  await expect(propose(script)).rejects.toThrow(/\/shop\.drill\.yml: already exists$/);
 });
 
 test('a script that looks beside itself gets its project, its dump as an argument, and services that run', async () => {

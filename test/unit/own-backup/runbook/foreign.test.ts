@@ -21,10 +21,10 @@ test.for([
   ['ssh -i /root/.ssh/id shop1 true', '1: shop1, another host'],
   ['rsync -a backup1:/dumps/ /srv/backup', '1: backup1, another host'],
   ['docker node update --label-add db=yes shop1', '1: shop1, a node of the old swarm'],
-  ['docker service create --secret crm_key web', '1: secret crm_key, which no line creates'],
+  ['docker service create --secret crm_key web', '1: secret crm_key, which the runbook does not create'],
   ['curl https://s3.example.com/x', '1: s3.example.com, another host'],
-  ['. /root/restic.env', '1: /root/restic.env, which nothing brings there'],
-  ['true', '0: secret db_password (shop.yml, line 9), which no line creates'],
+  ['. /root/restic.env', '1: /root/restic.env, which the drill does not copy to the manager node'],
+  ['true', '0: secret db_password (shop.yml, line 9), which the runbook does not create'],
 ] as const)('lists it with the line: %s', ([script, what]) => {
   expect(list(script).join('\n')).toContain(what);
 });
@@ -55,6 +55,6 @@ test('a run says it before it starts', async () => {
   } as unknown as PlannedRunbook;
   const needs = await checkRunbook(runbook, { restore: {}, runbook: fields }, { base: '/', stacks: [] });
   expect(needs).toMatchObject([
-    { subject: 'restore.sh, line 2', detail: 'shop1, another host', isNotice: true },
+    { subject: 'restore.sh, line 2', detail: 'depends on shop1, another host', isNotice: true },
   ]);
 });

@@ -16,7 +16,7 @@ test.for([
   [127, '/root/restore.sh: line 3: aws: command not found', 'the program aws'],
   [1, 'Cannot connect to the Docker daemon at unix:///run/docker.sock.', 'no Docker daemon is reachable'],
   [1, 'mount: /mnt: permission denied. Operation not permitted', 'changes to the host'],
-  [1, 'tar: data.db: Cannot write: No space left on device', 'host is out of disk space'],
+  [1, 'tar: data.db: Cannot write: No space left on device', 'host of the lab is out of disk space'],
   [137, '', 'interrupted or killed'],
 ] as const)('an error of the lab is none of the runbook: %s %s', ([code, said, reason]) => {
   expect(limitOfLab(code, said)).toContain(reason);

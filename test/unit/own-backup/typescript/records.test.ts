@@ -31,7 +31,7 @@ test('a stack without a place for them says which commands it needs', async () =
     expect.objectContaining({ code: 'usage', hint: expect.stringContaining('`write: { in:') as string }),
   );
   const write = { in: 'web', command: 'add "$ID"' };
-  expect(() => findRecordStorage(stateless, { write })).toThrow('got only `write`');
+  expect(() => findRecordStorage(stateless, { write })).toThrow('sets only `write`');
   expect(() => findRecordStorage(stateless, { write, read: { in: 'wbe', command: 'list' } })).toThrow(
     'read: no stack has a service named "wbe"',
   );

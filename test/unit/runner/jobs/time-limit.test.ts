@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 
 const RECOVERED: DrillEnd = { kind: 'reported', verdict: 'recovered' };
 const INCONCLUSIVE: DrillEnd = { kind: 'reported', verdict: 'inconclusive' };
-const KILLED: DrillEnd = { kind: 'died', reason: 'its process was killed by SIGKILL' };
+const KILLED: DrillEnd = { kind: 'died', reason: 'the drill process was killed by SIGKILL' };
 const REASON = 'the drill timed out after 30 min';
 
 /** Starts a drill that may take 30 minutes. */

@@ -18,7 +18,9 @@ test.for(['nginx', 'redis'])('a service of the image %s has no database to dump'
   const { services } = await readFiles({ 'shop.yml': JSON.stringify({ services: { web: { image } } }) });
   await expect(databaseTarget({} as Swarm, services[0] as ServiceFacts)).rejects.toMatchObject({
     code: 'usage',
-    message: expect.stringMatching(/^web: expected a Postgres, MariaDB or MySQL server, got /) as string,
+    message: expect.stringMatching(
+      /^service web: expected a Postgres, MariaDB or MySQL server, got /,
+    ) as string,
   });
 });
 

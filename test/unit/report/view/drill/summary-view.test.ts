@@ -69,7 +69,7 @@ test('writes from after the backup are no loss, and a drill with fixtures says t
 test('a red drill lists what failed, and says what to do', () => {
   const report = buildReport(notRecoveredSample());
   expect(listed(report, 'Failures')).toEqual([expect.stringContaining('3 of 500 rows differ')]);
-  expect(buildSummary(report).next).toContain('Repair the backup');
+  expect(buildSummary(report).next).toContain('Fix the backup job or the restore procedure');
 });
 
 test('an inconclusive drill claims no time, and blames no backup', () => {
