@@ -42,7 +42,7 @@ describe('swarm-drill ci init', () => {
   });
 
   test('says how often drills have to recover, unless the project does', async () => {
-    expect((await init('cron')).stdout).toContain('In the new evidence.yml, review');
+    expect((await init('cron')).stdout).toContain('also created evidence.yml. In that file, review');
     expect(parseFacts(await read('evidence.yml'), 'evidence.yml')).toEqual({
       frequency: [{ tag: 'nightly', every: '26h' }],
     });

@@ -68,7 +68,7 @@ function kernelPart(module: string, state: "can't" | 'unproven', consequence: st
     subject,
     state,
     detail: `kernel ${release()} does not have this module, so ${consequence}`,
-    fix: `Load the module ${module}, or boot a kernel that has it.`,
+    fix: `Install the package of your distribution that provides the module ${module}, or boot a kernel that has it.`,
   };
 }
 

@@ -120,7 +120,9 @@ export async function proposeRules(directory: string, kind: CiKind): Promise<str
     file,
     kind === 'github' ? RULES.replace('# notify:\n#  ', `notify:\n  - ${SUMMARY}\n  #`) : RULES,
   );
-  return [`In the new evidence.yml, review how often drills must pass (\`frequency:\`), and ${ping}`];
+  return [
+    `This command also created evidence.yml. In that file, review how often drills must pass (\`frequency:\`), and ${ping}`,
+  ];
 }
 
 /**

@@ -44,7 +44,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     inCheckout: true,
     next: [
       'Include the file in .gitlab-ci.yml (`include: [{ local: .gitlab/swarm-drill.yml }]`), and commit both.',
-      'Create two pipeline schedules with the variable SWARM_DRILL_TAG: nightly (17 1 * * *) and weekly (47 3 * * 0).',
+      'Create two pipeline schedules: one at `17 1 * * *` with the variable SWARM_DRILL_TAG=nightly, and one at `47 3 * * 0` with SWARM_DRILL_TAG=weekly.',
       `Store the private signing key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
       'Store a project access token with write_repository as the protected, masked variable SWARM_DRILL_LEDGER_TOKEN.',
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',

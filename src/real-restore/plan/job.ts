@@ -77,7 +77,7 @@ export async function findJob(
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
-    const useOlder = `If an older backup contains this path, add --at ${new Date().toISOString().slice(0, 10)} or an earlier day: the restore then uses the newest backup up to that day that contains the path.`;
+    const useOlder = `To restore from the newest backup that contains this path, if there is one, add --at with today's date: --at ${new Date().toISOString().slice(0, 10)}.`;
     const hint = [error.hint, useOlder].filter(Boolean).join(' ');
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });

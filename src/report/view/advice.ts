@@ -41,11 +41,11 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],
   [
     'files-whole',
-    'Keep the older backups, and check the same files in production. To get their paths, run the drill with `--in-full <file>`. If the files are intact in production, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the finding.',
+    'Keep the older backups, and check the same files in production. To save their paths in a file, run the drill with `--in-full <file>`. If the files are intact in production, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the finding.',
   ],
   [
     'rows-find-files',
-    'Look for the missing files in production. To get some of their names, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the `accept` command that is shown with the finding.',
+    'Look for the missing files in production. To save some of their names in a file, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the `accept` command that is shown with the finding.',
   ],
   [
     'application-answers',

@@ -3,7 +3,7 @@ import type { Engine } from '../../lab/engine/engine.ts';
 import { managersOf, probeSwarm } from '../engine/probe.ts';
 
 const NO_RESTART =
-  'Do not restart this engine: it does not notice damaged files while it runs, and may not start with them.';
+  'Do not restart this engine: its swarm files may be damaged. A running engine does not notice that, but it may fail to start again.';
 
 export async function adviseOnCopy(engine: Engine): Promise<string> {
   const probe = await probeSwarm(engine).catch(() => undefined);

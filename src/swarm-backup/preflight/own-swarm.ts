@@ -79,11 +79,11 @@ async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manif
     return `Docker can't start the existing swarm (${probe.reason}): first check whether it can be repaired.`;
   if (state === 'manager') return 'The existing swarm works, so it needs no restore.';
   if (state === 'worker')
-    return 'First check whether a manager of the existing swarm is running (`docker info` lists the manager addresses). If a manager is running, do not restore.';
+    return 'First check whether a manager of the existing swarm is running (`docker info` lists the manager addresses). If a manager is running, the swarm needs no restore.';
   if (state === 'locked')
     return 'First unlock the existing swarm (`docker swarm unlock`), and check whether it works.';
   if (state === 'silent')
-    return `First start Docker (\`${manager.startCommand}\`), and check whether the existing swarm works.`;
+    return `Docker does not respond. First start it (\`${manager.startCommand}\`), and check whether the existing swarm works.`;
   const advice = await adviseOnQuorum(manager, init);
   return advice === undefined
     ? 'First check with `docker node ls` whether the existing swarm works: it may still be starting.'

@@ -30,7 +30,7 @@ interface Expected {
 const LATER_RUN = 5 * 60_000;
 
 const REMEDY =
-  'Run `swarm-drill manifest` right before each backup and include its file, or set `manifest: false` in the drill.';
+  'Run `swarm-drill manifest` in production right before each backup, and include its output file (the list of production data) in the backup. Or set `manifest: false` in the drill file, to skip the comparison with production.';
 
 /** @param files the closest to the backup first @returns also the nodes that the next drill must expect */
 export function judgeManifests(

@@ -25,7 +25,7 @@ export interface ReadFile {
 }
 
 export const describeProblem = (error: unknown): string =>
-  `${reasonOf(error)}. ${hintOf(error) ?? 'Check the backup, or set `manifest: false` in the drill.'}`;
+  `${reasonOf(error)}. ${hintOf(error) ?? 'Check the backup. Or set `manifest: false` in the drill file, to skip the comparison with production.'}`;
 
 /** Skips the applications' own files. @param time of the backup, in ms @returns the closest to that time first */
 export async function readClosest(candidates: readonly Candidate[], time: number): Promise<ReadFile[]> {
