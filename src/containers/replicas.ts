@@ -74,7 +74,7 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   const ended = finished.length + failed.length;
   if (ended > 0)
     return {
-      reason: `${ended} of its tasks exited, and would run again if the service were stopped and restarted`,
+      reason: `${ended} of its tasks exited, and would run again if the backup stopped and restarted the service`,
       hint: 'Scale the service down to its number of running tasks, or back up without stopping services.',
     };
   return updateObjection(service);

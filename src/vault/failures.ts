@@ -35,7 +35,7 @@ export const FAILURES = {
   wrongPassword: {
     code: 'wrong-password',
     reason: 'the password does not open the repository',
-    hint: 'Use the password that the repository was created with. Look for it where you keep the keys of the vault.',
+    hint: 'Use the password that the repository was created with.',
   },
   incomplete: {
     code: 'incomplete',

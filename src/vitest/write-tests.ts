@@ -65,6 +65,7 @@ function testAround(file: string, report: Report): Test {
     actual,
     cleanup,
     damagedLines,
+    basis: report.basis,
     stored: (report.stored ?? report.job) !== undefined,
     checks: checks.map((check) => ({ ...check, result: 'pass' })),
     failures: ended ? [ended] : [],

@@ -117,7 +117,9 @@ test('an engine that does not answer gets no more drills, and those that waited 
   const { runner, printed } = runnerFor([await drill('first'), await drill('second')], 1);
   await runner.run();
   expect(await reasons()).toEqual({
-    first: expect.stringContaining('inconclusive: the harness stopped in provision: ') as string,
+    first: expect.stringContaining(
+      'inconclusive: the drill could not finish its provision phase: ',
+    ) as string,
     second: expect.stringContaining(
       'the drill was not started: no Docker engine is reachable any more (unix:///nowhere',
     ) as string,
@@ -150,7 +152,9 @@ test('a drill whose end can’t be written, as on a full disk, ends no other one
   await running;
   expect(await reasons()).toEqual({
     unwritable: 'inconclusive: the drill process ended with exit code 3',
-    other: expect.stringContaining('inconclusive: the harness stopped in provision: ') as string,
+    other: expect.stringContaining(
+      'inconclusive: the drill could not finish its provision phase: ',
+    ) as string,
   });
 });
 
@@ -254,7 +258,7 @@ test('the journal of a drill that died gets the reason, and keeps what was recor
   expect(completed).toBe(true);
   expect(await writeDrillReport(join(directory, 'total-loss'))).toMatchObject({
     verdict: 'inconclusive',
-    reason: 'the harness stopped in restore: the drill process was killed by SIGKILL',
+    reason: 'the drill could not finish its restore phase: the drill process was killed by SIGKILL',
     title: 'total loss: the ledger comes back from the off-site backup',
     damagedLines: 1,
     complete: false,

@@ -137,7 +137,7 @@ test.for(Object.entries(INCONCLUSIVE))(
   'an error of %s makes the drill inconclusive, with its line',
   ([, statement]) => {
     const { verdict, reason, failure, place, checks } = outcomeOf(statement);
-    expect(reason).toContain(`the harness stopped in seed: ${place}: `);
+    expect(reason).toContain(`the drill could not finish its seed phase: ${place}: `);
     expect(reason).toMatch(/no such table|fetch failed|JSON/);
     expect(verdict).toBe('inconclusive');
     expect(failure?.hint).toMatch(/await|Catch/);

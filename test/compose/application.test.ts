@@ -124,7 +124,7 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: not proven that services run: app runs on empty volumes, but not with the restored data: the database is of a newer version (service app)',
+        'inconclusive: required check "services run" is unproven: app runs on empty volumes, but not with the restored data: the database is of a newer version (service app)',
       );
     },
   );

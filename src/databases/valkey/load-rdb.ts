@@ -115,7 +115,7 @@ async function loadFiles(
   });
   const keys = Object.values(objects).reduce((sum, one) => sum + one, 0);
   if (keys > 0) return { keys, counted: { amounts: { objects }, flaws: {} } };
-  throw finding(`volume ${volume.name}: the snapshot has no keys`, {
+  throw finding(`volume ${volume.name}: the Valkey or Redis snapshot has no keys`, {
     code: 'empty-dump',
     hint: 'Check that your backup job takes the snapshot from the Valkey or Redis server that the application writes to.',
   });

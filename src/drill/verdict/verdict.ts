@@ -19,7 +19,7 @@ export interface Actual extends DataLoss {
 export interface VerdictFacts {
   /** Whether the drill restored a user's own backup: its reasons name things as the user does, and stand for themselves. */
   readonly stored?: boolean;
-  /** Undefined for the journal of an older version. */
+  /** Undefined for a journal of 0.2.0 or earlier. Its reason keeps the wording that was signed, because `verify` derives it again. */
   readonly basis?: Basis | undefined;
   readonly objectives: RecordedObjectives;
   readonly actual: Actual;
@@ -73,11 +73,13 @@ export function worstOf(verdicts: readonly Verdict[]): Verdict {
 const EXIT_CODES = { recovered: 0, 'not-recovered': 1, inconclusive: 2 } as const;
 export const exitCode = (verdict: Verdict): 0 | 1 | 2 => EXIT_CODES[verdict];
 
-const ofFailures = ({ failures, stored = false }: VerdictFacts): Objection[] =>
+const ofFailures = ({ failures, basis, stored = false }: VerdictFacts): Objection[] =>
   failures.map(({ phase, blame, reason }) => {
     if (blame === 'finding') return red(stored ? reason : `${phase} failed: ${reason}`);
     // A drill in this phase has done nothing yet: its reason says all.
-    return unclear(phase === 'plan' || stored ? reason : `the harness stopped in ${phase}: ${reason}`);
+    if (phase === 'plan' || stored) return unclear(reason);
+    const what = basis ? `the drill could not finish its ${phase} phase` : `the harness stopped in ${phase}`;
+    return unclear(`${what}: ${reason}`);
   });
 
 /** A test suite has its output below the first line. Other reasons stay whole: `verify` derives those of earlier releases again. */
@@ -153,13 +155,14 @@ function* ofDisaster({ disaster, proof }: VerdictFacts): Generator<Objection> {
     );
 }
 
-function* ofProofGaps({ checks, stored = false }: VerdictFacts): Generator<Objection> {
+function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generator<Objection> {
   if (checks.length === 0) yield unclear('no check has run to its end');
   for (const { name, required, result, detail } of checks)
     if (required && result === 'unproven')
-      // Evidence of earlier versions has these words, and `verify` makes them again.
       yield unclear(
-        stored ? `not proven that ${name}: ${detail}` : `required check "${name}" is unproven: ${detail}`,
+        stored && !basis
+          ? `not proven that ${name}: ${detail}`
+          : `required check "${name}" is unproven: ${detail}`,
       );
 }
 

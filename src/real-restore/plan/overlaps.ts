@@ -33,7 +33,7 @@ export function judgeOverlaps(plans: readonly Plan[]): Row[] {
         stop(
           describePlace(covers(place, one.place) ? one.place : place),
           `the drills ${one.drill} and ${drill} both restore to this location, with different data`,
-          'In one of the two drills, set the restore target of this location to { empty: <why> }.',
+          'In one of the two drills, set the restore target of this location to { empty: <why> }, so that only the other drill restores it.',
         ),
       ),
   );

@@ -24,7 +24,7 @@ export function judgeProjectFiles(job: Job, places: readonly Place[], machine: M
       stop(
         machine.name,
         'is a remote machine, but this drill takes its compose files from the backup, and they can be restored only to the machine that runs swarm-drill',
-        'Copy the drill file to that machine, and run the restore there.',
+        'Copy the drill file to the remote machine, and run the restore there.',
       ),
     ];
   const others = files.filter(isOtherHere).map(({ path }) => path);

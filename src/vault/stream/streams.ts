@@ -148,7 +148,7 @@ const MISSING: FailureKind = { ...FAILURES.damaged, reason: 'the vault does not 
 const WRONG_KEY: FailureKind = {
   code: 'wrong-key',
   reason: 'the private key of the vault does not decrypt this backup file',
-  hint: 'Use the key that the vault had when the backup was made. Look for it where you keep the keys of the vault.',
+  hint: 'Use the key that the vault had when the backup was made.',
 };
 
 type Ended = Pick<ProcessOutput, 'stderr' | 'exitCode'>;

@@ -246,7 +246,9 @@ describe('a directory copy without a date', () => {
     ]);
     expect((await plan.check?.())?.find(({ subject }) => subject === 'restore.keys')).toMatchObject({
       state: 'ok',
-      detail: expect.stringContaining('by the newest file in /uploads; /keys is unchanged since') as string,
+      detail: expect.stringContaining(
+        'according to the newest file in /uploads; /keys is unchanged since',
+      ) as string,
     });
     // Only with this evidence may the date go back, when the newest upload is deleted.
     expect((await find(DIRECTORY, '/keys', { restored })).item.datedBy).toBe(NEWEST_FILE);

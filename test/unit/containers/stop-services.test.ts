@@ -136,7 +136,7 @@ test('refuses a service of which one task has finished, and stops no service', a
   expect(await failureOf(withVolumeUnused(lab.volume('files'), async () => {}))).toMatchObject({
     ...finding('not-pausable'),
     message:
-      'service workers: 1 of its tasks exited, and would run again if the service were stopped and restarted',
+      'service workers: 1 of its tasks exited, and would run again if the backup stopped and restarted the service',
   });
   expect(lab.startsOf('workers')).toBe(2);
   expect(await lab.stateOf('web')).toEqual(before);

@@ -152,7 +152,7 @@ test.concurrent('is inconclusive when no one can say what the drill left behind'
   const report = await runInMemory(plan, { leftovers: refuse });
   expect(report.verdict).toBe('inconclusive');
   expect(report.reason).toBe(
-    "the harness stopped in teardown: what is left can't be counted: connection refused",
+    "the drill could not finish its teardown phase: what is left can't be counted: connection refused",
   );
   expect(renderReport(report)).toContain('It is not known whether objects were left behind.');
 });

@@ -170,7 +170,7 @@ async function deployAfterSecrets(
     throw finding(cause.message, {
       code: cause.code,
       output: `${created}${cause.output ?? ''}`,
-      hint: `The stack may be partly deployed: the output lists what was created. To remove the whole stack, run \`docker stack rm ${stack}\`${removal}.`,
+      hint: `The stack may be partly deployed: the output lists what was created. To remove the whole stack, run this in the swarm that you restored to: \`docker stack rm ${stack}\`${removal}.`,
       cause,
     });
   });

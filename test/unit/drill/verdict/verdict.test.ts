@@ -210,3 +210,23 @@ test('the worst of several drills is the verdict of a run, and of none it is inc
 test('exit codes are 0, 1 and 2', () => {
   expect((['recovered', 'not-recovered', 'inconclusive'] as const).map(exitCode)).toEqual([0, 1, 2]);
 });
+
+test.for<[Partial<VerdictFacts>, string, string]>([
+  [
+    { failures: [{ phase: 'disaster', blame: 'harness', reason: 'no engine' }] },
+    'the drill could not finish its disaster phase: no engine',
+    'the harness stopped in disaster: no engine',
+  ],
+  [
+    { stored: true, checks: [skipped] },
+    'required check "mail" is unproven: no mail server here',
+    'not proven that mail: no mail server here',
+  ],
+])(
+  'keeps the signed wording of a reason only for journals of older releases: %#',
+  ([facts, today, signed]) => {
+    const basis = { comparedWith: 'nothing', isPartial: false } as const;
+    expect(judge({ ...good, ...facts, basis }).reason).toBe(today);
+    expect(judge({ ...good, ...facts }).reason).toBe(signed);
+  },
+);
