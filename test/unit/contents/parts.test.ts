@@ -182,8 +182,8 @@ test.for([
 });
 
 test.for([
-  [800e9, 100e9, 'missing', 'ok', 'write `part: 30GB` in `restore.photos`'],
-  [2e12, 9e12, 'ok', 'unproven', 'write `part: 700GB` in `restore.photos`'],
+  [800e9, 100e9, 'missing', 'ok', 'set `part: 30GB` in `restore.photos`'],
+  [2e12, 9e12, 'ok', 'unproven', 'set `part: 700GB` in `restore.photos`'],
   [1e9, 100e9, 'ok', 'ok', ''],
 ] as const)('%i bytes with %i free', ([bytes, free, disk, time, fix]) => {
   const found = [{ target: { kind: 'files', name: 'photos' }, item: { bytes, inParts: {} } }];

@@ -46,7 +46,7 @@ test('warns when recovery times were measured with different numbers of others',
     'Recovery times are not comparable: during recovery, drill drill-1 shared its machine with no other drill, but drill drill-0 shared its machine with 1 other drill. For comparable times, run the drills with --jobs 1.',
   );
   expect(warnOfUnequalLoad(drills(1, 0.6))).toContain('0.6 other drills on average');
-  expect(warnOfUnequalLoad(drills(0.98, 0.02))).toMatch(/with no other drill and .* with 1 other drill\./);
+  expect(warnOfUnequalLoad(drills(0.98, 0.02))).toMatch(/with no other drill, but .* with 1 other drill\./);
 });
 
 test.each([
