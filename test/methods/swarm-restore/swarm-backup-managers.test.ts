@@ -25,7 +25,7 @@ const OTHERS_RUN = {
     error: {
       code: 'others-alive',
       blame: 'finding',
-      reason: expect.stringMatching(/run \((?=.*manager-1 at)(?=.*manager-3 at)/) as string,
+      reason: expect.stringMatching(/are still running \((?=.*manager-1 at)(?=.*manager-3 at)/) as string,
       hint: expect.stringContaining('first shut down the other managers') as string,
     },
   },

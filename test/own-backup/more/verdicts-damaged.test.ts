@@ -70,7 +70,9 @@ describe('an incomplete backup with a manifest', needs('root'), () => {
   });
 
   test('names the column whose ids of letters have no files', () => {
-    expect(outcomeOf(report, 'rows-find-files')).toMatch(/^fail: the newest 21 of 60 files that media\.name/);
+    expect(outcomeOf(report, 'rows-find-files')).toMatch(
+      /^fail: the newest 21 of 60 files referenced by column media\.name/,
+    );
   });
 
   test('advises the database that the application has created', () => {
