@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../support/needs.ts';
 import { commandsAfter, Hoster, INVENTORY, type NewMachine } from './support/machines.ts';
 import {
+  backUp,
   COMPOSE,
   DB_PASSWORD,
   PICTURES,
@@ -93,5 +94,18 @@ describe('a project on a new machine', needs('root', 'restic'), () => {
     await machine.ann.ok(commandsAfter(aside, 'old state back'));
     expect(await stateOfShop(machine)).toBe(state);
     expect(await machine.ann.ok('docker ps -q | wc -l')).toBe('3');
+  });
+
+  test('gives both hints for a path that the newest backup lacks, and the suggested --at restores it', async () => {
+    await startOver(machine);
+    await backUp(hoster, '--exclude', '/srv/key.txt');
+    const refused = await machine.ann.sh(`${RESTORE} --yes`);
+    expect(refused.exitCode, refused.said).toBe(1);
+    expect(refused.said).toContain('/srv/key.txt');
+    expect(refused.said).toContain('Correct the path in the drill file');
+    const [suggested] = /--at \d{4}-\d\d-\d\d/.exec(refused.said) ?? [];
+    expect(suggested, refused.said).toBeDefined();
+    await machine.ann.ok(`${RESTORE} --yes ${suggested}`);
+    await requireShop(machine);
   });
 });
