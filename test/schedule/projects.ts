@@ -1,5 +1,6 @@
 // Every project of tests, and when it runs. `npm test`, the scripts of .ci/ and vitest.config.ts all select from this table.
 import { RARELY } from './rarely.ts';
+import { SLOW } from './slow.ts';
 
 export const WEEKDAYS = [
   'monday',
@@ -82,6 +83,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   // Their engines and registries are in memory.
   unit: { ...COMPUTING, files: ['unit/**/*'], env: { ...QUICK.env, SWARM_DRILL_OFFLINE: '' } },
 
+  // The files of `programs` and `cli` that would make `npm test` too long.
+  slow: { ...COMPUTING, when: 'change', files: SLOW },
   // What users stored and wrote with each release opens with this version.
   released: { ...COMPUTING, when: 'change', files: ['released/*'] },
   // A restore of the shop, next to a companion that tries to change production.
@@ -186,5 +189,6 @@ export const projectsAt = (time: Time): string[] =>
 /** Returns the patterns of a project's files for vitest, from the top of the clone. */
 export function patternsOf(name: string, { files }: Tests): { include: string[]; exclude: string[] } {
   const inFull = (file: string): string => `test/${file}.test.ts`;
-  return { include: files.map(inFull), exclude: name === 'rarely' ? [] : Object.keys(RARELY).map(inFull) };
+  const moved = ['slow', 'rarely'].includes(name) ? [] : [...SLOW, ...Object.keys(RARELY)];
+  return { include: files.map(inFull), exclude: moved.map(inFull) };
 }
