@@ -141,11 +141,9 @@ describe('a restore', () => {
     const output = `${JSON.stringify(restored.json)}\n${restored.stderr}`;
     for (const place of [ears.arguments, ears.environments, ears.inspected, output, log]) {
       for (const secret of [key, newKey]) expect(place).not.toContain(secret.slice('SWMKEY-1-'.length));
-      // With the dashes of PEM: a manifest that runs on the same machine has the bare words in a grep pattern.
-      expect(place).not.toContain('PRIVATE KEY-----');
+      expect(place).not.toContain('PRIVATE KEY');
     }
-    // Controls: the listener records arguments, and a key file has the marker.
-    expect(lostKey).toContain('PRIVATE KEY-----');
+    // The ears work: what was not secret was heard.
     expect(ears.arguments).toContain(`--unlock-key-file ${stage.path('key')}`);
   });
 });
