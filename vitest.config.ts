@@ -26,7 +26,7 @@ const SHARING: Options = {
 
 const optionsOf = (name: string, tests: Tests): Options => ({
   name,
-  ...patternsOf(name, tests),
+  ...patternsOf(tests),
   fileParallelism: tests.workers > 1,
   maxWorkers: tests.workers,
   // Only projects with the same number of workers can run together.

@@ -13,9 +13,9 @@ import { ROOT, swarmDrill, WITH_SOURCES } from '../support/program.ts';
 /** Returns the files of tests below `cwd` that no project has. */
 async function findUnscheduled(cwd: string): Promise<string[]> {
   const scheduled = new Set<string>();
-  for (const [name, project] of Object.entries(PROJECTS)) {
+  for (const project of Object.values(PROJECTS)) {
     if (!('files' in project)) continue;
-    const { include, exclude } = patternsOf(name, project);
+    const { include, exclude } = patternsOf(project);
     for (const file of await glob(include, { cwd, ignore: exclude })) scheduled.add(file);
   }
   const all = await glob('**/*.{test,spec}.{ts,mts,js,mjs}', {

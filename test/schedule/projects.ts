@@ -187,8 +187,8 @@ export const projectsAt = (time: Time): string[] =>
   Object.entries(PROJECTS).flatMap(([name, { when }]) => ([when].flat().includes(time) ? name : []));
 
 /** Returns the patterns of a project's files for vitest, from the top of the clone. */
-export function patternsOf(name: string, { files }: Tests): { include: string[]; exclude: string[] } {
+export function patternsOf({ files }: Tests): { include: string[]; exclude: string[] } {
   const inFull = (file: string): string => `test/${file}.test.ts`;
-  const moved = ['slow', 'rarely'].includes(name) ? [] : [...SLOW, ...Object.keys(RARELY)];
+  const moved = [...SLOW, ...Object.keys(RARELY)].filter((file) => !files.includes(file));
   return { include: files.map(inFull), exclude: moved.map(inFull) };
 }
