@@ -83,7 +83,8 @@ const restoreSeconds = (report: Report): number => secondsOf(report, ['restore',
 /** Without the proof of a first night, which empties the volumes and starts all again. */
 const checkSeconds = (report: Report): number =>
   secondsOf(report, ['verify']) -
-  (report.steps.find(({ name }) => name === `check: the expectations fail without the data`)?.seconds ?? 0);
+  (report.steps.find(({ name }) => name === `check: the expectations depend on the restored data`)?.seconds ??
+    0);
 
 const describe = (report: Report): string =>
   `${report.totalSeconds.toFixed(1)} s (restore ${restoreSeconds(report).toFixed(1)} s, checks ${checkSeconds(report).toFixed(1)} s)`;

@@ -43,13 +43,18 @@ export async function inspectVolume({
 export async function requireFilledVolume(volume: Volume): Promise<VolumeInspection> {
   const inspection = await inspectVolume(volume);
   if (!inspection)
-    throw finding(`volume ${volume.name}: does not exist on ${volume.node.name}`, {
-      code: 'no-volume',
-      node: volume.node.name,
-      hint: isBindMount(volume)
-        ? `The path is missing or is not a directory. In the drill, specify a directory that exists on ${volume.node.name}: this backup method cannot back up a single file.`
-        : "In the drill, use the volume's full name, including the stack prefix, e.g. shop_uploads. `docker volume ls` on that node lists the names.",
-    });
+    throw finding(
+      isBindMount(volume)
+        ? `there is no directory ${volume.name} on ${volume.node.name}`
+        : `volume ${volume.name}: does not exist on ${volume.node.name}`,
+      {
+        code: 'no-volume',
+        node: volume.node.name,
+        hint: isBindMount(volume)
+          ? `In the drill, specify a directory that exists on ${volume.node.name}: this backup method cannot back up a single file.`
+          : "In the drill, use the volume's full name, including the stack prefix, e.g. shop_uploads. `docker volume ls` on that node lists the names.",
+      },
+    );
   requireRestorable(volume, inspection);
   if ((await runInVolume(volume, '/volume:ro', FIRST_ENTRY, 'volume-unreadable')) === '')
     throw finding(`volume ${volume.name}: nothing to back up, it is empty on ${volume.node.name}`, {

@@ -28,10 +28,11 @@ export function printPlan({ job, sections }: Plan): void {
   const { bold, green, yellow, red } = createPalette(process.stdout);
   const paint = { ok: green, note: yellow, stop: red };
   const printRow = ({ state, subject, detail, fix }: Row): void => {
-    print(`  ${paint[state](state.padEnd(4))}  ${subject}: ${detail}`);
-    if (fix !== undefined) console.log(`        ${asReachedHere(fix)}`);
+    const label = state === 'stop' ? 'error' : state;
+    print(`  ${paint[state](label.padEnd(5))}  ${subject}: ${detail}`);
+    if (fix !== undefined) console.log(`         ${asReachedHere(fix)}`);
   };
-  print(bold(`\nThe plan for ${job.name}`));
+  print(bold(`\nRestore plan for ${job.name}`));
   for (const { title, rows } of sections) {
     print(bold(`\n${title}`));
     rows.forEach(printRow);

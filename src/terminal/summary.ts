@@ -74,12 +74,11 @@ function formatResult(report: Report, colours: Palette): string[] {
     report.verdict
   ];
   const open = report.checks.filter(({ result }) => result !== 'pass');
-  const notChecked = countStatus(report.checks, 'not checked');
   const changes = buildChanges(report);
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${report.reason}`,
     ...formatFacts(report),
-    `  checks: ${formatPassed(report.checks)} passed${countSuffix(report.checks, 'unproven')}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`,
+    `  checks: ${formatCounts(report.checks)}`,
     ...open
       .filter((check) => check.notChecked ?? (!check.comparison && !check.findings))
       .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
@@ -105,6 +104,12 @@ function formatResult(report: Report, colours: Palette): string[] {
   ];
 }
 
+function formatCounts(checks: readonly CheckResult[]): string {
+  if (checks.length === 0) return 'none ran';
+  const notChecked = countStatus(checks, 'not checked');
+  return `${formatPassed(checks)} passed${countSuffix(checks, 'unproven')}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
+}
+
 /** The same as on the first screen of the report. */
 function formatFacts(report: Report): string[] {
   const [backup, recovery, age] = listFacts(report);
@@ -124,12 +129,14 @@ function formatFacts(report: Report): string[] {
 
 const MOST_ROWS = 12;
 
-/** A green verdict has its basis in its own line. */
+/** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {
-  const { basis, verdict, production } = report;
+  const { basis, verdict, production, checks } = report;
   const advice = basis?.comparedWith === 'production' ? undefined : production?.advice;
   return [
-    ...(basis && verdict !== 'recovered' ? [`  basis: ${describeBasis(basis)}`] : []),
+    ...(basis && verdict !== 'recovered' && checks.length > 0
+      ? [`  restored data: ${describeBasis(basis)}`]
+      : []),
     ...(buildProduction(report)?.images ?? []).map((text) => `  ${colours.yellow('warning')}: ${text}`),
     ...(advice
       ? [`  to compare with production, run before each backup: ${advice.command}`, `    ${advice.note}`]
@@ -147,7 +154,9 @@ function formatCheck(check: CheckResult, colours: Palette): string {
 
 function formatKept({ cleanup }: Report): string[] {
   return [
-    ...(cleanup?.shellCommand === undefined ? [] : [`  kept; open a shell with: ${cleanup.shellCommand}`]),
+    ...(cleanup?.shellCommand === undefined
+      ? []
+      : [`  the lab was kept; open a shell with: ${cleanup.shellCommand}`]),
     ...(cleanup?.openCommand === undefined
       ? []
       : [
@@ -157,7 +166,7 @@ function formatKept({ cleanup }: Report): string[] {
     ...(cleanup?.removeCommand === undefined ? [] : [`  remove it with: ${cleanup.removeCommand}`]),
     ...(cleanup?.keptUntil === undefined
       ? []
-      : [`  removed by itself on ${formatLongDate(cleanup.keptUntil)}`]),
+      : [`  it will be removed automatically on ${formatLongDate(cleanup.keptUntil)}`]),
   ];
 }
 

@@ -221,7 +221,11 @@ test('what a drill started ends with it', async () => {
     run: settings(),
     print: printed.resolve,
   });
-  expect(await ended).toEqual<DrillEnd>({ kind: 'died', reason: 'the drill process was killed by SIGKILL' });
+  expect(await ended).toEqual<DrillEnd>({
+    kind: 'died',
+    reason: 'the drill process was killed by SIGKILL',
+    hint: expect.stringContaining('memory'),
+  });
   const child = Number(await printed.promise);
   await expect.poll(() => isAlive(child), { timeout: LONGEST }).toBe(false);
 });

@@ -124,14 +124,14 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: required check "services run" is unproven: app runs on empty volumes, but not with the restored data: the database is of a newer version (service app)',
+        'inconclusive: required check "services run" is unproven: app does not run with the restored data, although it runs with empty volumes: the database is of a newer version (service app)',
       );
     },
   );
 
   test('is inconclusive if a port opens only on empty volumes', () => {
     expect(outcome(reports.hangs)).toMatch(
-      /^inconclusive: .*app:3000 is open on empty volumes, but not with the restored data/,
+      /^inconclusive: .*app:3000 is closed with the restored data, although it is open when the service starts with empty volumes/,
     );
   });
 
@@ -158,7 +158,7 @@ describe('a first night', () => {
       /^not-recovered: .*3 of 3 pictures of media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
-      'doubt: the service answers on empty volumes, but not with the restored data: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
+      'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
     );
   });
 

@@ -73,7 +73,7 @@ describe('after run --keep', needs({ 'the embedded lab': embeddedObstacle() === 
     const report = await run.report(name);
     expect(outcome(report)).toMatch(/^recovered/);
     expect(report.checks).toContainEqual(
-      expect.objectContaining({ name: 'the expectations fail without the data', result: 'pass' }),
+      expect.objectContaining({ name: 'the expectations depend on the restored data', result: 'pass' }),
     );
     expect(printed).toContain(`open ${name} --lab ${lab}\n    other users of this machine can reach`);
     await using opened = await open(name, '--lab', lab);

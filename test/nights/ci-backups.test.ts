@@ -177,7 +177,7 @@ test('a pull request that runs no drill gets a warning, from ci init and in the 
 test('a pull request on GitHub runs a backup job drill, with its tool, cached images and a summary', async () => {
   await write('drills/shop.drill.yml', `${DRILL}backup: { in: db, command: /backup.sh }\n`);
   const { next, text } = await init('github', '.github/workflows/swarm-drill.yml');
-  expect(next).toContain('Pull requests run the drills with the tag smoke: shop.');
+  expect(next).toContain('CI runs the drills that have the tag `smoke` (currently shop).');
   expect(next).toMatch(/Pull requests get no secrets, but the drills with the tag smoke read .*OTHER_TOKEN/);
   const { jobs } = parse(text) as { jobs: { smoke: object } };
   expect(JSON.stringify(jobs.smoke)).toMatch(/setup-node.*docker load.* restic .*--tag smoke.*docker save/);

@@ -21,14 +21,16 @@ export const doctorSubcommand = new Command('doctor')
     console.log(
       json ? JSON.stringify({ observed, lab }, undefined, 2) : observed.map(formatFinding).join('\n'),
     );
-    if (!json)
-      console.log(
-        lab
-          ? '\nDrills can run on this machine.'
-          : '\nDrills cannot run on this machine yet: see what to do above.',
-      );
+    if (!json) console.log(`\n${conclude(observed, Boolean(lab))}`);
     if (!lab) process.exitCode = EXIT.inconclusive;
   });
+
+function conclude(rows: readonly DoctorRow[], hasLab: boolean): string {
+  if (!hasLab) return 'Drills cannot run on this machine yet: see what to do above.';
+  return rows.every(({ state }) => state === 'ok')
+    ? 'Drills can run on this machine.'
+    : 'Drills can run on this machine, but with the limitations listed above.';
+}
 
 /** Only drills that read backups on this machine need GNU tar, so its absence does not rule out all drills. */
 async function checkTar(): Promise<DoctorRow[]> {

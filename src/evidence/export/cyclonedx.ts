@@ -61,7 +61,8 @@ export function exportCycloneDx(view: RunView): string {
       // The people whose signatures are in the run's directory. The format's own are not used: DSSE signs what is signed.
       ...(signatories.length > 0 && {
         affirmation: {
-          statement: 'Reviewed or approved, by a signed statement over the digest of the run.',
+          statement:
+            'Each signatory has reviewed or approved this run, and has signed a statement that contains the hash of the run.',
           signatories: signatories.map(({ person, role, file, at }) => ({
             name: person.name,
             role,

@@ -9,7 +9,7 @@ import { type PullFailure, pullFailure } from '../named/pull-failure.ts';
 import type { MissingImage } from '../lab.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { platformOf } from './platform.ts';
-import { requireOnline } from '../named/offline.ts';
+import { isOffline, requireOnline } from '../named/offline.ts';
 
 /** A registry that is slow may still do for a pull. */
 const ANSWER_LIMIT = seconds(8);
@@ -100,7 +100,9 @@ export function howToGet(
       return "Get the image for the engine's CPU architecture (`docker pull --platform …`, `docker buildx build --platform …`), or use --engine to select an engine that can run the image.";
     default:
       return [
-        'Give the engine access to the registry, and do not use --offline.',
+        isOffline()
+          ? 'Run the command without --offline, and without SWARM_DRILL_OFFLINE.'
+          : 'Check that the Docker engine can reach the registry.',
         'Or run the drill once on a machine with registry access, save the images there with',
         `\`docker save --output images.tar ${loadable.join(' ')}\`, and load them here with \`docker load --input images.tar\`.`,
         'If you run swarm-drill as root on Debian or Ubuntu, it can build its own images from Debian packages instead.',

@@ -141,6 +141,7 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
           {
             code: 'no-image',
             blame: 'usage',
+            hint: 'Run the two drills separately, or use the same digest in both.',
           },
         );
       wanted.set(fullName(name), {
@@ -151,7 +152,8 @@ function group(images: readonly NamedImage[]): { wanted: Wanted[]; missing: Miss
         archives: [...new Set([...(same?.archives ?? []), ...archives])],
       });
     } catch (error) {
-      if (!isOptional) missing.push({ name: written, reason: reasonOf(error), blame: blameOf(error) });
+      if (!isOptional)
+        missing.push({ name: written, reason: reasonOf(error), blame: blameOf(error), hint: hintOf(error) });
     }
   return { wanted: [...wanted.values()], missing };
 }

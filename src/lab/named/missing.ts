@@ -19,13 +19,11 @@ export function requireImages(
   const missing = missingImages.filter(({ name }) => names.has(name));
   if (missing.length === 0) return;
   const decides = BLAMES.find((blame) => missing.some((one) => one.blame === blame)) ?? 'lab';
+  const first = decides === 'usage' ? missing.filter(({ blame }) => blame === decides) : missing;
   throw new DrillError(missing.map(describe).join('; '), {
     code: 'no-image',
     blame: decides,
-    hint:
-      decides === 'usage'
-        ? 'If the image name is invalid, correct the name, and check that all variables in it are set. If the error is about different digests of one image, run the drills separately.'
-        : (missing.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET),
+    hint: first.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET,
   });
 }
 

@@ -13,7 +13,7 @@ export async function stepsForPullRequests(drills: readonly Drill[], directory: 
   const { secrets, variables } = await findJobNeeds(smoke, directory);
   const missing = [...secrets.map(({ file }) => file), ...variables];
   return [
-    `Pull requests run the drills with the tag smoke: ${smoke.map(({ name }) => name).join(', ')}. If these drills use an image that you build yourself, add the build command to the generated file, at the comment "Build your own images here".`,
+    `On pull requests, CI runs the drills that have the tag \`smoke\` (currently ${smoke.map(({ name }) => name).join(', ')}). If these drills use an image that you build yourself, add the build command to the generated file, at the comment "Build your own images here".`,
     ...(missing.length > 0
       ? [
           `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. So that these drills can run in pull requests, put test values in \`env\` of the drill file, or in a committed file.`,

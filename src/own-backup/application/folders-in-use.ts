@@ -32,7 +32,7 @@ function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest)) return 'no restored file has its original modification time';
   return compared === 0
     ? 'no directory received files almost daily, so an abandoned one would not stand out'
-    : `the newest file is from ${formatDay(newest)}`;
+    : `the newest restored file is from ${formatDay(newest)}`;
 }
 
 export const thingOf = ({ name }: Pick<SurveyedFolder, 'name'>): string => `no new files in ${name}`;

@@ -40,7 +40,7 @@ export function needsData(
   return [
     {
       kind: 'needs-data',
-      name: 'the expectations fail without the data',
+      name: 'the expectations depend on the restored data',
       required: true,
       doesNotProve:
         'that the expectations notice partly missing data, or that a command queries its service rather than only reading files',

@@ -78,7 +78,7 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
 
 const NOT_STARTED = 'the stack does not start on empty volumes';
 const START_HINT =
-  'Run the drill with `--keep`, and inspect the service. If the service needs the internet, add it to `leave-out`. This error says nothing about the backup job.';
+  'Run the drill with `--keep`, which leaves the lab running, and inspect the service. If the service needs the internet, add it to `leave-out`. This error says nothing about the backup job.';
 const SEED_HINT =
   'Correct this step of `seed`. If the step ran before the application was ready, give the service a healthcheck: the drill waits until the service is healthy.';
 

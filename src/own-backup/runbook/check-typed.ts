@@ -60,7 +60,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
           need(
             running,
             'needs a running service, but no earlier line starts it',
-            `${add({ 'starts-empty': true })} Set it to \`false\` to silence this notice.`,
+            `${add({ 'starts-empty': true })} The drill then starts the services with empty volumes before it runs the runbook. If the runbook does start them, set the field to \`false\` to hide this notice.`,
           ),
         ]),
     ...(fields['starts-after'] === undefined && endsStopped(runbook)
@@ -68,7 +68,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
           need(
             undefined,
             'leaves the services stopped',
-            `${add({ 'starts-after': true })} Set it to \`false\` to silence this notice.`,
+            `${add({ 'starts-after': true })} The drill then starts the services after the runbook has ended. If the runbook does start them, set the field to \`false\` to hide this notice.`,
           ),
         ]
       : []),

@@ -32,7 +32,7 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
       .map((path) =>
         stop(
           path,
-          `must be kept, but the restore tool for the target ${target.name} may overwrite the whole data directory`,
+          `the restore must leave this path unchanged, but it is inside the data directory of ${target.name}, which the database's restore tool may overwrite completely`,
           `Move ${path} out of the data directory.`,
         ),
       );

@@ -28,7 +28,7 @@ export function requireNoStop(rows: readonly Row[], state: string): void {
   const [first, ...others] = rows.filter((row) => row.state === 'stop');
   if (!first) return;
   const more = others.length > 0 ? ` (and ${others.length} more)` : '';
-  throw new DrillError(`refused: ${first.subject}: ${first.detail}${more}`, {
+  throw new DrillError(`restore refused: ${first.subject}: ${first.detail}${more}`, {
     code: 'refused',
     blame: 'usage',
     hint: `${state} ${first.fix ?? ''}`.trim(),

@@ -9,12 +9,12 @@ import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.';
 
 const READ_LOG =
-  'Run the drill with `--keep`, and read the log of this service. Its data may be damaged, or from another version. If the service must not run in drills, add it to `leave-out`.';
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. If the service must not run in drills, add it to `leave-out`.';
 const ASK_PRODUCTION =
   'Run the same query against production. If production meets the expectation, the backup lacks this data: fix the backup job. Otherwise, change the expectation.';
 
 const ASK_RUNBOOK =
-  'Run the drill with `--keep`, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
+  'Run the drill with `--keep`, which leaves the lab running, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
 
 const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
 const FIX_JOB =
@@ -56,7 +56,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
 ];
 
 const IN_THE_LAB =
-  'Run the drill with `--keep`, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
 const OF_FOLDERS =
   'Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
 

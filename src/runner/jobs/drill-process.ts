@@ -5,6 +5,9 @@ import { type ProcessAhead, startIdleProcess } from './idle-process.ts';
 import type { DrillEnd, FromWatched, Start, ToDrill, Unpublished } from './messages.ts';
 import { keepLeftOut } from '../../support/redaction/left-out.ts';
 
+const OUT_OF_MEMORY =
+  'The kernel may have killed the process because memory ran out: look for "Out of memory" in `dmesg`. If so, lower --jobs, or give the machine more memory.';
+
 interface ProcessOptions extends Start {
   /** Gets each line that the drill prints. */
   readonly print: (line: string) => void;
@@ -36,7 +39,8 @@ export function startDrillProcess({
     else if (sent.kind === 'shell' || sent.kind === 'reopen') onMessage(sent);
     else last = sent;
   });
-  const kill = (): void => {
+  let isKilledByUs = false;
+  const killGroup = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch (error) {
@@ -44,14 +48,15 @@ export function startDrillProcess({
     }
   };
   // A program that it started, and that outlives it, keeps its output open: it would never close.
-  child.once('exit', kill);
+  child.once('exit', killGroup);
   const ended = new Promise<DrillEnd>((done) => {
     child.once('error', (error) =>
       done({ kind: 'died', reason: `the drill process did not start: ${error.message}` }),
     );
     child.once('close', (code, signal) => {
       const how = signal ? `was killed by ${signal}` : `ended with exit code ${code}`;
-      done(last ?? { kind: 'died', reason: `the drill process ${how}` });
+      const hint = signal === 'SIGKILL' && !isKilledByUs ? OUT_OF_MEMORY : undefined;
+      done(last ?? { kind: 'died', reason: `the drill process ${how}`, hint });
     });
   });
   send({ type: 'start', drill: { name, file }, ...start });
@@ -65,6 +70,9 @@ export function startDrillProcess({
     /** Ends the drill early, with logs, cleanup and report. */
     stop: (why: Cause) => send({ type: 'stop', ...why }),
     /** Ends the process and every program that it started, immediately. */
-    kill,
+    kill(): void {
+      isKilledByUs = true;
+      killGroup();
+    },
   };
 }

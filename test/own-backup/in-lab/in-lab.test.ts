@@ -107,7 +107,7 @@ describe(
     test('a complete backup recovers, and the expectations that need no data are named', async () => {
       expect(reports.companion).toMatchObject({ verdict: 'recovered' });
       const check = reports.companion.checks.find(
-        ({ name }) => name === 'the expectations fail without the data',
+        ({ name }) => name === 'the expectations depend on the restored data',
       );
       expect(check?.result).toBe('pass');
       const worthless = check?.excluded.map(({ what }) => what);

@@ -313,7 +313,9 @@ test('a program that a container lacks is a mistake of the runbook', () => {
 });
 
 test('what an empty server answers, too, is no proof', () => {
-  const check = reports.script.checks.find(({ name }) => name === 'the expectations fail without the data');
+  const check = reports.script.checks.find(
+    ({ name }) => name === 'the expectations depend on the restored data',
+  );
   expect(check?.excluded.map(({ what }) => what)).toEqual([
     ':8080 accepts connections holds without any data',
   ]);

@@ -80,7 +80,7 @@ describe('the forecast of a restore', needs('root'), () => {
   let reports: Readonly<Record<string, Report>>;
   const restore = (words: string): Promise<Ended> =>
     root.sh(`cd /srv; RIGHT=${TOKENS.right} swarm-drill restore ${words}`);
-  const stopsIn = (said: string): string[] => said.match(/(?<=^ +stop +)\S.*/gm) ?? [];
+  const stopsIn = (said: string): string[] => said.match(/(?<=^ +error +)\S.*/gm) ?? [];
 
   beforeAll(async () => {
     await using shop = await Shop.open();

@@ -1,7 +1,7 @@
 // The end of a run on the terminal.
 import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
-import { formatSummary } from '../../../src/terminal/summary.ts';
+import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
 import { buildReport } from '../../../src/report/build.ts';
 import { buildRun } from '../../../src/report/run.ts';
@@ -29,6 +29,15 @@ test('says what to do about the error that ended a drill', () => {
   );
 });
 
+test('says that no check ran, and then nothing about a comparison', () => {
+  const basis = { comparedWith: 'fixtures', isPartial: false } as const;
+  const report = { ...buildReport(recoveredSample()), verdict: 'inconclusive', basis } as const;
+  expect(formatDrill(report, PLAIN)).toContain('  restored data: compared with fixtures');
+  const lines = formatDrill({ ...report, checks: [] }, PLAIN);
+  expect(lines).toContain('  checks: none ran');
+  expect(lines.join('\n')).not.toContain('restored data:');
+});
+
 test('says what running side by side gained, if anything', () => {
   const report = buildReport(recoveredSample());
   const summary = (...names: string[]): string =>
@@ -49,13 +58,13 @@ test('says how to enter what was kept, and how to remove it', () => {
     keptUntil: '2026-11-24T02:15:00.000Z',
   };
   const lines = summaryOf(lastIs({ t: 99, event: 'cleanup', cleanup }));
-  expect(lines).toContain('  kept; open a shell with: docker exec -it node sh');
+  expect(lines).toContain('  the lab was kept; open a shell with: docker exec -it node sh');
   expect(lines).toContain('  open it in a browser with: node src/cli/start.mjs open shop --lab 1');
   expect(lines).toContain(
     '    other users of this machine can reach the application while that command runs',
   );
   expect(lines).toContain('  remove it with: node src/cli/start.mjs clean --all');
-  expect(lines).toContain('  removed by itself on 24 November 2026, 02:15 UTC');
+  expect(lines).toContain('  it will be removed automatically on 24 November 2026, 02:15 UTC');
 });
 
 test('names drills that were not started together, by the reason', () => {

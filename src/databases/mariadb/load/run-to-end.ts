@@ -5,6 +5,7 @@ import { DrillError, finding } from '../../../support/errors.ts';
 import { execInTask } from '../../../containers/task.ts';
 import { Refusals } from '../client-error.ts';
 import { clientCommand, FAILED, LOAD_OPTIONS, type MariadbServer } from '../server.ts';
+import { UNKNOWN_ERROR_HINT } from '../../common/load-hints.ts';
 
 /** Without the second one, newer clients print each statement that failed, with all its rows. */
 const OPTIONS = ['--force', '--loose-skip-print-query-on-error', ...LOAD_OPTIONS];
@@ -50,7 +51,7 @@ export async function runToEnd(
     isOwnOutput: true,
     hint: LOST.test(reason)
       ? 'Raise the packet limit of the server to fit the largest row, e.g. with --max-allowed-packet=1G, and load the dump again.'
-      : 'Fix the cause of this error, and load the dump again. Any further errors from the server are listed under "output" in the error details (for a drill, in its report).',
+      : UNKNOWN_ERROR_HINT,
   });
   return { problem, harmless };
 }

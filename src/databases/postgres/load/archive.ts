@@ -5,6 +5,7 @@ import { type Dump, DUMP_KIND_NAMES } from '../../common/dump-format.ts';
 import { verifyWholeTar } from '../../../support/program/whole-tar.ts';
 import { runClient, type PostgresServer } from '../server.ts';
 import type { DumpScript } from './script.ts';
+import { TRUNCATED_DUMP_HINT } from '../../common/load-hints.ts';
 
 /** A directory has to be on a disk. It is that of the container, which goes with the drill. */
 const DIRECTORY = `
@@ -42,7 +43,11 @@ export async function asSql(
   // pg_restore never ends if such a tar does so too early.
   const input =
     kind === 'pg-tar'
-      ? verifyWholeTar(stream, `service ${server.service.service}: the dump cannot be read`, CUT_OFF)
+      ? verifyWholeTar(
+          stream,
+          `service ${server.service.service}: the dump cannot be read`,
+          TRUNCATED_DUMP_HINT,
+        )
       : stream;
   try {
     await runClient(server, argv, { input, read });
@@ -56,7 +61,6 @@ export async function asSql(
   return { script };
 }
 
-const CUT_OFF = 'Restore another dump. Make the backup job fail when its dump program fails.';
 /** Returns the version of the pg_dump that wrote the archive. Each text in its head has its length in front. */
 export const versionIn = (head: Buffer): string | undefined =>
   [...head.toString('latin1').matchAll(/\0[\x03-\x7f]\0{3}(\d+(?:\.\d+)+)/g)].at(-1)?.[1];

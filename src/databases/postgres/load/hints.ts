@@ -1,4 +1,5 @@
 // What to do about the first error of a dump.
+import { TRUNCATED_DUMP_HINT, UNKNOWN_ERROR_HINT } from '../../common/load-hints.ts';
 
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [
@@ -34,10 +35,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
     /encoding "/,
     'Create the database with the same encoding as the source database, e.g. with POSTGRES_INITDB_ARGS: --encoding=UTF8.',
   ],
-  [
-    /^the dump ends too early|end of file/,
-    'Restore another dump. Make the backup job fail when its dump program fails.',
-  ],
+  [/^the dump ends too early|end of file/, TRUNCATED_DUMP_HINT],
 ];
 
 const MISSING_EXTENSION = /^extension ".*" is not available|^could not open extension /;
@@ -60,7 +58,7 @@ export function explainRefusal(
       code: 'older-server',
     };
   return {
-    hint: 'Fix the cause of this error, and load the dump again. Any further errors from the server are listed under "output" in the error details (for a drill, in its report).',
+    hint: UNKNOWN_ERROR_HINT,
     code: 'postgres-failed',
   };
 }

@@ -32,27 +32,46 @@ export async function runPreflight(
     ? await unsealSecrets(sealed)
     : new Map();
   const created = record.networks.filter(({ Name }) => isMissing('networks', Name));
-  const reasons = [
-    ...external.networks
-      .filter((name) => isMissing('networks', name))
-      .map((name) => `the external network "${name}" does not exist`),
-    ...external.configs
-      .filter((name) => isMissing('configs', name))
-      .map((name) => `the external config "${name}" does not exist`),
-    ...missing
-      .filter(({ Name, Driver }) => !Driver && !values.get(Name)?.length)
-      .map(({ Name }) => `no value for secret ${Name} in the sealed file`),
-    ...findMissingVolumes(external.volumes, nodes),
-    ...findOtherVolumes(services, nodes),
-    ...findTakenNetworks(created, objects.networks, nodes),
-    ...findConflicts(record, there, stack),
-    ...findUnknownNodes(services, objects.nodes),
-  ];
-  if (reasons.length > 0)
-    throw finding(`cannot deploy the stack (nothing was created): ${reasons.join('; ')}`, {
-      code: 'not-deployable',
-      hint: 'Create any external network, config or volume that is missing. If a secret has no value, add the value to the sealed file (your age-encrypted secrets file). If the error lists an existing network, config or volume that conflicts with the stack, remove or rename that object.',
-    });
+  const problems = [
+    {
+      reasons: [
+        ...external.networks
+          .filter((name) => isMissing('networks', name))
+          .map((name) => `the external network "${name}" does not exist`),
+        ...external.configs
+          .filter((name) => isMissing('configs', name))
+          .map((name) => `the external config "${name}" does not exist`),
+      ],
+      hint: 'Create each missing network or config in the swarm before the restore.',
+    },
+    {
+      reasons: missing
+        .filter(({ Name, Driver }) => !Driver && !values.get(Name)?.length)
+        .map(({ Name }) => `no value for secret ${Name} in the sealed file`),
+      hint: 'Add the value of each missing secret to the sealed file (your age-encrypted secrets file).',
+    },
+    {
+      reasons: findMissingVolumes(external.volumes, nodes),
+      hint: 'Restore or create each missing volume before you restore the stack.',
+    },
+    {
+      reasons: [
+        ...findOtherVolumes(services, nodes),
+        ...findTakenNetworks(created, objects.networks, nodes),
+        ...findConflicts(record, there, stack),
+      ],
+      hint: 'Remove or rename each existing volume, network or config that conflicts with the stack.',
+    },
+    {
+      reasons: findUnknownNodes(services, objects.nodes),
+      hint: 'Add the nodes that the placement constraints name, or change the constraints in the compose files.',
+    },
+  ].filter(({ reasons }) => reasons.length > 0);
+  if (problems.length > 0)
+    throw finding(
+      `cannot deploy the stack (nothing was created): ${problems.flatMap(({ reasons }) => reasons).join('; ')}`,
+      { code: 'not-deployable', hint: problems.map(({ hint }) => hint).join(' ') },
+    );
   return missing.map((spec) => {
     const value = spec.Driver ? undefined : values.get(spec.Name);
     return value ? { ...spec, Data: Buffer.from(value).toString('base64') } : spec;

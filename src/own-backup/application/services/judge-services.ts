@@ -14,15 +14,18 @@ export interface Judging {
 
 const OF_SERVICE: Words = {
   worseThanBefore: (thing) => `${thing} ran in an earlier drill, but does not run now`,
-  worseThanEmpty: (thing) => `${thing} runs on empty volumes, but not with the restored data`,
+  worseThanEmpty: (thing) =>
+    `${thing} does not run with the restored data, although it runs with empty volumes`,
 };
 const OF_PORT: Words = {
   worseThanBefore: (thing) => `${thing} was open in an earlier drill`,
-  worseThanEmpty: (thing) => `${thing} is open on empty volumes, but not with the restored data`,
+  worseThanEmpty: (thing) =>
+    `${thing} is closed with the restored data, although it is open when the service starts with empty volumes`,
 };
 const OF_FRONT: Words = {
   worseThanBefore: (thing) => `${thing} answered in an earlier drill`,
-  worseThanEmpty: () => 'the service answers on empty volumes, but not with the restored data',
+  worseThanEmpty: () =>
+    'the service does not answer with the restored data, although it answers with empty volumes',
 };
 
 const isService = ({ key, service }: Seen): boolean => key === service.fullName;

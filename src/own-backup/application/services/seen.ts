@@ -42,7 +42,7 @@ export const beforeOf = (usual: Usual, key: string): Before =>
 export interface Words {
   /** `web ran in an earlier drill, but does not run now`. */
   readonly worseThanBefore: (thing: string) => string;
-  /** `web runs on empty volumes, but not with the restored data`. */
+  /** `web does not run with the restored data, although it runs with empty volumes`. */
   readonly worseThanEmpty: (thing: string) => string;
 }
 

@@ -31,10 +31,14 @@ export const describeSource = ({ repository, id = 'backup', takenAt }: BackupSou
 
 /** For a drill without a source. */
 export function describeOwnBackup({ stored, job, artifacts }: Report): { value: string; note: string } {
-  if (stored) return { value: 'None was read', note: 'the drill stopped before it had a backup' };
+  if (stored)
+    return { value: 'None was read', note: 'the drill stopped before it found a backup to restore' };
   if (job) return { value: 'Made by your backup job', note: 'in this drill, from fixtures' };
-  const methods = [...new Set(artifacts.map(({ method }) => method))].join(', ');
-  return methods === ''
-    ? { value: 'None was recorded', note: 'this drill uses fixtures' }
-    : { value: 'Made in this drill', note: `from fixtures, with ${methods}` };
+  const methods = [...new Set(artifacts.map(({ method }) => method))];
+  return methods.length === 0
+    ? { value: 'None', note: 'this drill recorded no backup' }
+    : {
+        value: 'Made in this drill',
+        note: `from fixtures (${methods.length === 1 ? 'method' : 'methods'}: ${methods.join('; ')})`,
+      };
 }

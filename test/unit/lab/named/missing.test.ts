@@ -21,6 +21,16 @@ test.for([
   );
 });
 
+test('gives the hint of the wrong name, which has to be corrected first', () => {
+  const missingImages = [
+    { ...MISSING[1], hint: 'Log in.' },
+    { ...MISSING[0], hint: 'Correct the name.' },
+  ];
+  expect(() => requireImages({ missingImages }, missingImages)).toThrow(
+    expect.objectContaining({ hint: 'Correct the name.' }),
+  );
+});
+
 test('says nothing to a drill that needs none of them', () => {
   expect(() => requireImages(lab, [{ name: 'other:1' }])).not.toThrow();
 });

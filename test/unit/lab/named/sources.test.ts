@@ -73,6 +73,7 @@ test('refuses to have two digests under one name, and gives a name without one t
     {
       name: `web:1@${other}`,
       reason: `another drill of this run uses the image web:1 with a different digest, ${DIGEST}`,
+      hint: 'Run the two drills separately, or use the same digest in both.',
       blame: 'usage',
     },
   ]);

@@ -50,7 +50,7 @@ test.each([
   ['has had two weeks of holidays', daily('media', 60, 14)],
   ['is that of last year', [...daily('2025', 400, 60), ...daily('2026', 59, 1)]],
 ])('passes a folder that %s', async (_, files) => {
-  expect(await judge(files)).toMatch(/^pass: the newest file is from/);
+  expect(await judge(files)).toMatch(/^pass: the newest restored file is from/);
 });
 
 test('does not check a folder that only ever got a file a week', async () => {

@@ -57,7 +57,7 @@ describe.each([
   test('that works only on empty volumes is inconclusive each night, with its own error, until somebody says why', async () => {
     const { night, accept, emptied } = await open(isPage);
     expect(await night({ fails })).toMatch(
-      /^unproven: .* on empty volumes, but not with the restored data: the database is newer$/,
+      /^unproven: .* with the restored data, although it .* with empty volumes: the database is newer$/,
     );
     expect(await night({ fails })).toMatch(/^unproven/);
     await accept('needs single sign-on');

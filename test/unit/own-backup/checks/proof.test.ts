@@ -124,14 +124,14 @@ async function remember(holds: readonly string[], tonight: Tonight = {}): Promis
 
 test('files that the restore has put there prove nothing, and the reason has a line for the service that should read them', async () => {
   await remember([]);
-  expect((await judge([FILES_FOUND]))['the expectations fail without the data']).toMatchObject({
+  expect((await judge([FILES_FOUND]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     required: true,
     detail:
       'no service was queried for its data: data/*.db: at least 1 only finds files that the restore itself copied. ' +
       'Add this line to `expect`, and replace any TODO: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
-  expect((await judge([FILES_FOUND, KEY]))['the expectations fail without the data']).toMatchObject({
+  expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
     result: 'pass',
     compared: 1,
   });
@@ -139,7 +139,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
 
 test('beside them, a port that answers without any data proves nothing, either', async () => {
   await remember([PAGE.name]);
-  expect((await judge([FILES_FOUND, PAGE]))['the expectations fail without the data']).toMatchObject({
+  expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
       'only finds files that the restore itself copied; :8080/ answers with status 200 holds without any data. Add',
@@ -150,16 +150,18 @@ test('beside them, a port that answers without any data proves nothing, either',
 test('a number that an emptied table has, too, proves nothing', async () => {
   await remember([]);
   const [zero, some] = [{ ...KEY, reply: { allowsNothing: true } as const }, KEY];
-  expect((await judge([zero]))['the expectations fail without the data']).toMatchObject({
+  expect((await judge([zero]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
   });
-  expect((await judge([some]))['the expectations fail without the data']).toMatchObject({ result: 'pass' });
+  expect((await judge([some]))['the expectations depend on the restored data']).toMatchObject({
+    result: 'pass',
+  });
 });
 
 test('a service with restored data that nothing has asked is named, and the drill may recover', async () => {
   await remember([]);
   const silent = await judge([PAGE]);
-  expect(silent['the expectations fail without the data']).toMatchObject({ result: 'pass' });
+  expect(silent['the expectations depend on the restored data']).toMatchObject({ result: 'pass' });
   expect(silent['every service with restored data was queried']).toMatchObject({
     result: 'unproven',
     required: false,
@@ -190,9 +192,11 @@ test.for<[string, Tonight, Partial<typeof MOUNTED>]>([
   ['the file of a config', {}, { 'site.conf': 'listen 81;\n' }],
 ])('empty volumes are asked again after a change of %s', async ([, tonight, files]) => {
   await remember([]);
-  expect((await judge([KEY]))['the expectations fail without the data']).toMatchObject({ result: 'pass' });
+  expect((await judge([KEY]))['the expectations depend on the restored data']).toMatchObject({
+    result: 'pass',
+  });
   for (const [name, text] of Object.entries(files)) await writeFile(join(directory, name), text);
-  expect((await judge([KEY], tonight))['the expectations fail without the data']).toMatchObject({
+  expect((await judge([KEY], tonight))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
   });
 });
@@ -221,11 +225,13 @@ test('a proof of an older version counts, and notices changes from then on', asy
   const file = join(directory, 'kv.proof.json');
   const { services, ...old } = JSON.parse(await readFile(file, 'utf8')) as { readonly services: object };
   await writeFile(file, JSON.stringify(old));
-  expect((await judge([KEY]))['the expectations fail without the data']).toMatchObject({ result: 'pass' });
+  expect((await judge([KEY]))['the expectations depend on the restored data']).toMatchObject({
+    result: 'pass',
+  });
   expect(JSON.parse(await readFile(file, 'utf8'))).toEqual({ ...old, services });
-  expect((await judge([KEY], { image: 'sha256:2' }))['the expectations fail without the data']).toMatchObject(
-    {
-      result: 'unproven',
-    },
-  );
+  expect(
+    (await judge([KEY], { image: 'sha256:2' }))['the expectations depend on the restored data'],
+  ).toMatchObject({
+    result: 'unproven',
+  });
 });
