@@ -42,7 +42,7 @@ const turnRound = (check: Check): Check => ({
 function unknown(name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
-    `mustDiffer: no check is called "${name}"`,
+    `the drill calls \`checks.mustDiffer()\` with the name "${name}", but no check has that name`,
     `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.' : `The checks are called ${quoteNames(known)}.`}`,
   );
 }

@@ -19,10 +19,10 @@ export async function findDataDirectory(task: ServiceTask, directory: string) {
     ({ Type, Destination }) => Type === 'volume' && `${directory}/`.startsWith(`${Destination}/`),
   ).sort((a, b) => b.Destination.length - a.Destination.length);
   if (!mount?.Name)
-    throw finding(`${task.service}: ${directory} is not on a Docker volume`, {
+    throw finding(`the directory ${directory} of service ${task.service} is not on a Docker volume`, {
       code: 'no-volume',
       node: task.node.name,
-      hint: `Mount a named volume at ${directory} in the service's compose file: this backup method cannot use a bind mount. The container currently has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,
+      hint: `In the service's compose file, mount a named volume at ${directory}, not a bind mount. The container currently has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,
     });
   const inspection = await task.node.engine.volumes.inspect(mount.Name);
   requireRestorable({ node: task.node, name: mount.Name }, inspection);

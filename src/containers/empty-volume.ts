@@ -68,18 +68,18 @@ async function requireEmpty(volume: Volume, { options = {} }: VolumeToRestore): 
   const reading = runInVolume(volume, '/volume', FIRST_ENTRY, 'volume-unreadable');
   const found = await reading.catch((cause: unknown) => {
     if (!(cause instanceof EngineError)) throw cause;
-    throw finding(`volume ${name}: the node ${node.name} can't mount this volume`, {
+    throw finding(`the node ${node.name} can't mount the volume ${name}`, {
       code: 'volume-not-mounted',
       node: node.name,
-      hint: `Make the volume's disk or network share${options['device'] === undefined ? '' : ` ("${options['device']}")`} available on ${node.name}. Then restore again.`,
+      hint: `The volume needs a disk or network share${options['device'] === undefined ? '' : `, which its \`device\` option gives as "${options['device']}"`}. In the drill's code, make that disk or share available to ${node.name} before the restore.`,
       cause,
     });
   });
   if (found !== '')
-    throw finding(`volume ${name}: not empty on ${node.name}, so nothing was restored into it`, {
+    throw finding(`volume ${name} is not empty on ${node.name}, so nothing was restored into it`, {
       code: 'volume-not-empty',
       node: node.name,
-      hint: 'Remove the volume before the restore, or restore it before any service writes to it. To delay a service, give it a constraint such as `node.labels.restored == true`, and set that node label after the restore.',
+      hint: "In the drill's code, restore the volume before you start the services that write to it. Or restore with `operator.restoreWhileStopped()`, which first stops the service and empties the volume.",
     });
 }
 
@@ -108,10 +108,13 @@ export async function removeVolume({ node, name }: Volume, code = 'volume-in-use
   ).catch((cause: unknown) => {
     const isInUse = isWaitTimeout(cause) && isConflict(cause.cause);
     const why = isInUse ? ', because a container still uses it' : '';
-    throw finding(`volume ${name}: can't be removed from ${node.name}${why}`, {
+    throw finding(`volume ${name} can't be removed from ${node.name}${why}`, {
       code,
       node: node.name,
-      hint: `On ${node.name}, remove the containers that use the volume: \`docker ps --all --quiet --filter volume=${name} | xargs -r docker rm --force\`. Then run \`docker volume rm ${name}\`.`,
+      hint:
+        code === 'volume-in-use'
+          ? `The restore has to remove this volume. In the drill's code, remove the services and containers that use the volume on ${node.name} before the restore.`
+          : `This volume is the backup's temporary snapshot. Make sure that no container on ${node.name} uses the snapshot, so that \`docker volume rm ${name}\` succeeds.`,
       // The wait and the engine would only say the same again.
       cause: isInUse ? undefined : cause,
     });
@@ -124,10 +127,10 @@ export async function emptyVolume(volume: Volume): Promise<void> {
   const { node, name } = volume;
   const emptied = await runAsRoot(volume, '/volume', ['find', '/volume', '-mindepth', '1', '-delete']);
   if (emptied.exitCode !== 0)
-    throw finding(`volume ${name}: could not be emptied on ${node.name}`, {
+    throw finding(`volume ${name} could not be emptied on ${node.name}`, {
       code: NOT_EMPTIED,
       node: node.name,
-      hint: `On ${node.name}, delete the files in the volume, or remove the volume with \`docker volume rm ${name}\`. Otherwise a service may start on incomplete data.`,
+      hint: "The drill has to delete the volume's files, so that no service starts on old or partly restored data. Make sure that the volume is writable and that no container writes to it. The drill's report shows why the deletion failed.",
       output: emptied.stderr,
     });
 }

@@ -49,7 +49,7 @@ export async function recordServices(
     if (progress.due.length === 0 && progress.desired <= progress.failed.length) continue;
     const objection = pauseObjection(progress);
     if (objection)
-      throw finding(`service ${name}: ${objection.reason}`, { code: 'not-pausable', hint: objection.hint });
+      throw finding(`service ${name} ${objection.reason}`, { code: 'not-pausable', hint: objection.hint });
     found.push({ id, name, mode, running: await countContainers(swarm, id) });
   }
   return found;
@@ -58,24 +58,30 @@ export async function recordServices(
 /** Returns why the service must not be scaled to 0 and back; undefined if it may be. */
 function pauseObjection({ service, finished, failed }: ServiceProgress): Objection | undefined {
   const { Mode = {}, TaskTemplate } = service.Spec;
-  const wait = 'Wait until the service has finished, or back up without stopping services.';
+  const keepRunning =
+    "To back up without stopping the service, remove the `whileStopped` option in the drill's code, or the service's label `docker-volume-backup.stop-during-backup`.";
+  const wait = `In the drill's code, first wait until the service has finished. ${keepRunning}`;
   if (isJob(service))
     return {
-      reason: 'is a running job, which would start over if it were stopped and restarted',
+      reason: "can't be stopped safely, because it is a running Swarm job, which would start over afterwards",
       hint: wait,
     };
   if (!Mode.Replicated)
     return {
-      reason: `can't be scaled to 0, because its mode is ${Object.keys(Mode).join()}, not Replicated`,
-      hint: 'Back up without stopping the service, or stop it yourself first.',
+      reason: `can't be stopped, because its mode is ${Object.keys(Mode).join()}, and only a replicated service can be scaled to 0`,
+      hint: keepRunning,
     };
   if (TaskTemplate.RestartPolicy?.Condition === 'none')
-    return { reason: 'runs only once (restart policy none), and would run again', hint: wait };
+    return {
+      reason:
+        "can't be stopped safely, because it must run only once (restart policy `none`) and would run again afterwards",
+      hint: wait,
+    };
   const ended = finished.length + failed.length;
   if (ended > 0)
     return {
-      reason: `${ended} of its tasks exited, and would run again if the backup stopped and restarted the service`,
-      hint: 'Scale the service down to its number of running tasks, or back up without stopping services.',
+      reason: `can't be stopped safely, because ${ended} of its tasks exited and would run a second time when the service is started again`,
+      hint: `In the drill's code, first scale the service down to its number of running tasks. ${keepRunning}`,
     };
   return updateObjection(service);
 }

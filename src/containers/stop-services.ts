@@ -39,14 +39,14 @@ export async function withVolumeUnused(
     requireNone(
       before.filter(({ State }) => State === 'running'),
       volume,
-      'still used by',
+      'is still used by',
     );
     await body();
     const known = new Set(before.map(({ Id }) => Id));
     const since = (await listVolumeUsers(volume)).filter(
       ({ Id, State }) => State === 'running' || !known.has(Id),
     );
-    requireNone(since, volume, 'used during the backup by');
+    requireNone(since, volume, 'was used during the backup by');
   });
   return downtimes;
 }
@@ -68,9 +68,9 @@ async function stopServices<T>(swarm: Swarm, services: readonly string[], body: 
 
 function requireNone(users: readonly ContainerSummary[], { node, name }: Volume, how: string): void {
   if (users.length === 0) return;
-  throw finding(`volume ${name}: ${how} container ${users.map(containerName).join(', ')}`, {
+  throw finding(`volume ${name} ${how} container ${users.map(containerName).join(', ')}`, {
     code: 'volume-in-use',
     node: node.name,
-    hint: 'Stop the containers that do not belong to a service of this swarm, or back up without stopping services.',
+    hint: `The backup option \`whileStopped\` stops only Swarm services, not standalone containers. In the drill's code, keep ${users.length === 1 ? 'that container' : 'those containers'} stopped during the backup, or remove \`whileStopped\`.`,
   });
 }

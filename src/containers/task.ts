@@ -34,7 +34,7 @@ export async function findTask({ swarm, service }: ServiceRef): Promise<ServiceT
     if (cause instanceof DrillError && cause.code === 'no-task')
       throw finding(reasonOf(cause), {
         code: 'not-running',
-        hint: `Run \`docker service ps ${service}\` to see why.`,
+        hint: `To see why, run \`docker service ps ${service}\` on a manager node, or \`docker compose ps --all\` for a Compose project.`,
         cause,
       });
     throw cause;

@@ -105,7 +105,7 @@ export async function compareContents(
       {
         code: 'restore-incomplete',
         node: volume.node.name,
-        hint: 'The restored files do not match the files that were backed up. Restore another backup before you start the service. After a failed restore, swarm-drill tries to empty the volume.',
+        hint: "The restored files do not match the files that were backed up. In the drill's code, make sure that no service writes to the volume during the restore, or try another backup method.",
         output: named.join('\n'),
       },
     );

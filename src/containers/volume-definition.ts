@@ -62,11 +62,11 @@ export function requireSameKind(
   if (isPlain({ driver, options }) || !isPlain(definitionOf(existing))) return;
   const { node, name } = volume;
   throw finding(
-    `volume ${name}: already exists on ${node.name} with the driver "local" and no options, but the backed-up volume had ${describeKind({ driver, options })}`,
+    `volume ${name} already exists on ${node.name} with the driver "local" and no options, but the backed-up volume had ${describeKind({ driver, options })}`,
     {
       code: 'other-volume',
       node: node.name,
-      hint: `Run \`docker volume rm ${name}\` on ${node.name}, which also deletes any data in the volume. Then restore again: the restore creates the volume with its original driver and options.`,
+      hint: `In the drill's code, remove the existing volume and its data before the restore: \`await swarm.node('${node.name}').exec(['docker', 'volume', 'rm', '${name}'])\`. The restore then creates the volume with its original driver and options.`,
     },
   );
 }
@@ -87,11 +87,11 @@ export async function createDefined(
     .catch((cause: unknown) => {
       if (!(cause instanceof EngineError)) throw cause;
       throw finding(
-        `volume ${name}: can't be created on ${node.name} with the settings of the backed-up volume (${describeKind({ driver, options })})`,
+        `volume ${name} can't be created on ${node.name} with the settings of the backed-up volume (${describeKind({ driver, options })})`,
         {
           code: 'volume-not-created',
           node: node.name,
-          hint: `Install the volume driver on ${node.name}. Or create the volume yourself with the options that you need, and restore into it.`,
+          hint: `In the drill's code, install the volume driver on ${node.name} before the restore, or create the volume there with another driver or other options. To run a command on the node, call \`swarm.node('${node.name}').exec([...])\`.`,
           cause,
         },
       );

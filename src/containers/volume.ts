@@ -46,13 +46,13 @@ export async function requireFilledVolume(volume: Volume): Promise<VolumeInspect
     throw finding(
       isBindMount(volume)
         ? `there is no directory ${volume.name} on ${volume.node.name}`
-        : `volume ${volume.name}: does not exist on ${volume.node.name}`,
+        : `volume ${volume.name} does not exist on ${volume.node.name}`,
       {
         code: 'no-volume',
         node: volume.node.name,
         hint: isBindMount(volume)
-          ? `In the drill, specify a directory that exists on ${volume.node.name}: this backup method cannot back up a single file.`
-          : "In the drill, use the volume's full name, including the stack prefix, e.g. shop_uploads. `docker volume ls` on that node lists the names.",
+          ? `In the drill's code, specify a directory that exists on ${volume.node.name}. The backup methods for volumes cannot back up a single file.`
+          : "In the drill's code, use the volume's full name, including the stack prefix, e.g. shop_uploads.",
       },
     );
   requireRestorable(volume, inspection);

@@ -55,7 +55,7 @@ export function parseCounts(
   if (text.trim() === '')
     throw usage(
       `${file} is empty: the backup job failed to write the row counts to it`,
-      "To see the error, run the backup job's commands that write this file by hand. `swarm-drill init --counts` prints these commands.",
+      'In your backup job, find the commands that write this file. Run those commands by hand to see the error. `swarm-drill init --counts` prints the recommended commands.',
     );
   const lines = text
     .split(/\r?\n/)
@@ -123,8 +123,13 @@ function readLine(line: string, file: string, at: number): Line | undefined {
   const place = `${file}, line ${at}`;
   if (/^\s*(?:\(\d+ rows?\))?\s*$/.test(line)) return undefined;
   const [, number, gap = '', name] = /^\s*(\d+)(\s*\|\s*|\s+)(.*\S)\s*$/.exec(line) ?? [];
-  const hint = 'See docs/changes.md for the format of a counts file.';
-  if (number === undefined || name === undefined) throw usage(`${place}: expected a number and a name`, hint);
+  const hint =
+    'Make the backup job write one line for each table or directory, such as `59850 orders`. See "Counts files" in docs/changes.md.';
+  if (number === undefined || name === undefined)
+    throw usage(
+      `${place}: expected a number of rows or files, followed by the name of a table or directory`,
+      hint,
+    );
   if (/^\s*\d{1,3}[ \u00a0\u202f]\d{3}\s/.test(line))
     throw usage(`${place}: expected a number without spaces in it`, hint);
   return { at, number: Number(number), name, hasColumns: /[\t|]/.test(gap) };

@@ -27,7 +27,10 @@ export async function queryDatabase(
 ): Promise<string | null> {
   const [value, ...others] = await sqlServerOf(kind).query(server, sql, limit);
   if (others.length > 0)
-    throw usage(`${sql}: expected one value, got several`, 'Select one column of one row, e.g. count(*).');
+    throw usage(
+      `the query "${sql}" returned more than one value`,
+      'Under `expect` in the drill file, change this query so that it returns one column of one row, e.g. count(*).',
+    );
   return value?.replace(/^(\d{4,}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d+)?)(?:\+00)?$/, '$1T$2Z') ?? null;
 }
 

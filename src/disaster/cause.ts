@@ -102,7 +102,7 @@ async function requireOriginal(
       const first = now.findIndex(({ state }, at) => state !== original[at]?.state);
       if (first < 0) return { done: true };
       const { what } = witnesses[first] as Witness;
-      return { notYet: `${what}: expected "${original[first]?.state}", got "${describe(now[first])}"` };
+      return { notYet: `${what} has not returned to normal (now: ${describe(now[first])})` };
     },
     {
       limit,

@@ -44,7 +44,7 @@ export async function fillDisk(
   if (leave >= TRIED_BYTES)
     throw usage(
       `fillDisk: \`leave\` (the number of bytes that stay free) must be less than ${TRIED_BYTES}, got ${leave}`,
-      'Pass a smaller `leave` to fillDisk. With this much free space, writes would still succeed.',
+      "A disk with that much free space is not full. In the drill's code, pass a smaller `leave` to fillDisk, or omit `leave`.",
     );
   return causeFailure({
     name: `fill ${PLACES[part]} of ${namesOf(nodes)}`,
@@ -68,8 +68,8 @@ function run(node: Node, part: keyof typeof PLACES, script: string, bytes = 0): 
   return node.execInHelper({ argv, shares: 'processes' }).catch((cause: unknown) => {
     if (!(cause instanceof DrillError && cause.output?.includes('NOT-LIMITED'))) throw cause;
     throw usage(
-      `fillDisk: ${PLACES[part]} of ${node.name} is not a disk of limited size, so filling it would fill the disk of your machine`,
-      `Give the node a small disk of its own: add \`limitedDisks: { '${node.name}': { part: '${part}', bytes: 200e6 } }\` to the drill's \`topology\`.`,
+      `fillDisk: the directory ${PLACES[part]} of ${node.name} is not on a disk of limited size, so filling it would fill the disk of your machine`,
+      `Give this directory a small disk of its own: add \`limitedDisks: { '${node.name}': { part: '${part}', bytes: 200e6 } }\` to the drill's \`topology\`. The value '${part}' stands for ${PLACES[part]}.`,
     );
   });
 }

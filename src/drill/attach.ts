@@ -8,7 +8,8 @@ import { whatCame } from './what-came.ts';
 
 /** File signatures in hex, by extension. Browsers return screenshots without a file name. */
 const SIGNATURES = { '.png': '89504e47', '.jpg': 'ffd8ff' };
-const HINT = "Pass a name and a path or bytes: `attach('log', Buffer.from(text))`.";
+const HINT =
+  "To attach a file to the report, pass a name as the first argument. The second argument is the path of the file, or its contents as bytes: `attach('log', Buffer.from(text))`.";
 
 /**
  * Adds a file to the report, which shows images and links to other files. Attachments are not redacted.
@@ -18,7 +19,7 @@ const HINT = "Pass a name and a path or bytes: `attach('log', Buffer.from(text))
 export async function attach(name: string, file: string | URL | Uint8Array): Promise<void> {
   const { journal, options } = requireRun('attach').run;
   if (typeof name !== 'string' || name.trim() === '')
-    throw usage(`attach: expected a name, got ${whatCame(name)}`, HINT);
+    throw usage(`attach: the first argument must be a name for the attachment, got ${whatCame(name)}`, HINT);
   // Synchronous, so that a missing `await` loses nothing.
   const contents = file instanceof Uint8Array ? Buffer.from(file) : read(name, file);
   const extension = extensionOf(contents, file instanceof Uint8Array ? name : String(file));

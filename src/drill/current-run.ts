@@ -30,8 +30,8 @@ export function requireRun(caller: string): CurrentRun {
   const found = current.getStore();
   if (found) return found;
   throw usage(
-    `${caller}: no drill is running`,
-    `Call \`${caller}\` inside a check, or inside a drill function such as \`seed\`.`,
+    `\`${caller}\` was called outside the phases and checks of a drill`,
+    `In the drill's code, move the call of \`${caller}\` into a check, or into a phase function such as \`verify\`. The call does not work at the top level of a file.`,
   );
 }
 

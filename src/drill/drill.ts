@@ -69,7 +69,7 @@ function validate(name: string, plan: Conditions): void {
   if (typeof topology !== 'object')
     throw usage(
       `drill ${name}: \`topology\` is missing`,
-      'Set `topology` and `images` in the object that you pass to `drill()`. You can omit these two fields only if the drill file itself calls `stack()` or `composeProject()` exactly once.',
+      'Add the number of nodes to the object that you pass to `drill()`, e.g. `topology: { managers: 1, workers: 2 }`. If you have `const shop = await stack(…)` or `composeProject(…)`, add `topology: shop.topology, images: shop.images` instead.',
     );
   if (typeof objectives !== 'object')
     throw usage(
@@ -80,9 +80,15 @@ function validate(name: string, plan: Conditions): void {
   if (variant !== undefined && !/^[a-z0-9-]+$/.test(variant))
     throw usage(`\`variant\` may contain only lower-case letters, digits and "-", got "${variant}"`, hint);
   if (!isWithin(managers, 1, MOST_MANAGERS))
-    throw usage(`expected 1 to ${MOST_MANAGERS} managers, got ${managers}`, hint);
+    throw usage(
+      `expected 1 to ${MOST_MANAGERS} managers, got ${managers}`,
+      `In the drill "${name}", change the number of managers in \`topology\`.`,
+    );
   if (!isWithin(workers, 0, MOST_WORKERS))
-    throw usage(`expected 0 to ${MOST_WORKERS} workers, got ${workers}`, hint);
+    throw usage(
+      `expected 0 to ${MOST_WORKERS} workers, got ${workers}`,
+      `In the drill "${name}", change the number of workers in \`topology\`.`,
+    );
   if (tags && (tags.length === 0 || tags.some((tag) => !TAGS.includes(tag))))
     throw usage(`expected tags (one or several of ${TAGS.join(', ')}), got [${tags.join(', ')}]`, hint);
   if (runsAlone !== undefined && (typeof runsAlone !== 'string' || runsAlone.trim() === ''))

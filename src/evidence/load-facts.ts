@@ -8,7 +8,8 @@ import { parseYaml } from '../support/yaml.ts';
 import { EvidenceFacts, resolveKeys } from './format/facts.ts';
 
 export const FACTS_FILE = projectFile('evidence.yml');
-const HINT = 'Correct the file; docs/evidence.schema.json describes it. Nothing was started.';
+const HINT =
+  'Correct the file. The valid fields are listed in docs/evidence.schema.json. Nothing was started.';
 
 export type LoadedFacts = NonNullable<Awaited<ReturnType<typeof loadFacts>>>;
 

@@ -33,8 +33,8 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
     if (![PLAN_FILE, RUN_FILE].some((name) => files.includes(name)))
       throw usage(`${directory}: not a run: it has neither ${PLAN_FILE} nor ${RUN_FILE}`, hint);
     throw usage(
-      `${directory}: the run is not sealed, so its evidence is incomplete (it has neither ${BUNDLE_FILE} nor ${STATEMENT_FILE})`,
-      `If the run is still in progress, wait until it ends. If it was killed, seal it with \`swarm-drill report ${directory}\`.`,
+      `${directory}: the run has not written its evidence (it has neither ${BUNDLE_FILE} nor ${STATEMENT_FILE})`,
+      `If the run is still in progress, wait until it ends. If the run was killed, run \`swarm-drill report ${directory}\`, which writes the missing reports and evidence.`,
     );
   }
   const file = join(directory, RUN_FILE);

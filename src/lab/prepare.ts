@@ -94,10 +94,10 @@ async function makeTemplate(
   await ignoreNotFound(engine.volumes.remove(markerOf(template)));
   await ignoreNotFound(engine.volumes.remove(template, { force: true })).catch((cause: unknown) => {
     throw new DrillError(
-      `the volume that caches images for the lab's nodes can't be replaced (the engine says: ${reasonOf(cause)})`,
+      `swarm-drill must rebuild its image cache, but can't remove the old cache volume (the engine says: ${reasonOf(cause)})`,
       {
         code: 'template-in-use',
-        hint: 'Another swarm-drill run on the same Docker engine may be using this volume: wait until that run ends. Otherwise run `swarm-drill clean --all`, which also removes the cached images and the labs that `run --keep` kept.',
+        hint: 'Another swarm-drill run on the same Docker engine may be using this volume: wait until that run ends. Otherwise run `swarm-drill clean --all`, which also removes the cached images, and the nodes of any drill that you kept with --keep.',
         cause,
       },
     );
@@ -171,8 +171,8 @@ export function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
     const { role } = recipe;
     if (recipes.has(role) && !isDeepStrictEqual(recipes.get(role), recipe))
       throw usage(
-        `the drills of this run use the role "${role}" for two different images`,
-        `Search your drill files for \`role: '${role}'\`, and give one of the two images another role. Drills find an image by its role, so each image needs its own.`,
+        `the drills of this run use the name "${role}" for two different images`,
+        `In the code of the drills, search for \`role: '${role}'\`, which sets the name of an image. Give one of the two images another name.`,
       );
     recipes.set(role, recipe);
   }

@@ -50,7 +50,7 @@ export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition):
   if (verify)
     throw usage(
       `${file}: \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
-      'To use `verify`, add a backup job in `backup`. To test an existing backup instead, replace `verify` with `expect` or `tests`.',
+      'To use `verify`, add a backup job in `backup`. To test an existing backup instead, replace `verify` with `expect`, which lists queries, HTTP requests or commands and their expected results.',
     );
   return declareBackupDrill(file, parsed.data);
 };

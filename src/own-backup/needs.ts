@@ -88,7 +88,11 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   return [
     ...ofStacks,
     ...origins.missingEntries.map((one) =>
-      unproven('restore', `no restore target for ${one.text}`, describeEntry(one)),
+      unproven(
+        'restore',
+        `${one.mend === undefined ? 'no restore target for' : 'this machine has no usable copy of'} ${one.text}`,
+        describeEntry(one),
+      ),
     ),
     // A manifest decides whether a directory may be empty.
     ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
@@ -142,7 +146,7 @@ const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
   detail: 'no restore target reads from a backup',
-  fix: 'Add a restore target to `restore`. In a drill with a runbook, the key is the path where the runbook expects the backup on the manager node, e.g. { /srv/backup: { files: / } }.',
+  fix: 'Under `restore` in the drill file, add a restore target such as `<volume>: { files: <path in the backup> }`. If the drill has a runbook, replace <volume> with the path where the runbook expects the backup on the manager node.',
 };
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
@@ -269,7 +273,7 @@ export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
     orchestratorOf(request).unit === 'project'
-      ? 'If a variable has no value, set it in `.env`, or under `env:` in the drill file. If a file is missing, add the file. `docker compose up` rejects this project, too.'
+      ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
       : `Correct the compose file, or add the missing file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );
 }

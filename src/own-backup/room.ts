@@ -74,7 +74,7 @@ export function checkRoom(
   const proposal =
     largest &&
     fitting >= 1e6 &&
-    `Restore the data in parts: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`;
+    `Restore only a subset of the files, a different one in each run: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`;
 
   const ofImages = IMAGES.lab + IMAGES.each * new Set(images.map(({ name }) => name)).size;
   const disk = {

@@ -218,7 +218,7 @@ async function lookAgain(plan: Plan): Promise<Plan> {
     ...(await judgeUse(job, survey, placement)),
     ...survey.machines.flatMap((seen) => judgePlaces(job, seen)),
   ];
-  requireNoStop(rows, 'This problem was found only after the plan was made. No data was changed.');
+  requireNoStop(rows, 'No data was changed.');
   return { ...plan, survey };
 }
 

@@ -92,7 +92,9 @@ export async function restoreForReal(request: RestoreRequest): Promise<void> {
       restoreProject(request, { ...project, job, plan: { ...project.plan, job } }, opened),
     );
     const skipped =
-      isFinished(outcome) || later.length === 0 ? [] : [`not restored yet: ${later.join(', ')}`];
+      isFinished(outcome) || later.length === 0
+        ? []
+        : [`the restore of ${later.join(', ')} has not started yet`];
     await request.tell({ ...outcome, remarks: [...outcome.remarks, ...skipped] });
     if (!isFinished(outcome)) return;
   }

@@ -21,7 +21,7 @@ export async function fenceNodes(nodes: readonly Node[]): Promise<StoppedNode[]>
   if (alive.length > 0)
     throw finding(`${alive.join(', ')}: the Docker engine still answers after the node was stopped`, {
       code: 'not-fenced',
-      hint: 'Power the node off, or disconnect it from the network, before you restore.',
+      hint: "Check that the drill's code does not start the node again while `recoveries.fenceNodes` is stopping it. Then run the drill again.",
     });
   return stopped;
 }

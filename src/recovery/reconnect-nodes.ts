@@ -37,7 +37,7 @@ export async function reconnectNodes(
         limit,
         code: 'not-reconnected',
         blame: 'finding',
-        hint: 'No manager answers at the manager addresses that these nodes have stored. On each of these nodes, run `docker swarm leave --force` and then `docker swarm join`.',
+        hint: "These nodes probably know only the addresses of lost managers. In the drill's code, call `recoveries.rejoinNode` for each of these nodes instead of `recoveries.reconnectNodes`. In production, the equivalent is `docker swarm leave --force` and then `docker swarm join`.",
       },
     ),
   );

@@ -38,10 +38,8 @@ export async function mergeRuns(
   if (backups.size > 0) await writeAtomically(path.join(target, ACCOUNTING_FILE), toJson(accounting));
   await recordMissing(target, [...planned, ...shards.flatMap(({ selection }) => selection)], {
     reason:
-      shards.length > 0
-        ? `not run by the merged shards (${describeShards(shards)})`
-        : 'not run by the merged runs',
-    hint: 'Merge the reports of every shard. Start all shards with the same drill names and tags, and with a copy of the same reports directory.',
+      shards.length > 0 ? `no report was found: ${describeShards(shards)}` : 'not run by the merged runs',
+    hint: 'Merge the reports of every part of the run. If no part is missing, run again and give every machine the same drill names and tags, and a copy of the same `reports` directory: --shard uses the run times in that directory to assign drills to machines.',
   });
   return writeRunReport(target, approval);
 }
@@ -58,7 +56,7 @@ export async function recordMissing(runDir: string, drills: readonly string[], w
 async function readDrills(directory: string) {
   const drills = requireDrills(
     directory,
-    'Pass the report directory of one run for each machine, e.g. reports/latest.',
+    'Pass the directories of single runs, such as reports/latest, not the parent directory that holds all runs.',
   );
   return Promise.all(
     drills.map(async (drill) => {
@@ -85,12 +83,12 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
     if (first && second)
       throw usage(
         `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,
-        'Leave one of these directories out of the merge. If you split a run with --shard, select the same drills on every machine, and start each with a copy of the same reports directory. The drills are divided by the run times recorded there.',
+        'Leave one of these directories out of the merge. If you split a run with --shard, give every machine the same drill names and tags, and a copy of the same `reports` directory: --shard uses the run times in that directory to assign drills to machines.',
       );
 }
 
-/** Returns e.g. `1 and 3 of 3`. */
+/** Returns e.g. `the run was split with --shard into 3 parts, and the merge includes parts 1 and 3`. */
 function describeShards(shards: readonly Shard[]): string {
   const indexes = [...new Set(shards.map(({ index }) => index))].sort((a, b) => a - b);
-  return `${indexes.join(' and ')} of ${shards[0]?.of ?? 0}`;
+  return `the run was split with --shard into ${shards[0]?.of ?? 0} parts, and the merge includes ${indexes.length === 1 ? 'part' : 'parts'} ${indexes.join(' and ')}`;
 }

@@ -106,8 +106,10 @@ function requireVersion(events: readonly JournalEvent[], file: string): void {
   const version = selectEvents(events, 'plan')[0]?.journal ?? JOURNAL_VERSION;
   if (version !== JOURNAL_VERSION)
     throw usage(
-      `${file}: journal has version ${version} (expected version ${JOURNAL_VERSION})`,
-      'Rebuild this report with the version of swarm-drill that wrote the journal, or run the drill again.',
+      `${file}: the journal is in format ${version}, but this swarm-drill reads only format ${JOURNAL_VERSION}`,
+      version > JOURNAL_VERSION
+        ? 'A newer swarm-drill wrote this journal. Upgrade swarm-drill, and repeat this command.'
+        : 'An older swarm-drill wrote this journal. Rebuild the report with that older release, or run the drill again.',
     );
 }
 

@@ -53,7 +53,7 @@ async function readResults({ run, drills }: EndingRun, error: unknown): Promise<
   const told = explainBreakdown(error);
   for (const drill of unstarted)
     await recordNotStarted(run, drill, {
-      reason: `the drill was not started: ${reasonOf(told)}`,
+      reason: `not started: ${reasonOf(told)}`,
       hint: hintOf(told) ?? asReachedHere('Check the machine with `swarm-drill doctor`.'),
       detail: describeError(error),
     });

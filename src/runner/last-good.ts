@@ -42,7 +42,9 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
   for (let at = request.at; ;) {
     const backups = await listBackups(plan, at);
     if (backups.length === 0) {
-      console.log(`No good backup of ${drill.name} was found. See the errors above for each backup tried.`);
+      console.log(
+        `No good backup of ${drill.name} was found. Fix the problems listed above, and make a new backup.`,
+      );
       return EXIT.finding;
     }
     const isNewest = newest === undefined;
@@ -51,7 +53,9 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
     const known = lossesOf(await readContents(file), backups);
     if (known.length > 0) {
       const names = known.map(({ name }) => name).join(', ');
-      console.log(`${day.slice(0, 10)}: ${names} missing, as an earlier drill found`);
+      console.log(
+        `${day.slice(0, 10)}: skipped this backup, because an earlier drill found that it lacks data of ${names}`,
+      );
     } else {
       const exitCode = await runDrills(selection, { ...request, at: day });
       if (exitCode !== 0 && exitCode !== EXIT.finding) return exitCode;
@@ -119,7 +123,7 @@ function describeGood(
     `The last good backup of ${drill}:`,
     ...good.map(({ of, takenAt, name }) => `  ${of}: ${name}, ${takenAt.slice(0, 16).replace('T', ' ')} UTC`),
     good === newest
-      ? 'It is the newest one.'
+      ? 'The newest backup that was tested is good, so you do not need an older one.'
       : `If you restore this backup, ${formatSeconds((latest(newest) - latest(good)) / 1000)} of changes would be lost${lost.length === 0 ? '.' : `: ${lost.join(', ')}.`}`,
     `Drill it again: ${runCommand()} ${drill} --at ${new Date(latest(good)).toISOString()}`,
   ].join('\n');

@@ -45,8 +45,8 @@ export async function rebuildRun(directory: string, tools: EvidenceTools, print:
         'Wait until the run ends, or stop that process. Then repeat this command.',
       );
     await recordMissing(directory, namesIn([plan]), {
-      reason: 'the drill was not started: the program that ran the drills had ended',
-      hint: 'Run it again with --last-failed.',
+      reason: 'not started: the run crashed or was killed',
+      hint: asReachedHere('Start a new run with `swarm-drill run --last-failed`.'),
     });
   }
   const unreported = readUnreported(directory);
@@ -103,8 +103,8 @@ const namesIn = (plans: readonly PlanRecord[]): string[] =>
 export async function requireUnsealed(directory: string): Promise<void> {
   if (![BUNDLE_FILE, STATEMENT_FILE].some((file) => existsSync(join(directory, file)))) return;
   throw usage(
-    `${directory}: cannot rebuild the reports in place, because the run is sealed: its evidence statement records the hash of every file, so no file may change`,
-    `Run \`swarm-drill report --merge ${directory}\` to build the reports in a new directory.`,
+    `${directory}: cannot rebuild the reports in place, because the hashes of all files of this finished run are recorded as evidence`,
+    `Run \`swarm-drill report --merge ${directory}\`. With a single run, --merge copies the run to a new directory, rebuilds the reports there, and prints their path.`,
   );
 }
 

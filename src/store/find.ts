@@ -61,8 +61,11 @@ export function matches(pattern: string, name: string): boolean {
   return new RegExp(`^${source}$`, 'su').test(name.normalize('NFC'));
 }
 
-/** Returns the path most like the pattern, or the part of it that exists and what is there: `/backup with dump, files`. */
-export async function describeNearest(point: RecoveryPoint, pattern: string): Promise<string> {
+/**
+ * Names the path most like the pattern, or the part of it that exists and what is there: `/backup with dump, files`.
+ * @param above the path of the archive that `point` is the inside of
+ */
+export async function describeNearest(point: RecoveryPoint, pattern: string, above = ''): Promise<string> {
   const parts = partsOf(pattern);
   // One listing for the part that exists, then one for each part after the mistake.
   const written = parts.map((_, index) => pathOf(parts.slice(0, index)));
@@ -77,9 +80,9 @@ export async function describeNearest(point: RecoveryPoint, pattern: string): Pr
     const name = names.find((each) => matches(part, each)) ?? nearestName(part, names);
     if (name === undefined) {
       const some = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
-      return `${at} with ${some || 'nothing in it'}`;
+      return `${above}${at} with ${some || 'nothing in it'}`;
     }
     at = posix.join(at, name);
   }
-  return at;
+  return `the similar path ${above}${at}`;
 }

@@ -129,7 +129,7 @@ async function nearestIn(point: RecoveryPoint, pattern: string, now: Date): Prom
   const parts = splitAtTar(pattern);
   const tar = parts && (await newestIn(point, parts.tar, { now }));
   if (tar?.file.type !== 'file') return describeNearest(point, pattern);
-  return tar.file.path + (await describeNearest(openInside(tar.point, tar.file), parts?.inside ?? '/'));
+  return describeNearest(openInside(tar.point, tar.file), parts?.inside ?? '/', tar.file.path);
 }
 
 /** Returns the moment up to which a backup counts; undefined for the name of a snapshot. @param at a day or a moment */

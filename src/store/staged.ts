@@ -77,7 +77,7 @@ export async function readStoredLink(directory: StoredItem, path: string): Promi
     `${posix.join(directory.path, path)} is a symlink in ${directory.pointName}, and swarm-drill cannot read where it points`,
     {
       code: 'not-in-store',
-      hint: 'In production, run `realpath` on the symlink. Use the result instead of the symlink in the compose file, the drill file and the backup job. The restore then does not have to follow the symlink.',
+      hint: 'The restore must write data to a path that passes through this symlink. In production, run `realpath` on the symlink to get its target. Then use the path of the target in the compose file, the drill file and the backup job.',
     },
   );
 }

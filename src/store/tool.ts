@@ -153,10 +153,13 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
       hint: 'Correct the password in the env file that `from.env` names in the drill file. Keep a copy of the password outside of production.',
     });
   if (seen !== undefined && REPLACED.test(reason))
-    return finding(text, {
-      ...detail,
-      hint: `The repository seems to have been replaced since it was last read. Find out who replaced it. If the change was intended, remove ${seen}, which identifies the previous repository.`,
-    });
+    return finding(
+      `${store} seems to have been replaced since it was last read. ${program} says: ${reason}`,
+      {
+        ...detail,
+        hint: `Find out who replaced the repository. If the change was intended, remove ${seen}, which identifies the previous repository.`,
+      },
+    );
   const damaged = {
     ...detail,
     hint:
@@ -170,7 +173,9 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
     if (damage !== undefined) return finding(`${reasonIn(program, damage) ?? reason} (${store})`, damaged);
     return new DrillError(text, {
       ...detail,
-      hint: `The output of ${program} does not show whether the backup is damaged. To find out, read the same backup with ${program} by hand.`,
+      hint: /permission denied/i.test(reason)
+        ? 'Give the user who runs the drill read access to the whole backup repository, and run the drill again.'
+        : `The output of ${program} does not show whether the backup is damaged. To find out, read the same backup with ${program} by hand.`,
     });
   }
   const hint = OTHER_KEY.test(output)

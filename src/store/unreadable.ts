@@ -7,11 +7,11 @@ import type { Store } from './store.ts';
 
 /** By the names of their files. */
 const FORMATS: readonly (readonly [name: RegExp, what: string])[] = [
-  [/(?:^|\/)duplicati-[^/]*\.zip/, 'a backup of Duplicati, which only Duplicati can read'],
-  [/(?:^|\/)kopia\.repository/, 'a repository of Kopia, which only Kopia can read'],
+  [/(?:^|\/)duplicati-[^/]*\.zip/, 'a backup made by Duplicati, which only Duplicati can read'],
+  [/(?:^|\/)kopia\.repository/, 'a repository made by Kopia, which only Kopia can read'],
   [
     /(?:^|\/)duplicity-[^/]*\.(?:difftar|manifest|sigtar)/,
-    'a backup of duplicity, which only duplicity can read',
+    'a backup made by duplicity, which only duplicity can read',
   ],
 ];
 
@@ -46,7 +46,7 @@ export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>
   const [has, hint] =
     dumps > 0
       ? [
-          `${count(dumps, 'dump')} and no archive`,
+          `${count(dumps, 'dump')}, but swarm-drill reads only tar, zip and 7z files from it`,
           'In the drill file, set `from.fetch` to a command that copies the dumps to a local directory. Then set `from.directory` to that directory.',
         ]
       : unreadable === undefined
@@ -55,5 +55,5 @@ export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>
             unreadable,
             'In the drill file, set `from.fetch` to a command that extracts the backup to a local directory. Then set `from.directory` to that directory.',
           ];
-  return finding(`${name}: has ${has}`, { code: 'not-in-store', hint });
+  return finding(`${name}: this location has ${has}`, { code: 'not-in-store', hint });
 }

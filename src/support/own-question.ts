@@ -4,7 +4,7 @@ import { DrillError, labFailure, reasonOf, wordsOf } from './errors.ts';
 const CANNOT_ASK = 'cannot-ask';
 
 const REPORT_IT =
-  'This error says nothing about the backup. Under `expect` in the drill file, add a `command` that queries the service. Tell the swarm-drill maintainers that the image of this service is unsupported.';
+  'This error says nothing about the backup. Run the drill again. If the error repeats, report it to the swarm-drill maintainers. Until it is fixed, you can check the data with a `command` of your own, under `expect` in the drill file.';
 
 /** @param doing follows "cannot": `count the rows` */
 export const cannotAsk = (doing: string, error: DrillError, hint = REPORT_IT): DrillError =>

@@ -10,7 +10,7 @@ export function parseFile<T>(file: string, parse: () => T): T {
     throw new DrillError(`${file}: damaged: ${firstMistake(error)}`, {
       code: 'damaged-file',
       blame: 'usage',
-      hint: 'Copy the run directory again from the original machine, or from a backup.',
+      hint: 'Replace the damaged file with an intact copy, for example from a backup.',
     });
   }
 }

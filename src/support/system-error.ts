@@ -8,7 +8,7 @@ const HINTS: Readonly<Record<string, string>> = {
   EROFS: 'Use a path on a writable file system.',
   ENOSPC: 'Free some disk space.',
   EDQUOT: 'Free some disk space, or raise the quota of this account.',
-  ENOENT: 'Correct the path, or create the missing file or directory.',
+  ENOENT: 'Check the path. If it is an output file, create its parent directory first.',
   EEXIST: OTHER_PATH,
   ENOTDIR: OTHER_PATH,
   EISDIR: 'This path is a directory. Specify a file instead.',

@@ -10,7 +10,7 @@ export function requireWithinLimits(text: string, name: string): void {
   if (text.length > LIMITS.size)
     throw usage(
       `${name}: larger than ${LIMITS.size / 1e6} MB, the limit for a YAML file`,
-      'Check that this is the file you meant. If it is, split it into smaller files.',
+      'Check that this is the file you meant. If it is, make it smaller than the limit.',
     );
   let brackets = 0;
   const mayBeDeep =

@@ -169,7 +169,7 @@ export function parseYaml<T>(schema: z.ZodType<T>, text: string, source: YamlSou
   const { success, data, error: mistakes } = schema.safeParse(tree.value, { reportInput: true });
   if (success) return data;
   const reasons = mistakes.issues.flatMap(innermost).map((issue) => {
-    return `${name}, ${describe(findPosition(tree, issue))}: ${issue.path.join('.') || 'the file'}: ${describeIssue(issue, hideValues)}`;
+    return `${name}, ${describe(findPosition(tree, issue))}: ${issue.path.length > 0 ? `${issue.path.join('.')}: ` : ''}${describeIssue(issue, hideValues)}`;
   });
   throw usage(reasons.join('; '), hint);
 }
@@ -206,11 +206,20 @@ export function innermost(issue: Issue): Issue[] {
 function describeIssue(issue: Issue, hideValues: boolean): string {
   if (issue.code === 'unrecognized_keys')
     // In braces a comma begins a new field: `{ seconds: 1,5 }`.
-    return `unknown field ${issue.keys.join(', ')}${issue.keys.every((key) => /^\d+\w*$/.test(key)) ? ': a comma ends the number here: write 1.5 or 2000' : ''}`;
+    return `unknown field \`${issue.keys.join('`, `')}\`${issue.keys.every((key) => /^\d+\w*$/.test(key)) ? ': a comma ends the number here: write 1.5 or 2000' : ''}`;
+  if (
+    issue.code === 'invalid_type' &&
+    issue.expected === 'object' &&
+    issue.input === undefined &&
+    issue.path.length > 0
+  )
+    return 'this field is missing';
   const isNumber = issue.code === 'invalid_type' && issue.expected === 'number';
   const expected = isNumber
     ? 'expected a number like 1.5'
-    : issue.message.replace(/, received .*$/, '').replace(/^Invalid/, 'invalid');
+    : issue.code === 'invalid_type' && issue.expected === 'record' && issue.path.length === 0
+      ? 'expected a YAML mapping'
+      : issue.message.replace(/, received .*$/, '').replace(/^Invalid/, 'invalid');
   if (hideValues || issue.path.some(isSecret)) return expected;
   const { input } = issue;
   // A rule about several fields has all of them as its input, and says itself which value is wrong.

@@ -66,7 +66,7 @@ export async function restoreSnapshotInterval(engine: Engine, interval: number):
       {
         code: 'snapshot-interval',
         cause,
-        hint: `Run this on a manager: docker swarm update --snapshot-interval ${interval}. The next backup or restore on this machine also tries to set the interval back.`,
+        hint: `A backup sets the interval to 1 for a moment, to force a raft snapshot. To reset the interval, run this on a manager: docker swarm update --snapshot-interval ${interval}. The next backup or restore on this machine also tries to set the interval back.`,
       },
     );
   }
@@ -90,7 +90,7 @@ async function waitForSnapshot({ engine, root, name, limit }: Manager): Promise<
           await writeSnapshotInterval(engine, 1);
           nextNudge = Date.now() + NUDGE_MS;
         }
-        return { notYet: `the newest snapshot ends at index ${newest}, but must reach ${needed}` };
+        return { notYet: 'no snapshot contains the latest changes to the swarm' };
       },
       { limit },
     );

@@ -238,7 +238,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
         hint: [
           ...(locked
             ? [
-                'First run `docker swarm unlock`, and enter the unlock key of the previous swarm. That swarm uses autolock, so it is locked after every restart of Docker.',
+                `The swarm that ${name} had before the restore is now locked (autolock). Run \`docker swarm unlock\`, and enter that swarm's unlock key.`,
               ]
             : []),
           known?.hint ?? retry,
@@ -249,7 +249,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
   } catch (second) {
     const { operation } = await readIntentLog(manager.root).catch(() => ({ operation: undefined }));
     const isBack = operation?.what === 'restore' && !(await manager.root.has(operation.previous));
-    const causes = `first the restore failed (${reason}), then the rollback did not finish (${reasonOf(second)})`;
+    const causes = `The restore failed: ${reason}. The rollback also failed: ${reasonOf(second)}`;
     if (isBack)
       return new DrillError(
         `the restore failed, and the rollback did not finish: the old swarm directory is back in its place, but Docker did not start on ${name} (restore error: ${reason}; rollback error: ${reasonOf(second)})`,
@@ -264,11 +264,11 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
       operation?.what === 'restore'
         ? `${name} is half restored, and its previous swarm state is still in ${manager.root.path}/${operation.previous}`
         : `${name} may be half restored, with its previous swarm state in ${manager.root.path}/${SWARM}.previous-…`;
-    return new DrillError(`${state}; ${causes}`, {
+    return new DrillError(`${state}. ${causes}`, {
       ...detail,
       code: 'not-rolled-back',
       blame: 'harness',
-      hint: 'Fix what stopped the rollback, then run the restore again. The new run first moves the previous swarm state back into place.',
+      hint: 'Fix the rollback error above, then run the restore again. The new run first moves the previous swarm state back into place.',
     });
   }
 }

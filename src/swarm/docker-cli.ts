@@ -23,7 +23,7 @@ export async function requireStackConfig(node: Pick<Node, 'name' | 'exec'>): Pro
   throw finding(`${name}: docker stack config needs docker CLI 23.0 or later, got ${version.join('.')}`, {
     code: 'old-cli',
     node: name,
-    hint: 'Upgrade the docker CLI on the manager. You do not need to upgrade the Docker engine.',
+    hint: "In the drill's code, set `engineVersion` to 26.1 or later. In production, it is enough to upgrade the docker CLI on the manager.",
   });
 }
 

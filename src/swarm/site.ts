@@ -261,7 +261,7 @@ async function blameLab<T>({ name }: NodeIdentity, work: () => Promise<T>): Prom
       output,
       hint:
         hint ??
-        "Check the log of the Docker engine that runs the drill. If swarm-drill started its own engine, this is logs/lab-engine.log, next to the drill's report.html.",
+        'Check the log of the Docker engine that runs the drill. If swarm-drill started its own engine, the log is reports/<run>/<drill>/logs/lab-engine.log.',
     });
   }
 }

@@ -377,7 +377,9 @@ export class Swarm {
       const isDown = await this.#isScaledDown(service).catch(() => false);
       throw new DrillError(`no node has a running container of the service ${service}${unasked}`, {
         code: 'no-task',
-        ...(isDown && { hint: `Scale ${service} up from 0 replicas first.` }),
+        ...(isDown && {
+          hint: `The service ${service} has 0 replicas. Set \`deploy.replicas\` to 1 or more in its compose file, or call \`operator.scaleService(swarm, '${service}', 1)\` earlier in a TypeScript drill.`,
+        }),
         ...(isOfMachine(reason) && { blame: 'lab', cause: new Error(reason) }),
       });
     }
@@ -415,7 +417,7 @@ function requireNames({ limitedDisks = {} }: Topology, nodes: readonly NodeIdent
   const unknown = Object.keys(limitedDisks).filter((name) => !names.includes(name));
   if (unknown.length > 0)
     throw usage(
-      `limitedDisks: expected names of nodes (${names.join(', ')}), got ${unknown.join(', ')}`,
-      'In the TypeScript drill, use only the listed node names as keys of `topology.limitedDisks`.',
+      `\`topology.limitedDisks\` names a node that the drill does not have: ${unknown.join(', ')}`,
+      `In the drill's code, use only these node names in \`topology.limitedDisks\`: ${names.join(', ')}.`,
     );
 }

@@ -59,9 +59,10 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...result.map((line) => audience.show(line, name)),
     ...printed,
     ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
+    ...formatRemoved(report),
     ...(verdict !== 'recovered' && reason.includes('…') && audience === EVERYBODY
       ? [
-          '  … marks redacted text that may be a name, a row or a password: to see it, run in a terminal outside of CI, or pass --in-full <file>',
+          '  the character "…" above replaces text that may be a name, a row or a password: to see that text, run in a terminal outside of CI, or pass --in-full <file>',
         ]
       : []),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
@@ -84,12 +85,12 @@ function formatResult(report: Report, colours: Palette): string[] {
       .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
       .map((check) => formatCheck(check, colours)),
     ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [
-      `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: colours.yellow('warning') }[is]}: ${check}: ${text}`,
+      `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: colours.yellow('warning') }[is]}: check "${check}": ${text}`,
       ...(accept === undefined ? [] : [`      if this is expected: ${accept}`]),
     ]),
     ...(changes
       ? [
-          `  since ${changes.since}, compared with ${changes.basis}: ${changes.rows.length === 0 ? 'nothing changed' : ''}`.trimEnd(),
+          `  compared with ${changes.basis}; ${changes.rows.length === 0 ? `nothing changed since ${changes.since}` : `changes since ${changes.since}:`}`,
           ...changes.rows.flatMap(({ text, isLoss, accept }) => [
             `    ${isLoss ? `${colours.red('missing')}: ` : ''}${text}`,
             ...(accept === undefined ? [] : [`      if it is gone on purpose: ${accept}`]),
@@ -148,8 +149,20 @@ function formatCheck(check: CheckResult, colours: Palette): string {
   const { name, required, detail } = check;
   const status = statusOf(check);
   const word = colourOfCheck(check, colours)(status === 'fail' ? 'failed' : status);
-  if (status === 'unproven' && !required) return `    ${word} (not required): ${name}: ${detail}`;
-  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: ${name}: ${detail}`;
+  if (status === 'unproven' && !required) return `    ${word} (not required): check "${name}": ${detail}`;
+  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: check "${name}": ${detail}`;
+}
+
+/** The advice for a failed TypeScript drill names nodes that no longer exist when it is read. */
+function formatRemoved({ failure, stored, job, cleanup }: Report): string[] {
+  if (!failure || stored || job || !cleanup) return [];
+  const wasRemoved = cleanup.shellCommand === undefined && cleanup.leaked.length === 0;
+  const hadNodes = Object.values(cleanup.before).some((number) => number > 0);
+  return wasRemoved && hadNodes
+    ? [
+        "  the nodes and the vault of this drill have been removed: to inspect them, run the drill again with --keep; to change what happens on them, edit the drill's code",
+      ]
+    : [];
 }
 
 function formatKept({ cleanup }: Report): string[] {

@@ -20,57 +20,57 @@ export const FAILURES = {
   noRepository: {
     code: 'no-repository',
     reason: 'the vault has no repository',
-    hint: 'Check whether the repository was moved or removed in the vault. The next backup creates a new repository, without the older recovery points.',
+    hint: "Check whether the drill's code moves or deletes the repository after the backup.",
   },
   noRecoveryPoint: {
     code: 'no-recovery-point',
-    reason: 'the vault does not have this recovery point',
-    hint: 'List the recovery points in the vault, and find out who could have removed the missing one.',
+    reason: 'the backup is missing from the vault',
+    hint: "Check whether the drill's code deletes or prunes backups in the vault before the restore.",
   },
   locked: {
     code: 'repository-locked',
     reason: 'the repository is locked',
-    hint: 'Find the process that holds the lock, and wait until it ends. Unlock the repository only if you are sure that the process is dead.',
+    hint: "Another process holds the lock. If the drill's code starts that process, make the code wait until the process exits. Remove the lock only if the process is dead.",
   },
   wrongPassword: {
     code: 'wrong-password',
     reason: 'the password does not open the repository',
-    hint: 'Use the password that the repository was created with.',
+    hint: "swarm-drill generates this password itself. Check whether the drill's code changes the password or the key of the repository.",
   },
   incomplete: {
     code: 'incomplete',
     reason: 'the backup tool did not copy everything',
-    hint: 'Fix the error that the backup tool reported, and try again. Do not use the incomplete copy.',
+    hint: 'The usual cause is an unreadable file. Look for the cause in the output of the backup tool, under "Why the drill stopped" in the drill\'s report.',
   },
   interrupted: {
     code: 'interrupted',
     reason: 'the command was interrupted',
-    hint: 'Try again. Do not use the data that the interrupted command wrote: it is incomplete.',
+    hint: "Check whether the drill's code stops the command or its node, and whether this machine ran out of memory. Then run the drill again.",
   },
   damaged: {
     code: 'artifact-damaged',
     reason: 'the data read from the vault differs from the data that was stored',
-    hint: "Restore another recovery point, and check the vault's disk. Nothing was restored from the damaged data.",
+    hint: "Nothing was restored from the damaged data. Check whether the drill's code changes or deletes files in the vault. If it does not, check this machine's disk for errors.",
   },
   full: {
     code: 'vault-full',
     reason: "the vault's disk is full",
-    hint: 'Free space in the vault and repeat the backup. Earlier recovery points are unchanged.',
+    hint: 'The vault uses the disk of the Docker engine that runs the drill. Free some space on that disk, and run the drill again.',
   },
   unavailable: {
     code: 'vault-unavailable',
     reason: 'the vault cannot serve the request now',
-    hint: 'Check the vault: an object store returns this error when it is overloaded, and also when its disk is full. Earlier recovery points are unchanged.',
+    hint: "The vault's S3 server is overloaded, or its disk is full. Check the free disk space of the Docker engine that runs the drill, and run the drill again.",
   },
   refused: {
     code: 'vault-refused',
     reason: 'the vault refused access',
-    hint: 'Check that the access key and the host key belong to this vault, and that the access key has the permissions that it needs.',
+    hint: "swarm-drill sets up the credentials for the vault itself. Check whether the drill's code changes these credentials, or tries to overwrite or delete a backup.",
   },
   unreachable: {
     code: 'vault-unreachable',
     reason: 'the connection to the vault failed',
-    hint: 'Check that the vault is running and reachable from this node, then try again.',
+    hint: "Check whether the drill's code stops the vault or cuts the network to it. If it does not, run the drill again.",
   },
 } as const satisfies Record<string, FailureKind>;
 

@@ -20,7 +20,7 @@ export async function makeKeys() {
 
     /** Returns the random password of that name, the same one every time. @throws DrillError `key-lost` */
     secret(name: string): string {
-      if (own === undefined) throw keyLost(`the password "${name}"`);
+      if (own === undefined) throw keyLost(`the password named "${name}"`);
       const known = secrets.get(name) ?? randomBytes(24).toString('base64url');
       secrets.set(name, known);
       return known;
@@ -47,5 +47,5 @@ export async function makeKeys() {
 const keyLost = (what: string) =>
   finding(`${what} is lost, and the backup can't be decrypted without it`, {
     code: 'key-lost',
-    hint: 'To prevent this in production, keep a copy of the keys and passwords that decrypt the backups. Store it outside both the swarm and the vault (the backup server).',
+    hint: "The drill's code simulated this loss with `vault.keys.lose()`. In production, keep a copy of the backup keys and passwords outside both the swarm and the backup server.",
   });

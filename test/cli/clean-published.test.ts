@@ -49,7 +49,9 @@ describe('what 3110a09c has published', () => {
       'unsigned',
     );
     expect(exitCode).toBe(0);
-    expect(stdout).toContain(`${UNSIGNED}: would be cleaned\n  by-hand: line 4 of restore.sh: `);
+    expect(stdout).toContain(
+      `${UNSIGNED}: secrets would be removed. These lines are quoted from the run's reports, with possible secrets masked as "…":\n  drill by-hand: line 4 of restore.sh: `,
+    );
     expect(stdout).toContain('by-hand: line 5 of restore.sh: unzip -q -o -P … uploads.zip -d /srv/uploads');
     expect(stdout).not.toMatch(SECRETS);
     expect(filesOf(project, '{reports,unsigned}')).toEqual(before);
@@ -103,7 +105,7 @@ describe('what 3110a09c has published', () => {
     expect((await project.run('status')).stdout).toMatch(SECRETS);
     const { stdout } = await project.run('clean', '--published');
     expect(stdout).toContain(
-      `${SIGNED}: cannot be cleaned, because a signature protects this run against changes`,
+      `${SIGNED}: secrets cannot be removed, because a signature protects this run against changes`,
     );
     expect(stdout).toContain('crm: cannot send the … of … to …: the server refused the password … (mailer)');
     expect(signed()).toEqual(before);

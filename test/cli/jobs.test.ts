@@ -121,7 +121,7 @@ test('an engine that does not answer gets no more drills, and those that waited 
       'inconclusive: the drill could not finish its provision phase: ',
     ) as string,
     second: expect.stringContaining(
-      'the drill was not started: no Docker engine is reachable any more (unix:///nowhere',
+      'not started: no Docker engine is reachable any more (unix:///nowhere',
     ) as string,
   });
   expect(printed.join('\n')).toContain(
@@ -163,7 +163,7 @@ test('a run that is stopped starts no other drill', async () => {
   const running = runner.run();
   runner.stop();
   await running;
-  expect((await reasons())['second']).toBe('inconclusive: the drill was not started: the run was stopped');
+  expect((await reasons())['second']).toBe('inconclusive: not started: the run was stopped');
 });
 
 test('a drill writes down which others run on its machine', async () => {
@@ -204,9 +204,7 @@ test('a drill that hangs is killed after its limit, and the run goes on', async 
   await runner.run();
   expect(await reasons()).toEqual({
     hangs: 'inconclusive: the drill timed out after 3.0 s; it did not end within 500 ms, and was killed',
-    next: expect.stringContaining(
-      'the drill was not started: no Docker engine is reachable any more',
-    ) as string,
+    next: expect.stringContaining('not started: no Docker engine is reachable any more') as string,
   });
 });
 

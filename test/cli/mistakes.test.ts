@@ -77,7 +77,7 @@ test('a run whose only drill has a mistake starts nothing, and leaves no report'
   await writeDrill('shop', 'rt: 4h');
   const { exitCode, stderr } = await swarmDrill('run', ...NO_ENGINE);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('drills/shop.drill.yml, line 3, column 1: the file: unknown field rt');
+  expect(stderr).toContain('drills/shop.drill.yml, line 3, column 1: unknown field `rt`');
   expect(await readdir(project)).not.toContain('reports');
 });
 
@@ -93,7 +93,7 @@ test('lists what is left to fill in line by line', async () => {
   await writeDrill('shop', 'restore:\n  db: { postgres: TODO-dump }\nrto: TODO-time');
   const { exitCode, stderr } = await swarmDrill('validate');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('2 values to fill in; there is no restore target yet for db\n');
+  expect(stderr).toContain('2 values to fill in; the restore target is incomplete for db\n');
   expect(stderr).toContain(
     '  line 4: restore.db.postgres still has the placeholder TODO-dump\n  line 5: rto still has the placeholder TODO-time\n',
   );

@@ -147,13 +147,15 @@ test.for(Object.entries(INCONCLUSIVE))(
 
 test('an error in the last phase counts, too', () => {
   const { verdict, reason, place } = outcomeOf(`${LAST_PHASE} `);
-  expect(reason).toContain(`${place}: this call was not awaited, and it failed: no such table: orders`);
+  expect(reason).toContain(
+    `${place}: the call on this line has no \`await\`, and it failed: no such table: orders`,
+  );
   expect(verdict).toBe('inconclusive');
 });
 
 test('an error that nobody waited for is named before what followed from it', () => {
   const { failure, place } = outcomeOf(FOLLOWED);
-  expect(failure?.reason).toContain(`${place}: this call was not awaited`);
+  expect(failure?.reason).toContain(`${place}: the call on this line has no \`await\``);
 });
 
 test.for(Object.entries(BROKEN_CONNECTIONS))('%s may break, and ends nothing', ([, statement]) => {

@@ -59,7 +59,7 @@ test.each([
 test('refuses an archive of the reports, and says to unpack it', async () => {
   const { exitCode, stderr } = await swarmDrill('verify', key);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('Unpack an archive first');
+  expect(stderr).toContain('unpack that file and pass the unpacked directory');
 });
 
 test('verifies twenty drills in about a second of processor time', async () => {

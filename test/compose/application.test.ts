@@ -142,20 +142,22 @@ describe('a first night', () => {
   });
 
   test('is inconclusive if a folder has got no file for two months', () => {
-    expect(outcome(reports.unused)).toMatch(/^inconclusive: .*media\/scans got files on 28 of 28 days/);
+    expect(outcome(reports.unused)).toMatch(
+      /^inconclusive: .*media\/scans has had no new files .* on 28 of 28 days/,
+    );
     expect(reports.unused.stored?.newestFiles).toMatchObject([{ of: 'media' }]);
   });
 
   test('is red for a repository without refs, and names an empty folder', () => {
     expect(outcome(reports['no-refs'])).toMatch(
-      /^not-recovered: 1 of 1 git repositories of media is refused by git fsck/,
+      /^not-recovered: 1 of 1 git repositories in media is refused by git fsck/,
     );
     expect(findings('no-refs')).toContain('remark: media has 1 empty folder at its top: mods');
   });
 
   test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {
     expect(outcome(reports[name])).toMatch(
-      /^not-recovered: .*3 of 3 pictures of media have zeros instead of their contents/,
+      /^not-recovered: .*3 of 3 pictures in media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
       'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
@@ -190,7 +192,7 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
   expect((await night('works')).verdict).toBe('recovered');
   const worse = await night('page');
   expect(outcome(worse)).toMatch(
-    /^not-recovered: .*of app:3000 answers with status 500, and 1 of them worked in an earlier drill/,
+    /^not-recovered: .*on app:3000 answers with status 500, and 1 of the failing ones worked in an earlier drill/,
   );
   expect(JSON.stringify(worse)).not.toContain('anna-hunter');
   expect(await readFile(join(shop.path, 'full.txt'), 'utf8')).toContain('app:3000/anna-hunter: status 500');

@@ -96,7 +96,7 @@ describe('a project in `stack:`', () => {
   test.each([
     [
       'host-name',
-      "Swarm ignores container_name, and web can't reach this service by the host name shop-cache",
+      'Swarm ignores container_name, so web must connect to the service name "cache" instead of the container name "shop-cache"',
     ],
     ['tmpfs', 'Swarm ignores tmpfs'],
     ['quotes', 'Swarm keeps the quotes in the env_file value of POSTGRES_USER, POSTGRES_PASSWORD'],

@@ -216,9 +216,13 @@ test.for([
   [
     'to fill a disk that others use',
     () => disasters.fillDisk(lab.swarm, 'manager-1'),
-    /\/var\/lib\/docker\/swarm of manager-1 is not a disk of limited size/,
+    /\/var\/lib\/docker\/swarm of manager-1 is not on a disk of limited size/,
   ],
-  ['to slow nothing', () => disasters.slowNetwork(lab.swarm, 'worker-1', {}), /expected at least one effect/],
+  [
+    'to slow nothing',
+    () => disasters.slowNetwork(lab.swarm, 'worker-1', {}),
+    /none of the options .* is set/,
+  ],
   [
     'a loss of everything',
     () => disasters.slowNetwork(lab.swarm, 'worker-1', { loss: 1 }),
@@ -227,7 +231,7 @@ test.for([
   [
     'a file outside of the data root',
     () => disasters.corruptFiles(lab.swarm, 'worker-1', { files: '/var/lib/docker/../x' }),
-    /expected a path below/,
+    /can damage only files in/,
   ],
 ] as const)('refuses %s', async ([, work, message]) => {
   await expect(work()).rejects.toThrow(message);

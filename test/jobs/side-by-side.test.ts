@@ -68,7 +68,7 @@ test(
     const { exitCode, stdout } = await run.program;
     expect(exitCode, stdout).toBe(2);
     expect(stdout, stdout).toContain(
-      'what to do: Check what the last step was waiting for, or raise the timeout',
+      'what to do: Open the report of the drill to see which step did not finish, or raise the timeout',
     );
     expect(await run.report(ONE)).toMatchObject({
       verdict: 'inconclusive',

@@ -178,9 +178,12 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       ],
       'a variable that only this machine has': () => [
         withWeb({ env_file: '$HOME/private.env' }),
-        /uses HOME, which has no value/,
+        /uses the variable HOME, which has no value/,
       ],
-      'the home directory': () => [withWeb({ env_file: '~/private.env' }), /uses HOME, which has no value/],
+      'the home directory': () => [
+        withWeb({ env_file: '~/private.env' }),
+        /uses the variable HOME, which has no value/,
+      ],
       label_file: () => [withWeb({ label_file: `${home}/private.env` }), lacks],
       include: () => [withWeb({}, { include: [`${home}/private.yml`] }), lacks],
       'include in capitals': () => [withWeb({}, { include: [{ PATH: `${home}/private.yml` }] }), lacks],

@@ -14,7 +14,7 @@ import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
-const LOST = '../.env has secrets, and would be lost with this machine';
+const LOST = '../.env has secrets, and would be lost with the machine that runs the drill';
 const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
 
 let home: string;
@@ -109,7 +109,7 @@ describe('the backup', () => {
       await write(`bk/${path}`, ENV);
       const said = await check();
       expect(said).toContain(`../.env is in the backup as /${path}`);
-      expect(said).toContain('seen: ../stack.yml would be lost with this machine');
+      expect(said).toContain('seen: ../stack.yml would be lost with the machine that runs the drill');
     },
   );
 

@@ -112,7 +112,7 @@ test.for([
   [`{ X Key: ${TOKEN} }`, `a header name can't contain " " (found after "X")`],
   [`'X-Key: ${TOKEN}'`, 'expect.0.headers: expected a mapping'],
   ['{ Host: a, host: b }', 'host is set twice'],
-  ['{ X-Key: { env: SHOP_TOKEN, before: Bearer } }', 'unknown field before'],
+  ['{ X-Key: { env: SHOP_TOKEN, before: Bearer } }', 'unknown field `before`'],
 ] as const)('refuses %s with the cause, and without the value', async ([headers, reason]) => {
   const error: unknown = await ask(headers).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({ blame: 'usage', message: expect.stringContaining(reason) as string });

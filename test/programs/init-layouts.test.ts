@@ -495,12 +495,12 @@ volumes: { pgdata: {}, media: {} }
       'duplicati-b0123456789abcdef.dblock.zip.aes': 'AES',
       'duplicati-i0123456789abcdef.dindex.zip.aes': 'AES',
     }),
-    restore: 'has a backup of Duplicati, which only Duplicati can read',
+    restore: 'has a backup made by Duplicati, which only Duplicati can read',
   },
   {
     tool: 'Kopia',
     files: () => ({ 'kopia.repository.f': 'x', 'kopia.blobcfg.f': 'x', 'p01/23/456789abcdef.f': 'x' }),
-    restore: 'has a repository of Kopia, which only Kopia can read',
+    restore: 'has a repository made by Kopia, which only Kopia can read',
   },
   {
     tool: 'duplicity',
@@ -509,7 +509,7 @@ volumes: { pgdata: {}, media: {} }
       [night('duplicity-full.%Y%m%dT%H%M%SZ.manifest.gpg')]: 'x',
       [night('duplicity-full-signatures.%Y%m%dT%H%M%SZ.sigtar.gpg')]: 'x',
     }),
-    restore: 'has a backup of duplicity, which only duplicity can read',
+    restore: 'has a backup made by duplicity, which only duplicity can read',
   },
   {
     tool: 'Coolify',

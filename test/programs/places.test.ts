@@ -96,7 +96,10 @@ test('without git, what services only read comes along, and what one may write t
     './users.db:/users.db',
   ];
   expect(await look(mounts)).toMatchObject({
-    open: { './etc (web)': '{ files: TODO-path }', './users.db (web)': '{ files: TODO-path }' },
+    open: {
+      './etc (used by service web)': '{ files: TODO-path }',
+      './users.db (used by service web)': '{ files: TODO-path }',
+    },
     files: ['conf/a.conf', 'web.conf'],
   });
   // Another service may write to the same folder, or to one that has it.
@@ -111,16 +114,16 @@ test('a file that git has and that is unchanged comes along; a folder is a quest
   const mounts = ['./web.conf:/web.conf', './app.db:/app.db', './conf:/conf', './uploads:/uploads'];
   expect(await look(mounts)).toMatchObject({
     open: {
-      './app.db (web: it has changed since the last commit)': '{ files: TODO-path }',
-      './conf (web)': '{ project: TODO-why }',
-      './uploads (web: some of its files are not in git)': '{ files: TODO-path }',
+      './app.db (used by service web, but it has changed since the last commit)': '{ files: TODO-path }',
+      './conf (used by service web)': '{ project: TODO-why }',
+      './uploads (used by service web, but some of its files are not in git)': '{ files: TODO-path }',
     },
     files: ['web.conf'],
   });
   // A fresh clone has only the placeholder: there is nothing to read.
   await rm(join(project, 'uploads/photo.jpg'));
   expect(await look(['./uploads:/uploads:ro'])).toMatchObject({
-    open: { './uploads (web)': expect.anything() },
+    open: { './uploads (used by service web)': expect.anything() },
   });
   // Git was told not to look.
   await git('update-index', '--assume-unchanged', 'web.conf');
@@ -142,8 +145,10 @@ test('with the project, the lab gets what a fresh clone has, and an ignored file
   const restore = { './conf': { project: 'settings' } };
   const { open, files, all } = await look(['./conf:/etc/app'], { restore });
   expect(open).toEqual({
-    './conf/draft (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
-    './conf/secrets.json (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
+    './conf/draft (used by service web, but it is not in git, so a fresh clone lacks it)':
+      '{ files: TODO-path }',
+    './conf/secrets.json (used by service web, but it is not in git, so a fresh clone lacks it)':
+      '{ files: TODO-path }',
   });
   expect(files).toEqual(['conf/app.rb', 'conf/gone', 'conf/key', 'conf/run.sh']);
   const [app, , key, run] = all.toSorted((a, b) => (a.path < b.path ? -1 : 1));
@@ -171,10 +176,12 @@ test('what services only read is a question, too, if git ignores it', async () =
   ];
   expect(await look(mounts)).toMatchObject({
     open: {
-      './htpasswd (web: it is not in git)': '{ files: TODO-path }',
-      './certs (web: it is not in git)': '{ files: TODO-path }',
-      './missing.yml (web: the path does not exist on this machine)': '{ files: TODO-path }',
-      './conf/htpasswd (web: it is not in git, so a fresh clone lacks it)': '{ files: TODO-path }',
+      './htpasswd (used by service web, but it is not in git)': '{ files: TODO-path }',
+      './certs (used by service web, but it is not in git)': '{ files: TODO-path }',
+      './missing.yml (used by service web, but the path does not exist on this machine)':
+        '{ files: TODO-path }',
+      './conf/htpasswd (used by service web, but it is not in git, so a fresh clone lacks it)':
+        '{ files: TODO-path }',
     },
     files: ['conf/a.conf'],
   });
@@ -192,8 +199,8 @@ test('what the backup has is data, and its path is the most likely answer', asyn
   const mounts = ['./users.db:/users.db', './data:/data', './conf:/conf'];
   expect(await look(mounts, { restore, from: backup })).toMatchObject({
     open: {
-      './users.db (web)': '{ files: /srv/shop/users.db }',
-      './conf (web)': '{ files: /srv/shop/conf }',
+      './users.db (used by service web)': '{ files: /srv/shop/users.db }',
+      './conf (used by service web)': '{ files: /srv/shop/conf }',
     },
     files: [],
   });
@@ -208,7 +215,7 @@ test('a compose file in a subfolder mounts other folders of its repository', asy
   await write({ 'deploy/shop.yml': '' });
   await commit();
   expect(await look(['../my conf:/conf:ro', '../other:/other'], { folder: 'deploy' })).toMatchObject({
-    open: { '../other (web)': '{ project: TODO-why }' },
+    open: { '../other (used by service web)': '{ project: TODO-why }' },
     files: ['my conf/ä.conf'],
   });
   const restore = { '../other': { project: 'settings' } };
@@ -224,7 +231,7 @@ test('a link that leads out of the project brings nothing from there', async () 
   await symlink('conf', join(project, 'current'));
   await commit();
   expect(await look(['./media:/media:ro', './current:/etc/web:ro'])).toMatchObject({
-    open: { './media (web)': expect.anything() },
+    open: { './media (used by service web)': expect.anything() },
     files: ['current/a.conf'],
   });
 });
@@ -234,7 +241,7 @@ test('says where git can’t tell what a fresh clone has', async () => {
   await commit();
   const mounts = ['./web.conf:/web.conf:ro', './app.conf:/app.conf'];
   const unsure = (reason: RegExp) => ({
-    open: { './app.conf (web)': '{ files: TODO-path }' },
+    open: { './app.conf (used by service web)': '{ files: TODO-path }' },
     files: ['web.conf'],
     remarks: [expect.stringMatching(reason) as string],
   });
@@ -265,10 +272,11 @@ test('a submodule that is empty, and files that are locked, say how to get them'
   await git('submodule', '--quiet', 'deinit', '--force', 'conf/theme');
   const { open, files } = await look(['./conf:/conf:ro']);
   expect(open).toEqual({
-    './conf/theme (web: the Git submodule is not checked out)':
+    './conf/theme (used by service web, but the Git submodule is not checked out)':
       'Run `git submodule update --init --recursive` before the drill.',
-    './conf/key.pem (web: git-crypt has encrypted it)': 'Run `git-crypt unlock` before the drill.',
-    './conf/map.bin (web: the file is only a Git LFS pointer)':
+    './conf/key.pem (used by service web, but the file is encrypted with git-crypt)':
+      'Run `git-crypt unlock` before the drill.',
+    './conf/map.bin (used by service web, but the file is only a Git LFS pointer)':
       'Run `git lfs pull` before the drill, or check out with LFS.',
   });
   expect(files).not.toContain('conf/theme/theme.css');

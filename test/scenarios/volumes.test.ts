@@ -39,7 +39,7 @@ test('refuses to back up a volume of the short name', async () => {
     verdict: 'not-recovered',
     failure: {
       phase: 'backup',
-      reason: expect.stringContaining('volume notes: does not exist on manager-1'),
+      reason: expect.stringContaining('volume notes does not exist on manager-1'),
     },
   });
 });

@@ -48,7 +48,7 @@ export async function readManifest(
       node: node.name,
       output: isHidden ? undefined : printed,
       ...(changed && {
-        hint: "Stop the service that writes to the volume. Or skip the changing path in your TypeScript drill, e.g. with `app.contents({ uploads: ['tmp'] })` or `baselines.files(volume, ['tmp'])`.",
+        hint: "Stop the service that writes to the volume. Or, in the drill's code, pass the paths to skip to the call that reads the files. For example, `app.contents({ uploads: ['tmp'] })` and `baselines.files(volume, ['tmp'])` both skip the directory tmp.",
       }),
     });
   });

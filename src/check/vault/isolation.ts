@@ -58,7 +58,9 @@ async function isIsolated(
     compared,
     differences,
     detail:
-      `${compared} containers, volumes and networks compared; the vault has run since ${then[0]?.startedAt}; ` +
-      `the gateway between swarm and vault has ${gateway.volumes.length} volumes`,
+      `${compared} containers, volumes and networks were checked for being shared between the swarm and the vault; the vault has run since ${then[0]?.startedAt}` +
+      (gateway.volumes.length === 0
+        ? ''
+        : '; the container that connects the swarm to the vault has a volume'),
   };
 }

@@ -15,7 +15,7 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: Change each password that the listed lines exposed, and delete all copies of these reports, such as CI artifacts and emails. ' +
+  'what to do: Look up the masked text in the original reports, and change each password that you find there. Then delete all copies of these reports, such as CI artifacts and emails. ' +
   'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
@@ -27,11 +27,13 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   const showing = runs.filter((run) => placesIn(run).length > 0);
   for (const run of showing) {
     const done = run.cover
-      ? `cannot be cleaned, because ${run.cover} protects this run against changes`
+      ? `secrets cannot be removed, because ${run.cover} protects this run against changes`
       : dryRun
-        ? 'would be cleaned'
-        : 'cleaned';
-    console.log(`${join(reports, run.directory)}: ${done}`);
+        ? 'secrets would be removed'
+        : 'secrets were removed';
+    console.log(
+      `${join(reports, run.directory)}: ${done}. These lines are quoted from the run's reports, with possible secrets masked as "…":`,
+    );
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }
   const covered = showing.filter(({ cover }) => cover).length;

@@ -83,7 +83,7 @@ function requireOneTask(command: Command, task: keyof typeof TASKS): void {
   throw task === 'engine'
     ? usage(
         `${flags} can be used only with --old-runs${suitPublished ? ' or --published' : ''}`,
-        `Add --old-runs to remove the files of old runs${suitPublished ? ', or --published to remove passwords and database rows from reports that older versions of swarm-drill wrote' : ''}. Nothing was removed.`,
+        `Add --old-runs to remove the files of old runs${suitPublished ? '. Or add --published to remove the passwords and database rows that older versions of swarm-drill published in their reports' : ''}. Nothing was removed.`,
       )
     : usage(`${flags} cannot be used with ${task}`, `Omit ${flags}. Nothing was removed.`);
 }

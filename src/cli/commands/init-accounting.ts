@@ -24,7 +24,7 @@ export async function printAccounting(
     if (error !== undefined) console.log(`\n${name} could not be listed: ${error}`);
     if (open.length === 0) continue;
     hasOpen = true;
-    console.log(`\nIn ${name}, no drill restores these items:`);
+    console.log(`\nThe backup (${name}) contains items that no drill restores:`);
     for (const item of open.slice(0, SHOWN)) console.log(inOneLine(describe(item)));
     if (open.length > SHOWN)
       console.log(`  and ${open.length - SHOWN} more, which the page of each run lists`);

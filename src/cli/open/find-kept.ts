@@ -63,7 +63,8 @@ export async function findKept(request: KeptRequest): Promise<KeptDrill> {
   };
 }
 
-const AGAIN = 'Run the drill with --keep, and use the command that it prints. A lab is kept for a day.';
+const AGAIN =
+  'Run the drill with --keep, then use the `open` command that the drill prints. A drill that was left running is removed after one day.';
 
 /** Asks an engine that nobody has named only if no embedded lab has the drill. */
 async function listEverywhere(request: KeptRequest, opened: AsyncDisposableStack): Promise<Kept[]> {

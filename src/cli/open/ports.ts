@@ -48,7 +48,7 @@ export async function findPorts(nodes: readonly Engine[], asked: readonly string
     names.length === 0 ? 'no service runs in the lab' : 'no service publishes a port',
     names.length === 0
       ? "Read the drill's report to see why no service is running."
-      : `Pass a port as service:port. Running services: ${names.join(', ')}.`,
+      : `To open an unpublished port, add the service name and the port inside the container to the command, such as web:8080. Running services: ${names.join(', ')}.`,
   );
 }
 

@@ -31,13 +31,13 @@ export async function selectToRestore(
   if (mistake) throw mistake;
   if (!all && drills.length > names.length)
     throw usage(
-      `${names.length > 1 ? 'at least one of ' : ''}${quoteNames(names)} names a file that declares several drills`,
-      'Pass the full name of the drill to restore, as shown by `swarm-drill list`.',
+      `${names.length > 1 ? 'at least one of the drill files' : 'the drill file'} ${quoteNames(names)} declares several drills`,
+      `Pass the full name of the drill to restore. The drills are called ${quoteNames(drills.map(({ name }) => name))}.`,
     );
   const job = drills.find(({ plan }) => isJobPlan(plan));
   if (!all && job)
     throw usage(
-      `${job.name} ${TESTS_JOB}`,
+      `the drill "${job.name}" ${TESTS_JOB}`,
       'Name a drill that restores a stored backup, which is a drill without the `backup` field. To write such a drill, run `swarm-drill init`.',
     );
   if (!all) return drills;

@@ -56,7 +56,7 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
   [
     /^(?:PK\x03\x04|7z\xbc\xaf|Rar!)/,
     'is a zip, 7z or rar archive',
-    'Unpack the archive first, or back up the dump itself.',
+    "For a zip or 7z archive, append the dump's name to the archive's path under `restore` in the drill file, e.g. `/dumps/shop.zip/shop.sql`. For a rar archive, make the backup job store the dump itself instead.",
   ],
   [
     /^[^]*\0/,
@@ -164,6 +164,6 @@ const throughTerminal = (name: string): DrillError =>
 export const damagedDump = (name: string, cause: unknown): DrillError =>
   finding(`${name}: is damaged or truncated (${reasonOf(cause)})`, {
     code: 'damaged-dump',
-    hint: 'Restore another dump. To prevent truncated dumps, make the backup job fail when the disk is full, and have it write each dump under a temporary name until the dump is complete.',
+    hint: 'Make a new backup, or pass --at with an earlier date to restore an older dump. To prevent truncated dumps, make the backup job fail when the disk is full, and have it write each dump under a temporary name until the dump is complete.',
     cause,
   });

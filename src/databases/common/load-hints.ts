@@ -4,4 +4,4 @@ export const TRUNCATED_DUMP_HINT =
   'Restore an older dump. To prevent truncated dumps, make the backup job fail when its dump program fails.';
 
 export const UNKNOWN_ERROR_HINT =
-  'Fix the cause of this error, and load the dump again. Any further errors from the server are listed under "output" in the error details (for a drill, in its report).';
+  'The server could not load the dump. Check that the service runs the same database server and version that the dump came from. The report lists any further errors from the server.';

@@ -28,6 +28,6 @@ export async function findServerFolder(
   if (isKept) return { path, owner };
   throw usage(
     `service ${service.name} keeps its files in ${path}, but mounts no named volume or host directory there`,
-    'Mount a named volume or a host directory at that path in the compose file. Production needs this mount for a restore, too.',
+    `The restore writes the database files before the server starts, which works only on a mount. In the compose file that production uses, mount a named volume or a host directory at ${path}.`,
   );
 }

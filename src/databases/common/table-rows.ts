@@ -24,6 +24,6 @@ export function findMissingRows(
     node,
     output: missing.join('\n'),
     isOwnOutput: true,
-    hint: 'An application may have deleted rows during the restore. Keep the application stopped, and restore again. If rows are still missing, the dump did not load completely: restore another dump.',
+    hint: "An application may have deleted rows during the restore. In the drill's code, start the application only after the database is restored. If rows are still missing then, the dump does not load completely.",
   });
 }

@@ -10,7 +10,7 @@ export interface Login {
 }
 
 export const HOW_TO_LET_IN =
-  'Set the root password in the environment of the service: MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD, or their _FILE variants.';
+  'In the environment of the service, set MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD (or a _FILE variant) to the correct root password. A database that is restored from its data files keeps the password that it had at the time of the backup.';
 
 /** The first start is at the beginning of a log, and few services log more than this in a drill. */
 const LOG_LINES = 10_000;

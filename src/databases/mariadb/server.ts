@@ -67,11 +67,11 @@ export async function findServer(service: MariadbService): Promise<MariadbServer
     }
   }
   throw finding(
-    `service ${service.service}: can't log in as ${logins[0]?.user} (${first?.output || first?.message})`,
+    `service ${service.service}: the connection as database user ${logins[0]?.user} failed (${first?.output || first?.message})`,
     {
       code: 'no-access',
       node: task.node.name,
-      hint: `In the TypeScript drill, name a user with all privileges: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
+      hint: `In the drill's code, name a user with all privileges in the object that you pass to \`vault.keep\` or \`restoreInto\`: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
     },
   );
 }

@@ -55,7 +55,7 @@ export async function loadSqlite(
       code: 'dump-failed',
       node: target.node.name,
       output: stderr,
-      hint: 'Restore another dump. A file copy of a database in use can be inconsistent: back up the copy that `sqlite3 app.db ".backup copy.db"` creates instead.',
+      hint: 'Restore an older backup. A database file can be inconsistent if it is copied while it is in use. Make your backup job run `sqlite3 app.db ".backup backup.db"`, and back up the file backup.db.',
     });
     const isOfData = stderr
       .trim()

@@ -134,16 +134,19 @@ function parseReply(line: string, command: string | Buffer): unknown {
   try {
     return JSON.parse(line) as unknown;
   } catch {
-    throw finding(`the server refused the command ${String(command)}: ${line.replace(/^error:/, '')}`, {
-      code: 'refused',
-      hint: hintFor(line),
-    });
+    throw finding(
+      `the Valkey or Redis server refused the command ${String(command)}: ${line.replace(/^error:/, '')}`,
+      {
+        code: 'refused',
+        hint: hintFor(line),
+      },
+    );
   }
 }
 
 function hintFor(refusal: string): string | undefined {
   if (/NOAUTH/.test(refusal))
-    return 'The server requires a password. In the TypeScript drill, add `passwordFile` (the path of the password file in the container) next to `service`. If the default user is disabled, also add `user`.';
+    return "The server requires a password. In the drill's code, add `passwordFile: '<path in the container>'` to the object that you pass to `vault.keep` for this server. If the default user is disabled, also add `user`.";
   if (/unknown command/i.test(refusal))
     return 'The server configuration renames or disables this command (rename-command). Remove that setting, and use an ACL to keep the application from running the command. Or back up the volume while the service is stopped.';
   return undefined;

@@ -135,9 +135,9 @@ function explain({ name, node }: ServiceVolume, cause: unknown): unknown {
   if (logged === undefined && !READS_DATA.test(log))
     return cannotAsk('have a server of this image load the snapshot', cause);
   const reason = logged === undefined ? cause.message : harmlessOfDatabase(logged);
-  return finding(`the server does not load the snapshot in the volume "${name}": ${reason}`, {
+  return finding(`Valkey or Redis cannot load the data file in the volume "${name}": ${reason}`, {
     code: cause.code,
     node: node.name,
-    hint: 'Restore another snapshot, or use a server version at least as new as the version that wrote the snapshot.',
+    hint: 'Use an image for the service that is at least as new as the server that wrote the file. If the file is damaged, restore an older backup.',
   });
 }

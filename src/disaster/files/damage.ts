@@ -82,7 +82,7 @@ function belowDataRoot(path: string): string {
   if (path.startsWith(`${DATA_ROOT}/`) && !path.split('/').includes('..'))
     return path.slice(DATA_ROOT.length);
   throw usage(
-    `expected a path below ${DATA_ROOT}, got "${path}"`,
-    `Give an absolute path inside ${DATA_ROOT}, without ".." in it.`,
+    `corruptFiles and truncateFiles can damage only files in ${DATA_ROOT} on a node, but you passed "${path}"`,
+    `In the drill's code, set \`files\` to an absolute path inside ${DATA_ROOT}, without ".." in it.`,
   );
 }

@@ -35,7 +35,7 @@ export async function cutNetwork(
   if (shared.length > 0)
     throw usage(
       `cutNetwork: ${namesOf(shared)} cannot be on both sides of the cut`,
-      'In the option `from`, list only nodes that you do not cut off.',
+      `The option \`from\` of cutNetwork lists the nodes on the other side of the cut. In the drill's code, remove ${namesOf(shared)} from that option.`,
     );
   const chain = newChain();
   const rules = those.flatMap(({ address }) => [

@@ -61,9 +61,10 @@ export async function slowNetwork(
 }
 
 function requireValid({ delay, loss, rate }: SlowOptions, others: number): void {
-  const hint = 'Set at least one of `delay`, `loss` and `rate`.';
+  const hint =
+    "In the drill's code, call slowNetwork with a valid `delay` (in seconds), `loss` (a fraction of the packets) or `rate` (in bytes per second).";
   if (delay === undefined && loss === undefined && rate === undefined)
-    throw usage('slowNetwork: expected at least one effect, got none', hint);
+    throw usage('slowNetwork: none of the options `delay`, `loss` and `rate` is set', hint);
   if (delay !== undefined && delay < LEAST_DELAY)
     throw usage(`slowNetwork: expected a delay of at least ${LEAST_DELAY} s, got ${delay}`, hint);
   if (loss !== undefined && !(loss >= LEAST_LOSS && loss < 1))

@@ -38,13 +38,15 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
   if (missing.length > 0)
     throw usage(
       `attest --as ${role}: missing ${missing.join(', ')}`,
-      'Pass the missing options. Nothing was signed.',
+      role === 'exception'
+        ? 'An exception needs --finding (the drill that failed), --cause (why it failed), --owner (who will fix it) and --due (the date for the fix, e.g. 2027-01-31). Nothing was signed.'
+        : 'To close a finding, pass --finding (the drill that failed) and --retest (the directory of a later run in which the drill recovered). Nothing was signed.',
     );
   if (role === 'reviewer') requireIndependence(request, sealed);
   if (allowed && !allowed.includes(key.id))
     throw usage(
-      `attest --as ${role}: people.${list} in evidence.yml has no entry that is valid today for the key of ${name} (${key.id})`,
-      `Add the key to people.${list} in evidence.yml, or sign with a key that is listed there. If the key is already listed, check its \`from\` and \`until\` dates.`,
+      `attest --as ${role}: the key of ${name} is not listed under \`people.${list}\` in evidence.yml, or is not valid today (key id ${key.id})`,
+      `Add the key to \`people.${list}\` in evidence.yml, or sign with a key that is listed there. If the key is already listed, check its \`from\` and \`until\` dates.`,
     );
   if (finding !== undefined) requireFinding(finding, sealed);
 }
@@ -66,8 +68,8 @@ function requireIndependence({ key, name }: AttestRequest, { statement }: Sealed
   const isOperator = key.id === keyId || key.id === operator?.key;
   if (!isOperator && name !== operator?.name) return;
   throw usage(
-    `attest --as reviewer: ${isOperator ? `the owner of the key ${key.id}` : name} ran the drills of this run, and so can't review it`,
-    'Another person must review the run, and sign with a key that is not used to run drills. To create such a key, run `swarm-drill keys init`.',
+    `attest --as reviewer: ${isOperator ? 'you passed the key of' : `${name} is`} the operator who ran the drills, and the reviewer must be another person`,
+    'Have someone who did not run the drills sign the review, with their own key in --signing-key. To create a key, run `swarm-drill keys init`.',
   );
 }
 
@@ -107,7 +109,9 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
         : less && onNewest
           ? 'it restored an older backup instead of the newest one'
           : less
-            ? `it tested ${less.retest}, but the failed run tested ${less.finding}`
+            ? listFailed(finding?.checks).includes(less.finding)
+              ? `it did not pass the check "${less.finding}" of the failed run`
+              : `it was less strict (${less.retest}) than the failed run (${less.finding})`
             : null;
   if (got === null) return retest.statement.digest;
   throw new DrillError(
@@ -119,8 +123,10 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
         result?.verdict === 'recovered' && less
           ? onNewest
             ? 'Run the drill again on the newest backup (without --at), and pass that run with --retest.'
-            : 'Run the drill again with the settings of the failed run, and pass that run with --retest. Every check that failed must now pass. If one of them no longer applies, see "Attestations" in docs/reference/evidence-files.md.'
-          : 'Fix what made the drill fail, run the drill again, and pass the new run with --retest. Do not use a longer RTO or RPO, or a smaller --size, than the failed run did.',
+            : listFailed(finding?.checks).includes(less.finding)
+              ? 'Run the drill again with this check unchanged, and pass the new run with --retest. If the check no longer applies, see "Attestations" in docs/reference/evidence-files.md.'
+              : 'Run the drill again with the settings of the failed run, and pass the new run with --retest.'
+          : 'Fix what made the drill fail. Then run the drill again with the settings of the failed run, and pass the new run with --retest.',
     },
   );
 }

@@ -62,7 +62,7 @@ export function exportCycloneDx(view: RunView): string {
       ...(signatories.length > 0 && {
         affirmation: {
           statement:
-            'Each signatory has reviewed or approved this run, and has signed a statement that contains the hash of the run.',
+            'Each signatory has signed a statement that contains the hash of this run. The role of the signatory says whether that person reviewed the run or approved it.',
           signatories: signatories.map(({ person, role, file, at }) => ({
             name: person.name,
             role,

@@ -29,7 +29,7 @@ export function exportOscal(view: RunView): string {
       'import-ap': {
         href: `${name}/plan.json`,
         remarks:
-          'The plan of the run as swarm-drill recorded it before the start. It is not an OSCAL assessment plan.',
+          'The list of drills and their settings, which swarm-drill recorded before the first drill started. This file is not an OSCAL assessment plan.',
       },
       results: [
         {
@@ -163,7 +163,10 @@ function describeDrill(report: Report, run: string) {
     ],
     types: ['finding'],
     'relevant-evidence': [
-      { href: `${run}/${name}/report.json`, description: 'Measurements, checks and differences.' },
+      {
+        href: `${run}/${name}/report.json`,
+        description: 'The measured times, and the result of each check.',
+      },
       { href: `${run}/${name}/journal.jsonl`, description: 'Everything that happened, as it was recorded.' },
     ],
     collected: report.endedAt,

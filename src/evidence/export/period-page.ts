@@ -69,7 +69,9 @@ function buildPage(period: PeriodEvidence) {
     trust: buildTrust(period),
     untested: scope ? listUntested(scope) : [],
     unproven: listUnproven(runs),
-    compared: scope ? describeScope(scope) : 'No run has its files here.',
+    compared: scope
+      ? describeScope(scope)
+      : 'The reports directory contains no intact run of this period, so this page cannot say which kinds of objects were compared.',
     runs: runs.map(buildRunRow),
     limits: EVIDENCE_LIMITS,
   };
@@ -86,7 +88,7 @@ function describeScope({ objects }: EvidencePredicate['scope']): string {
   const covered = new Set(
     objects.filter(({ checkedBy }) => checkedBy.length > 0).map(({ object }) => object),
   );
-  return `${covered.size} of ${pluralize(kinds.size, 'kind')} of objects compared: ${[...covered].sort().join(', ') || 'none'}.`;
+  return `The last run that reached its checks compared ${covered.size} of ${pluralize(kinds.size, 'kind')} of objects: ${[...covered].sort().join(', ') || 'none'}.`;
 }
 
 /** What no check of the newest run compared, and what people have accepted. */

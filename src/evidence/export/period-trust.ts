@@ -22,14 +22,14 @@ export function buildTrust({ runs, damaged, to }: PeriodEvidence) {
   return {
     keys,
     seen: [
-      `Of ${all}, ${here.length} have their files here, and the files match their statements.`,
+      `For ${here.length} of ${all}, the files are in the reports directory and match their recorded hashes.${here.length < ended.length ? ' For the rest, the files are not in that directory, or have changed.' : ''}`,
       damaged === 0
         ? 'The hash chain of the ledger is intact.'
-        : `The ledger was changed or damaged in ${pluralize(damaged, 'line')}.`,
+        : `The ledger was changed or damaged in ${pluralize(damaged, 'line')}, so this page may be wrong or incomplete. The command below shows where the ledger is damaged.`,
       stamped.length === 0
         ? 'No time-stamp authority confirms when the runs took place.'
         : `A time-stamp authority has time-stamped the plans of ${pluralize(stamped.length, 'run')}.`,
     ],
-    command: `swarm-drill verify reports ${signing.map(({ id }) => `--key <file of ${id?.slice(0, 12)}> `).join('')}--people evidence.yml --at ${after}T00:00:00Z`,
+    command: `swarm-drill verify reports ${signing.map(({ id }) => `--key <public key file for ID ${id?.slice(0, 12)}> `).join('')}--people evidence.yml --at ${after}T00:00:00Z`,
   };
 }

@@ -38,8 +38,8 @@ export async function gatherReports(
   // The end of a killed run that was sealed in this folder is taken from its statement again.
   if ((await listUnshared(output, stored.directory)).some(({ event }) => event !== 'end'))
     throw usage(
-      `the export would overwrite the ledger (list of runs) in "${output}", which has runs that are missing from the branch "${where.branch}"`,
-      'Export into a new directory with --output. The export will contain only the runs on the branch.',
+      `the ledger in "${output}" lists runs that the ledger on the git branch "${where.branch}" lacks, so the export would lose those runs`,
+      `Keep the directory "${output}" for those runs, and pass a new directory with --output. The new directory will contain only the runs from the git branch.`,
     );
   for (const name of filesIn(stored.directory)) await cp(join(stored.directory, name), join(output, name));
   const { entries } = await readLedger(output);

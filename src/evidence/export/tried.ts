@@ -3,7 +3,7 @@
 import type { Run } from '../../report/schema.ts';
 import { count } from '../../support/count.ts';
 import type { NegativeTest } from '../format/predicate.ts';
-import { listNegativeTests, SELF_TESTS } from '../statement/negative-tests.ts';
+import { listNegativeTests } from '../statement/negative-tests.ts';
 
 interface ShownTest extends NegativeTest {
   readonly drill: string;
@@ -28,7 +28,7 @@ export function buildTried({ drills }: Run): Tried {
   const own = tests.filter(({ inThisRun }) => inThisRun).length;
   const made = own === 0 ? 'no negative test' : count(own, 'negative test');
   return {
-    summary: `This run recorded ${made}, in which checks run against missing or different data. ${SELF_TESTS}.`,
+    summary: `This run recorded ${made}${own === 0 ? ', so this run alone does not show that the checks can fail' : ''}. A negative test runs the checks against missing or wrong data on purpose. The test suite of swarm-drill tests the built-in checks on damaged sample data, but that suite was not part of this run, and did not use the backups or expectations of this run.`,
     tests,
   };
 }

@@ -150,8 +150,8 @@ export function resolveKeys(people: People, directory: string) {
     const path = resolve(directory, key);
     if (!existsSync(path))
       throw usage(
-        `evidence.yml: expected a key id or a public key file, got "${key}", which is neither a key id nor an existing file`,
-        'In evidence.yml, write the path of the public key file, relative to evidence.yml. Or write the key id that `swarm-drill keys show <file>` prints.',
+        `evidence.yml: the public key file "${key}" does not exist`,
+        'In evidence.yml, write the path of the public key file, relative to evidence.yml. Or write the whole key id that `swarm-drill keys show <file>` prints.',
       );
     const found = parsePublicKey(readTextSync(path), key);
     keys.push(found);

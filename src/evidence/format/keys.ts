@@ -25,7 +25,7 @@ export function parseSigningKey(pem: string, from: string) {
     () => createPrivateKey(pem),
     from,
     'an Ed25519 private key (PKCS#8, PEM, without a passphrase)',
-    pem.includes('PUBLIC KEY') ? 'This is a public key. Specify the private key file instead.' : undefined,
+    pem.includes('PUBLIC KEY') ? 'You passed a public key. Pass the private key file instead.' : undefined,
   );
   const publicKey = createPublicKey(key);
   return {
@@ -42,7 +42,7 @@ export function parsePublicKey(pem: string, from: string) {
   if (pem.includes('PRIVATE KEY'))
     throw usage(
       `${from}: expected ${expected}, got a private key`,
-      'Pass the public key file. `swarm-drill keys show` prints the public key.',
+      'Use the public key file instead. If you have none, create it with `swarm-drill keys show <private key file> > key.pub.pem`.',
     );
   const key = readKey(() => createPublicKey(pem), from, expected);
   return { id: keyIdOf(key), key };
@@ -66,7 +66,7 @@ function readKey(
     key = read();
   } catch {
     // The reason of the parser is left out: it is about bytes of the key.
-    throw usage(`${from}: expected ${expected}, got something else`, hint);
+    throw usage(`${from} does not contain ${expected}`, hint);
   }
   if (key.asymmetricKeyType !== 'ed25519')
     throw usage(`${from}: expected ${expected}, got a key of the type ${key.asymmetricKeyType}`, hint);

@@ -29,7 +29,7 @@ const PeopleFile = z.looseObject({ people: EvidenceFacts.shape.people.unwrap() }
 export function readPeople(file: string): Pick<Pinned, 'people' | 'persons'> {
   const facts = parseYaml(PeopleFile, readTextSync(file), {
     name: file,
-    hint: 'Pass a YAML file that lists `operators`, `approvers` and `reviewers` under `people`, each person with `name` and `key`.',
+    hint: 'The file that you pass with --people needs the top-level field `people`. Under `people`, list `operators`, `approvers` and `reviewers`, each person with `name` and `key`.',
   });
   const { people, keys } = resolveKeys(facts.people, dirname(file));
   return { people, persons: keys };

@@ -27,7 +27,7 @@ export function readReports(target: string) {
   if (!single && folders.length === 0 && !existsSync(join(home, LEDGER_FILE)))
     throw usage(
       `"${target}" is neither the directory of a run nor a reports directory`,
-      'Pass the directory of a run, e.g. reports/latest, or the reports directory that contains ledger.jsonl, e.g. reports. Unpack an archive first.',
+      'Pass the directory of a run, e.g. reports/latest, or the reports directory that contains ledger.jsonl, e.g. reports. If you have the reports as a tar or zip file, unpack that file and pass the unpacked directory.',
     );
   const readIf = (name: string): Buffer | null =>
     existsSync(join(home, name)) ? readFileSync(join(home, name)) : null;

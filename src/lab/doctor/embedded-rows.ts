@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readdir, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
-import { reasonOf } from '../../support/errors.ts';
+import { DrillError, reasonOf } from '../../support/errors.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { embeddedObstacle } from '../embedded.ts';
 import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
@@ -18,7 +18,7 @@ export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
       impossible(
         subject,
         `swarm-drill can't start its own Docker engine, because ${obstacle}`,
-        'Run as root on Debian or Ubuntu, or start Docker.',
+        'Run swarm-drill as root on Debian or Ubuntu. Or start Docker, and run the drills on that engine instead.',
       ),
     ];
   return [
@@ -33,11 +33,16 @@ export async function checkEmbeddedLab(): Promise<DoctorRow[]> {
 async function checkNamespaces(): Promise<DoctorRow> {
   const subject = 'namespaces';
   const kinds = ['mount', 'pid', 'net', 'ipc', 'uts'];
-  const fix =
-    'If swarm-drill runs in a container, start that container with --privileged. Otherwise install util-linux.';
   return runProgram('unshare', [...kinds.map((kind) => `--${kind}`), '--fork', 'true']).then(
     () => ok(subject, kinds.join(', ')),
-    (error: unknown) => impossible(subject, reasonOf(error), fix),
+    (error: unknown) =>
+      impossible(
+        subject,
+        reasonOf(error),
+        error instanceof DrillError && error.code === 'command-missing'
+          ? 'Install the package util-linux, which provides `unshare`.'
+          : 'swarm-drill needs permission to create namespaces for its own Docker engine (the embedded lab). If swarm-drill runs in a container, start that container with --privileged. Otherwise, select another Docker engine with --engine.',
+      ),
   );
 }
 

@@ -31,7 +31,7 @@ export async function checkEngine(
     const reasons = tried.join('; ');
     const usual = named
       ? 'Start it, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.'
-      : 'Start Docker, or specify an engine with --engine. Drills can also run without Docker, if the checks of the embedded lab below pass.';
+      : 'Start Docker, or specify an engine with --engine. Without Docker, swarm-drill can start its own engine (the "embedded lab"), if the checks below pass.';
     return [impossible(subject, reasons, howToReach(reasons) ?? usual)];
   }
   await using endpoint = await openEndpoint(host);

@@ -36,7 +36,7 @@ export function checkProfiles(loaded: string): DoctorRow[] {
       state: 'unproven',
       detail:
         "this machine's profile for /usr/sbin/mysqld also applies in drills, so MySQL may fail to start",
-      fix: `Unload it: \`sudo apparmor_parser --remove ${MYSQL_PROFILE}\`.`,
+      fix: `If a drill uses MySQL, first unload the profile with \`sudo apparmor_parser --remove ${MYSQL_PROFILE}\`. The next reboot loads the profile again.`,
     },
   ];
 }

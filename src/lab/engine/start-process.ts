@@ -131,7 +131,7 @@ export async function startProcess(
             code: NOT_STARTED,
             command: argv.join(' ').slice(0, 500),
             node: container,
-            hint: "Check the log of the Docker engine that runs the drill. If swarm-drill started its own engine, the log is logs/lab-engine.log, next to the drill's report.html.",
+            hint: "Check the log of the Docker engine. If swarm-drill started its own engine for a drill, the log is <drill name>/logs/lab-engine.log in the run's report directory.",
           },
         );
       return ExitCode;

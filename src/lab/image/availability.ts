@@ -93,9 +93,9 @@ export function howToGet(
 ): string {
   switch (failure) {
     case 'limited':
-      return `Log in with \`${loginTo(references)}\`: the registry has a higher pull limit for signed-in users. swarm-drill uses the same login.`;
+      return `Log in with \`${loginTo(references)}\`, because the registry has a higher pull limit for signed-in users.`;
     case 'refused':
-      return `Log in with \`${loginTo(references)}\`, or correct the image name. swarm-drill uses the same login.`;
+      return `Log in with \`${loginTo(references)}\`, or correct the image name.`;
     case 'other-processor':
       return "Get the image for the engine's CPU architecture (`docker pull --platform …`, `docker buildx build --platform …`), or use --engine to select an engine that can run the image.";
     default:
@@ -103,9 +103,13 @@ export function howToGet(
         isOffline()
           ? 'Run the command without --offline, and without SWARM_DRILL_OFFLINE.'
           : 'Check that the Docker engine can reach the registry.',
-        'Or run the drill once on a machine with registry access, save the images there with',
-        `\`docker save --output images.tar ${loadable.join(' ')}\`, and load them here with \`docker load --input images.tar\`.`,
-        'If you run swarm-drill as root on Debian or Ubuntu, it can build its own images from Debian packages instead.',
+        'Or run the drill once on a machine with registry access, and save the images there with',
+        `\`docker save --output images.tar ${loadable.join(' ')}\`. Then load the file here with \`docker load --input images.tar\`.`,
+        ...(references.every((reference) => loadable.includes(reference))
+          ? []
+          : [
+              'Each swarm-drill/* image in that file already includes the missing image that it was built on.',
+            ]),
       ].join(' ');
   }
 }

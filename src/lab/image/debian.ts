@@ -38,7 +38,7 @@ async function inTurn(work: () => Promise<void>): Promise<void> {
 const runBuilder: Run = (file, args, options) =>
   runProgram(file, args, {
     ...options,
-    hint: 'Check that Debian packages can be installed here (apt-get update), or specify an engine with --engine.',
+    hint: 'swarm-drill could not build an image from Debian packages. Check that `apt-get update` works on this machine. Or use --engine to select a Docker engine that can pull images from a registry instead.',
   });
 
 async function build({ debian }: ImageRecipe, path: string): Promise<void> {

@@ -80,7 +80,9 @@ export function nodeImage({ kind, images, missingEngines = [] }: LabFacts, versi
   const missing = missingEngines.find((one) => one.version === version);
   if (missing)
     throw labFailure(
-      `this machine has no image for lab nodes with Docker ${missing.version}: ${missing.reason}`,
+      kind === 'embedded'
+        ? `the image for lab nodes with Docker ${missing.version} could not be built from Debian packages: ${missing.reason}`
+        : `this machine has no image for lab nodes with Docker ${missing.version}: ${missing.reason}`,
       {
         code: 'no-image',
         hint: `${howToGetNodeImage(kind)} Or choose another Docker version, in the drill or with --engine-version.`,

@@ -121,7 +121,7 @@ function databaseOf({ database, task }: MariadbServer): string {
     {
       code: 'no-database',
       node: task.node.name,
-      hint: "Name the database in the drill: `vault.keep(methods.mariadbDump(), { swarm, service, database: 'shop' })`. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.",
+      hint: "In the drill's TypeScript code, add `database: '<name of your database>'` to the `vault.keep` and `restoreInto` calls for this service. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.",
     },
   );
 }

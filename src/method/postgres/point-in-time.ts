@@ -65,7 +65,7 @@ export const combineWithWal = (
     if (archive === volume.name)
       throw usage(
         `the archived WAL can't be restored into "${archive}", because that is the database's data volume`,
-        "In the call to `combineWithWal`, set `archive` to a volume other than the database's data volume.",
+        "In the drill's code, set the option `archive` of `combineWithWal` to a separate volume for the WAL.",
       );
     const restored: RestoredWal[] = [];
     for (const kept of wal) restored.push(await kept.restoreInto({ ...volume, name: archive }));

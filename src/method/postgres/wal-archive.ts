@@ -80,7 +80,7 @@ export const postgresWalArchive = (): Method<PostgresArchive, Volume, RestoredWa
           {
             code: 'not-archived',
             node: task.node.name,
-            hint: `Make the \`archive_command\` of the Postgres server copy each WAL file into ${source.archive}, and fail if the copy fails. If it copies to another directory, set the backup option \`archive\` to that directory.`,
+            hint: `Make the \`archive_command\` of the Postgres server copy each WAL file into ${source.archive}, and fail if the copy fails. If the command copies to another directory, pass that directory to \`vault.keep\` as the option \`archive\`, in the drill's code.`,
           },
         );
       await packFiles(volume, directory.path, files, (tar) => put(WAL, tar));

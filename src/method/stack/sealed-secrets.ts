@@ -57,9 +57,9 @@ function createDecrypter(identity: string): Decrypter {
     if (keys.length === 0) throw new Error();
     for (const key of keys) decrypter.addIdentity(key.trim());
   } catch {
-    throw finding('the age identity (private key) for the sealed secrets is invalid', {
+    throw finding('the private key for the encrypted secrets file is invalid', {
       code: 'no-identity',
-      hint: 'In the call to `restoreInto`, make `secrets.identity` return the whole contents of the private key file that age-keygen wrote. That file has a line that starts with AGE-SECRET-KEY-.',
+      hint: "In the drill's code, `restoreInto` gets this key from the function `secrets.identity`. Make that function return the whole text of the key file that `age-keygen` wrote, including the line that starts with AGE-SECRET-KEY-.",
     });
   }
   return decrypter;
@@ -74,16 +74,16 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
     );
   } catch (error) {
     if (/no identity matched/.test(String(error)))
-      throw finding('the secrets file was encrypted for another age identity (private key)', {
+      throw finding('the secrets file was encrypted for another key', {
         code: 'wrong-identity',
-        hint: 'In the call to `restoreInto`, make `secrets.identity` return the private key that matches this file. An old backup may need an old key, so keep your old keys.',
+        hint: "In the drill's code, `restoreInto` gets the file from the function `secrets.sealed`, and the private key from the function `secrets.identity`. Make the two functions return a file and a key that belong together. An old backup may need an old key.",
       });
-    throw damaged('is truncated, damaged or not encrypted with age');
+    throw damaged('is truncated, damaged or not encrypted with the `age` tool');
   }
 }
 
 const damaged = (reason: string, where: readonly string[] = []) =>
   finding(`the secrets file ${reason}${where.length > 0 ? ` (invalid: ${where.join(', ')})` : ''}`, {
     code: 'sealed-damaged',
-    hint: 'In the call to `restoreInto`, make `secrets.sealed` return an intact copy of the age-encrypted secrets file. No Docker secret was created from the invalid file.',
+    hint: "In the drill's code, `restoreInto` gets this file from the function `secrets.sealed`. Make that function return the contents of an intact copy, still encrypted. No Docker secret was created from the invalid file.",
   });

@@ -99,7 +99,7 @@ async function findLabelledServices(volume: Volume): Promise<ServiceInspection[]
     {
       code: 'companion-not-on-manager',
       node: node.name,
-      hint: `Run the service and its volume on a manager node. Or remove the label ${LABEL_NAME} from the service, so that the volume is backed up while the service keeps running.`,
+      hint: `The sidecar runs on the node that has the volume. In the drill's code, place ${unstoppable.join(', ')} and the volume on a manager node. Or remove the label ${LABEL_NAME} from the service, so that the backup does not stop the service.`,
     },
   );
 }

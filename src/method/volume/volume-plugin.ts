@@ -54,7 +54,9 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
         volume,
         inspection.Driver,
         pluginDriver,
-        "If the volume's driver is a plugin that takes snapshots, set the option `driver` to that plugin. Otherwise, choose another backup method.",
+        inspection.Driver === 'local'
+          ? "In the drill's code, create the volume with a plugin that takes snapshots as its driver. Or choose another backup method, such as `methods.volumeArchive()`."
+          : `If "${inspection.Driver}" takes snapshots, remove the option \`driver\` from \`methods.volumePlugin()\` in the drill's code. Otherwise, choose another backup method.`,
       );
       const take = async (): Promise<void> => {
         // Here, because no server uses the snapshot: it would be accepted, although a plugin may copy file by file.
@@ -85,7 +87,7 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
           volume,
           existing.Driver,
           pluginDriver,
-          'Restore to another volume name. Or first remove the existing volume, which deletes its data.',
+          "A volume with this name already exists. In the drill's code, pass another volume name to `restoreInto`. Or remove the existing volume before the restore, which deletes its data.",
         );
       // Options belong to the driver that took them.
       const options = pluginDriver === recorded.driver ? recorded.options : {};
@@ -110,12 +112,15 @@ async function requireEnabledPlugin({ node }: Volume, driver: string): Promise<v
 /** @throws DrillError `other-driver` */
 function requireDriver({ node, name }: Volume, actual: string, expected: string, hint: string): void {
   if (actual === expected && actual !== 'local') return;
-  const wanted = expected === 'local' ? 'a plugin with snapshots' : expected;
-  throw finding(`volume ${name}: wrong driver on ${node.name} (expected ${wanted}, got ${actual})`, {
-    code: 'other-driver',
-    node: node.name,
-    hint,
-  });
+  const wanted = expected === 'local' ? 'a volume plugin that takes snapshots' : `the driver "${expected}"`;
+  throw finding(
+    `volume ${name} on ${node.name} has the driver "${actual}", but the backup method needs ${wanted}`,
+    {
+      code: 'other-driver',
+      node: node.name,
+      hint,
+    },
+  );
 }
 
 async function takeSnapshot({ node, name }: Volume, snapshot: string, driver: string): Promise<void> {

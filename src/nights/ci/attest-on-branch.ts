@@ -59,7 +59,7 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   if (unknown.length > 0)
     throw usage(
       `the run directory ${run} has ${unknown.length === 1 ? 'a signature that is' : 'signatures that are'} missing from the Git branch that stores the ledger: ${unknown.join(', ')}`,
-      'Someone signed this run with `attest`, but without --ledger-branch. Ask that person to download a fresh copy of the run from its CI job, and to sign it again with --ledger-branch. Use a fresh copy for your own command too.',
+      'Someone ran `attest` on this directory without --ledger-branch. Move the directory away, download the run again from its CI job, and repeat your command. The other person can sign again later, with --ledger-branch.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

@@ -104,7 +104,7 @@ const SUMMARY = '{ kind: github-summary }';
 export async function proposeRules(directory: string, kind: CiKind): Promise<string[]> {
   const file = join(directory, 'evidence.yml');
   const ping =
-    'add a target with `kind: ping` under `notify:`. A monitoring service such as healthchecks.io can then alert you if the scheduled runs stop.';
+    'add an entry with `kind: ping` under `notify:`. A monitoring service such as healthchecks.io can then alert you if the scheduled runs stop.';
   if (existsSync(file)) {
     const text = decodeText(await readFile(file), file);
     const hasRules = /^frequency:/m.test(text);

@@ -20,10 +20,10 @@ const SIGNING = '`swarm-drill keys init` creates a signing key. Without a key, r
 const REPORTS =
   'See the results of the scheduled runs: `swarm-drill status --reports /var/lib/swarm-drill/reports`';
 const NOTIFY =
-  'Set up notifications in evidence.yml (`notify:`), and test them with `swarm-drill notify test`.';
+  'Your project has a settings file for swarm-drill, evidence.yml. Set up notifications in that file under `notify:`, and test them with `swarm-drill notify test`.';
 /** @param owner who has to be able to read them */
 const secretsFile = (owner: string): string =>
-  `If notification targets use \`url-env\` or \`token-env\`, write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
+  `If your notifications use \`url-env\` or \`token-env\`, write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
 const INSTALL = isStartedByPath ? `${programFrom(FILES)} doctor` : 'npm ci';
 
 export const CI: Readonly<Record<CiKind, CiTemplates>> = {
@@ -35,7 +35,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
       'Commit the file. Scheduled jobs start once the file is on the default branch.',
       `Store the private signing key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
-      `${NOTIFY} The targets github-summary and github-comment need no secret. Pass the secrets of other targets in \`env:\` of the workflow step "Drill".`,
+      `${NOTIFY} If a notification needs a secret, such as a webhook URL, pass the secret in \`env:\` of the workflow step "Drill".`,
     ],
   },
   gitlab: {
@@ -56,8 +56,8 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     sign: 'Jenkinsfile',
     inCheckout: true,
     next: [
-      'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill, and run it once.',
-      'Set up a disposable Jenkins agent with the label swarm-drill. It needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
+      'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill. After you have finished the steps below, run the job once to activate its schedule.',
+      'Set up a Jenkins agent with the label swarm-drill, on a machine that is used only for drills. The agent needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
       'For pull requests, add a multibranch pipeline that uses the same script path and discovers only pull requests. Also add an agent with the label swarm-drill-smoke and the writable directory /var/cache/swarm-drill.',
       `Store the private signing key as the secret file swarm-drill-signing-key. ${SIGNING}`,
       NOTIFY,

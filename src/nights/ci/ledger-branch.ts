@@ -109,7 +109,9 @@ async function mergeContents(
 /** `mergeLedger` reports a changed shared ledger as a finding, and an unreadable entry of this machine without that blame. */
 function howToRepair({ code, blame }: DrillError): string {
   if (code !== 'ledger-changed')
-    return 'One of the two ledgers may be damaged. If the error names a file in a temporary directory, that file comes from the branch. Save a copy of both ledgers. Then replace the damaged ledger with the intact one, and try again.';
+    return code === 'damaged-file'
+      ? 'The file ledger.sigstore.json on the branch is damaged. Find the commit that damaged the file with `git log`, revert that commit, push the branch, and try again.'
+      : 'One of the two ledgers may be damaged. A file in a temporary directory comes from the branch. Save a copy of both ledgers. Then replace ledger.jsonl and ledger.sigstore.json of the damaged ledger with the intact files, and try again.';
   return blame === 'finding'
     ? 'The ledger on the branch was modified or damaged. Find the commit that did this with `git log`, revert it, and try again.'
     : 'The local ledger is damaged. Copy it to a safe place, to investigate later. Then replace ledger.jsonl and ledger.sigstore.json with the files from the branch, and try again.';

@@ -7,7 +7,7 @@ type WithCheckout = Exclude<CiKind, 'systemd' | 'cron'>;
 /** @returns a step each; none if the drills need nothing */
 export function stepsForBackups(kind: CiKind, needs: JobNeeds): string[] {
   const fetching =
-    'The jobs run the `fetch` commands of the drills: also install the programs that those commands call.';
+    'At least one drill file has a shell command in the field `from.fetch`, which downloads or unpacks the backup. Install the programs that this shell command calls on the machine that runs the jobs.';
   const steps = kind === 'systemd' || kind === 'cron' ? onThisMachine(needs) : withCheckout(kind, needs);
   return [...steps, ...(needs.hasFetch ? [fetching] : [])];
 }
@@ -32,7 +32,7 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
   return [
     ...(needs.uncommitted.length > 0
       ? [
-          `The drills read files that are neither committed nor ignored by Git: ${needs.uncommitted.join(', ')}. Commit the files that contain no secrets and run this command again with --force. Committed files do not need to be stored as CI secrets.`,
+          `The drills read files that are neither committed nor ignored by Git: ${needs.uncommitted.join(', ')}. If a file contains a secret, add the file to .gitignore and store it as described below. Otherwise, commit the file and run this command again with --force.`,
         ]
       : []),
     ...secretsOf(kind, needs).map(STORE[kind]),

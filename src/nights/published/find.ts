@@ -53,7 +53,7 @@ export async function findPublished(history: History): Promise<PublishedRun[]> {
 
 /** Returns each place of the run that may show a secret, as it reads without it. */
 export const placesIn = ({ journals, reasons }: PublishedRun): string[] => [
-  ...[...journals].flatMap(([drill, { found }]) => found.map((place) => `${drill}: ${place}`)),
+  ...[...journals].flatMap(([drill, { found }]) => found.map((place) => `drill ${drill}: ${place}`)),
   ...(journals.size > 0 ? [] : [...reasons.values()].map((reason) => `the ledger: ${reason}`)),
 ];
 

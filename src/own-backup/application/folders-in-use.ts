@@ -70,7 +70,7 @@ function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Find
   for (const { name, last, active, of } of periods) {
     const quiet = Math.floor(Number(folder.copiedAt) / DAY) - last;
     if (quiet < QUIET_DAYS) continue;
-    const text = `${name} got files on ${active} of ${of} days until ${formatDay(last * DAY)}, and none in the ${quiet} days since: the job may copy a directory that is no longer used`;
+    const text = `the directory ${name} has had no new files for ${quiet} days. Until ${formatDay(last * DAY)}, it got new files on ${active} of ${of} days. The backup job might be copying a directory that is no longer used`;
     return { thing: thingOf(folder), text, is: 'doubt', number: 1 };
   }
   return undefined;

@@ -171,13 +171,13 @@ function describeBroken(
   const where =
     tops.length === 0
       ? ''
-      : ` (in ${tops.slice(0, NAMED_FOLDERS).join(', ')}${tops.length > NAMED_FOLDERS ? ' and more' : ''})`;
+      : ` (${tops.length === 1 ? 'subdirectory' : 'subdirectories'} ${tops.slice(0, NAMED_FOLDERS).join(', ')}${tops.length > NAMED_FOLDERS ? ' and more' : ''})`;
   const isOne = broken === 1;
   const wrong =
     zeros === broken
       ? `${isOne ? 'has' : 'have'} zeros instead of ${isOne ? 'its' : 'their'} contents`
       : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} with zeros instead of contents` : ''}`;
-  return `${broken} of ${read} ${NOUNS[kind] ?? kind} of ${folder}${read < all ? ' that were read' : ''} ${wrong}${where}`;
+  return `${broken} of ${read} ${NOUNS[kind] ?? kind} in ${folder}${read < all ? ' that were read' : ''} ${wrong}${where}`;
 }
 
 const NOUNS: Partial<Record<FileKind, string>> = {

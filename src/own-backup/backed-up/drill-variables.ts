@@ -87,7 +87,7 @@ export function requireNotWithheld(
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
         `your compose files need ${name}, but swarm-drill ignores this variable in the backed-up file ${file}`,
-        `If you trust the backed-up value, add it at the end of \`env\` in the drill file: \`env: [backup:${file}, { ${name}: <value> }]\`. A backup is not allowed to set ${name}, because the variable also changes how programs on this machine behave.`,
+        `For safety, a backup may not set ${name}, because the variable can also affect programs on this machine. If you trust the value, set it yourself in the drill file: \`env: [backup:${file}, { ${name}: <value> }]\`.${name.startsWith('DOCKER_') ? ' This does not change which Docker engine the drill runs on.' : ''}`,
       );
   }
 }

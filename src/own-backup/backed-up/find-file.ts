@@ -25,8 +25,8 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     );
   if (from.fetch !== undefined)
     throw usage(
-      `a drill that has \`from.fetch\` can't read ${pattern} from the backup`,
-      'The drill needs this file before the `fetch` command has downloaded the backup. Remove the `fetch` field from the drill file. Before each run, download the backup yourself to the location that `from` names.',
+      `the drill must read ${pattern} from the backup at startup, but the backup is available only later, after the command in the field \`from.fetch\` has run`,
+      'Remove `from.fetch` from the drill file, and run that command yourself before each drill.',
     );
   const item = await findItem(from, pattern, {
     base,

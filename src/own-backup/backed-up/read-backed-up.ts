@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup takes a secret or config from the environment variable ${names.join(', ')}, but a backup is not allowed to use that variable name`,
-      'Rename the variable in production, because a variable with this name could change how programs on this machine behave. Then make a new backup. Or review the compose file, copy it to this machine, and set `compose` in the drill file to that copy.',
+      `${file} in the backup takes a secret or config from the environment variable ${names.join(', ')}, but swarm-drill does not accept this variable from a backup, because programs such as Docker, Git or the shell may read it as a setting`,
+      `In production, rename the variable, e.g. to APP_${names[0] ?? ''}, and make a new backup. Or review the compose file, copy it to this machine, and set \`compose\` in the drill file to that copy.`,
     );
 }

@@ -66,14 +66,14 @@ export function referencesIn(
     const unset = variables.filter((name) => !Object.hasOwn(values, name));
     if (unset.length > 0)
       throw usage(
-        `${file} in the backup has a file path that uses ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
-        'Set the missing variables in `env` of the drill. Or change your backup job so that it also backs up the `.env` file that sets them.',
+        `${file} in the backup has a file path that uses the ${unset.length === 1 ? 'variable' : 'variables'} ${unset.join(', ')}, which ${unset.length === 1 ? 'has' : 'have'} no value`,
+        `Set ${unset.join(', ')} under \`env\` in the drill file. Or add production's \`.env\` file to your backup job.`,
       );
     const flaw = findFlaw(text, refusal, base);
     if (flaw !== undefined)
       throw usage(
         `${file} in the backup refers to a file that the drill cannot locate: a path under ${FIELDS[kind]} ${flaw}`,
-        'In production, replace that path with a simple path to a backed-up file, such as `./conf/app.yml`. Then make a new backup. Or copy the compose file to this machine, and name that copy in the drill file.',
+        `A compose file from a backup may refer only to other files in the backup. In production, edit the entries under ${FIELDS[kind]} so that each has a plain path, such as \`./conf/app.yml\`, and make a new backup. Or use a local compose file in the drill file: a local file has no such restriction.`,
       );
     return { written, path: posix.resolve(base, text), kind };
   };

@@ -62,8 +62,10 @@ export async function takeFiles(
       const { uid, gid, mode, bytes } = followed.file;
       if (bytes > LIMITS.bytes)
         throw usage(
-          `${path} in the backup is larger than the limit of ${LIMITS.bytes / 2 ** 20} MiB`,
-          'Mount this file as a volume in the compose file, instead of using it as a secret or config.',
+          `${path} in the backup is larger than ${LIMITS.bytes / 2 ** 20} MiB, which is swarm-drill's limit for a backed-up ${kind === 'value' ? 'secret or config' : 'compose file or env file'}`,
+          kind === 'value'
+            ? "In production's compose file, mount this file under `volumes` instead of `secrets` or `configs`. Then make a new backup."
+            : 'In production, make this file smaller. Then make a new backup.',
         );
       const content = await buffer(await followed.open());
       const here = join(into, 'files', path);
@@ -123,7 +125,7 @@ export async function takeFiles(
     if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
       throw usage(
         `${path} in the backup has COMPOSE_ENV_FILES, which is not supported in a backed-up .env`,
-        'First remove COMPOSE_ENV_FILES from that .env file in production, and make a new backup. Then list the files that it named in the top-level `env` field of the drill file, e.g. `env: [backup:/srv/shop/prod.env]`.',
+        'In the drill file, list the files from COMPOSE_ENV_FILES under `env`, e.g. `env: [backup:/srv/shop/prod.env]`. In production, remove COMPOSE_ENV_FILES from the .env file, and make a new backup.',
       );
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
 }

@@ -56,8 +56,8 @@ export async function checkCounts(stored: readonly StoredTarget[], drill: Drill)
           : {
               subject,
               state: 'unproven',
-              detail: `${counts.problem}; ${describe(counts)}`,
-              fix: 'In your backup job, find the commands that write this file. Run them by hand to see the error.',
+              detail: `the row count file ${counts.problem}`,
+              fix: 'The drill needs this file to compare the restored tables with production. In your backup job, find the commands that write the file, and run them by hand to see the error.',
               isNotice: true,
             },
       );

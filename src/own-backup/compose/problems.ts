@@ -37,7 +37,7 @@ export function checkSyntax(file: ComposeFile): void {
     const ignored = Object.keys(fieldsOf(service)).filter((key) => IGNORED.has(key));
     if (ignored.length > 0)
       notes.surprise(
-        `service ${name}: Swarm ignores ${ignored.join(', ')}`,
+        `service ${name}: Swarm ignores the ${ignored.length === 1 ? 'field' : 'fields'} \`${ignored.join('`, `')}\``,
         file.positionOf([...path, ignored[0] ?? '']),
         { suitsCompose: true },
       );

@@ -29,7 +29,7 @@ export async function checkSwarmChanges(
         const use =
           clients.length === 0
             ? ''
-            : `, and ${clients.join(', ')} can't reach this service by the host name ${host}`;
+            : `, so ${clients.join(', ')} must connect to the service name "${name}" instead of the container name "${host}"`;
         note('container_name', `Swarm ignores container_name${use}`, clients);
       }
       if (fields.tmpfs !== undefined)

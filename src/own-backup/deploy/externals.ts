@@ -58,7 +58,7 @@ export async function readExternalValues(
       `${[first, ...others].map(({ kind, name }) => `${kind} ${name}`).join(', ')}: declared as external, so only the production swarm has ${others.length === 0 ? 'its value' : 'their values'}, and the backup does not`,
       {
         code: 'no-value',
-        hint: `Keep a copy of the value outside the swarm. Then add \`${first.kind}s: { ${first.name}: { file: … } }\` to the drill file, or use \`command\` instead of \`file\` for a command that prints the value.`,
+        hint: `Keep a copy of the value outside the swarm. Then add \`${first.kind}s: { ${first.name}: { file: … } }\` to the drill file. To get the value from a password manager, replace \`file: …\` with a command that prints the value, e.g. \`command: pass show ${first.name}\`.`,
       },
     );
   return Promise.all(

@@ -88,7 +88,7 @@ function readPhysical(
   if (database && familyOf(of) !== familyOf(database))
     throw usage(
       `restore.${name}: \`${field}\` restores only ${of} databases, but the service ${name} runs ${database}`,
-      'Rename this key under `restore` in the drill file: it must be the name of the service whose database was backed up.',
+      `Under \`restore\` in the drill file, replace "${name}" with the name of the ${of} service that was backed up.`,
     );
   const values: Readonly<Record<string, unknown>> = entry;
   return { path: values[field] as string, by: tool, into: values[intoField ?? ''] as string | undefined };

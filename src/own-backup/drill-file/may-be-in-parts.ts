@@ -7,7 +7,7 @@ import { isAbout } from './is-about.ts';
 import type { Target } from './targets.ts';
 
 export const WHOLE_DATABASE =
-  'Remove `part` from this target: `part` restores only some of the files, and a database needs all of its files. To use `part` for directories without database files, give them separate restore targets.';
+  'Remove `part` from this target: `part` restores only some of the files, and a database needs all of its files. To use `part` for a directory that has no database files, add a separate restore target for that directory.';
 
 /** Returns the database that keeps its files in this place. */
 export const databaseIn = (target: Target, stacks: readonly StackFacts[]): string | undefined =>
@@ -30,8 +30,8 @@ export function requirePartsFit(
       );
     if (runbook)
       throw usage(
-        `restore.${name}: \`part\` cannot be used with a runbook`,
-        'Remove `part` (restore only some of the files in each run) from this entry, or move the entry to a drill that has no runbook.',
+        `restore.${name}: \`part\` cannot be used in a drill that runs your own restore script (the field \`runbook\`)`,
+        'Remove `part` from this restore target, or move the target to a drill file without `runbook`.',
       );
     const target = targets.find((one) => one.name === name);
     const database = target && databaseIn(target, stacks);

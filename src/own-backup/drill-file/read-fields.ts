@@ -8,7 +8,8 @@ import { withoutUnfilledLines } from './placeholders.ts';
 /** @throws DrillError `usage` with file and line of each mistake */
 export async function readFields(file: string): Promise<BackupDrill> {
   const name = relative(process.cwd(), file);
-  const hint = 'Correct the file. Nothing was started.';
+  const hint =
+    'Correct the drill file: docs/reference/drill-file.md describes all fields. Nothing was started.';
   return withoutUnfilledLines(
     parseYaml(BackupDrill, await readText(file), { name, hint, texts: TEXT_FIELDS }),
   );

@@ -31,7 +31,9 @@ export function listDumps(
   if (database !== undefined)
     throw usage(
       `restore.${entry}: \`database\` can't be used with several dumps`,
-      'Remove `database`: with several dumps, each dump is loaded into its own database.',
+      Array.isArray(patterns)
+        ? 'Remove `database` from this restore target. Each database is named after its dump file: for example, wiki-*.sql is loaded into the database "wiki".'
+        : 'Remove `database` from this restore target. The key in front of each dump is already the name of its database.',
     );
   const named = Array.isArray(patterns)
     ? patterns.map((path: string) => [calledLike(path), path] as const)
@@ -41,7 +43,7 @@ export function listDumps(
   );
   if (unclear)
     throw usage(
-      `restore.${entry}: can't tell from the file name which database ${unclear[1]} belongs to`,
+      `restore.${entry}: the file name of the dump ${unclear[1]} does not start with a unique database name`,
       'In this `restore` entry of the drill file, replace the list of dumps with a map from database name to dump, e.g. `{ shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }`.',
     );
   const own = ownDatabaseOf(service);

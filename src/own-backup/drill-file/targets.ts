@@ -140,7 +140,7 @@ function findTarget(
   if ('project' in entry) {
     if (!name.startsWith('/'))
       throw usage(
-        `restore.${name}: the field \`project\` works only for a bind mount, but the key \`${name}\` is not a host path`,
+        `restore.${name}: the field \`project\` takes the files of a bind mount from your Git repository instead of the backup, but "${name}" is not the host path of a bind mount`,
         `If ${name} is a volume, replace \`project\` with \`files: <path inside the backup>\`. If you mean a bind mount, replace the key \`${name}\` with the host path from the compose file, e.g. \`./conf\`.`,
       );
     sourceOf(name, stacks);
@@ -150,7 +150,7 @@ function findTarget(
   if (from && 'swarm-state' in from)
     throw usage(
       `restore.${name}: \`from\` names a swarm state backup, but such a backup contains no volumes or databases`,
-      'Move the swarm state backup from `from:` to the field `swarm:`. Then set `from:` to the backup that contains the volumes and dumps.',
+      'In the drill file, set `from` to the backup that contains the volumes and dumps. Name the swarm state backup in the top-level field `swarm` instead: see "Swarm state" in docs/reference/drill-file.md.',
     );
   if (!from)
     throw usage(

@@ -24,7 +24,7 @@ export async function findAbsent(
       `the runbook starts the service ${name} under the name ${other}, but the drill expects the name ${fullName}`,
       inProject
         ? `The runbook calls the Compose project "${stack}". Use that name in the drill file too: \`compose: { ${stack}: <compose file> }\`.`
-        : `Rename the stack to ${stack} in the \`stack\` field of the drill, or remove that field.`,
+        : `The runbook calls the stack "${stack}". Use that name in the drill file too: \`stack: { ${stack}: <compose file> }\`.`,
     );
   }
   const answers = questions.map(async (question): Promise<Answered[]> => {

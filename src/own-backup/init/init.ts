@@ -56,7 +56,7 @@ export async function initDrill(
   if (paths.length === 0 && !runbook)
     throw usage(
       '`init` needs a compose file, but none was given',
-      'Name the compose files after `init`, e.g. `init compose.yml`. Or pass a backup that contains them with --from, or a runbook with --runbook.',
+      'Name the compose files after `init`, e.g. `init compose.yml`. Or use --from to read the compose files from a backup. To test your own restore script instead, use --runbook.',
     );
   const guessed = name ?? runbook?.stack ?? guessStackName(first);
   if (!isStackName(guessed))

@@ -26,7 +26,7 @@ export async function requireFinished(file: string): Promise<void> {
     for (const word of words)
       unfilled.push({
         line: lineOf(path),
-        text: `${path.join('.')} still has the placeholder ${word}`,
+        text: `${path[0] === 'restore' && String(path[1]).includes('/') ? `the restore target ${path[1]}` : path.join('.')} still has the placeholder ${word}`,
         place: path[0] === 'restore' ? String(path[1]) : undefined,
       });
   }
@@ -39,7 +39,7 @@ export async function requireFinished(file: string): Promise<void> {
   const reason =
     others.length === 0
       ? `line ${first.line}: ${first.text}`
-      : `lines ${lines}: ${unfilled.length} values to fill in${places.length > 0 ? `; there is no restore target yet for ${places.join(', ')}` : ''}`;
+      : `lines ${lines}: ${unfilled.length} values to fill in${places.length > 0 ? `; the restore target is incomplete for ${places.join(', ')}` : ''}`;
   throw new DrillError(`${name}, ${reason}`, {
     code: 'unfinished',
     blame: 'usage',

@@ -78,9 +78,9 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
 
 const NOT_STARTED = 'the stack does not start on empty volumes';
 const START_HINT =
-  'Run the drill with `--keep`, which leaves the lab running, and inspect the service. If the service needs the internet, add it to `leave-out`. This error says nothing about the backup job.';
+  'Run the drill with `--keep`, which leaves the lab running and prints how to open a shell in it. Then read the log of the service. If the service needs the internet, add it to `leave-out` in the drill file. This error says nothing about the backup job.';
 const SEED_HINT =
-  'Correct this step of `seed`. If the step ran before the application was ready, give the service a healthcheck: the drill waits until the service is healthy.';
+  'Under `seed` in the drill file, correct the step that caused this error. If the step ran before your application was ready, give the application a healthcheck in the compose file: the drill then waits for it.';
 
 const asMistake =
   (what: string, hint: string) =>

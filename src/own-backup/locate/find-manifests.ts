@@ -79,7 +79,8 @@ async function search(stored: readonly RestoredItem[], options: ManifestOptions)
   await memory.save(nodes);
   if (!advice) return found;
   if (setting === undefined) return found.problems.length > 0 ? found : { ...found, advice };
-  const remedy = 'Correct `manifest` in the drill, or run `swarm-drill manifest` before the backup.';
+  const remedy =
+    'Correct `manifest` in the drill file. Or run `swarm-drill manifest --output <file>` in production before each backup, so that the backup has the file at that path.';
   return { usable: [], problems: [`this backup has no manifest at ${setting}. ${remedy}`] };
 }
 

@@ -115,14 +115,14 @@ function requireParts(
   if (inParts) return inParts;
   if (kind === 'file')
     throw usage(
-      `restore.${name}: \`part\` needs a directory to choose files from, but ${path} is one file`,
+      `restore.${name}: the field \`part\` restores a subset of the files in a directory, but ${path} is one file`,
       splitAtTar(`${written}/`)?.inside === '/'
-        ? `To choose from the files inside this archive, add a slash to the path in the drill file: \`files: ${written}/\`.`
-        : 'In the drill file, remove `part` from this entry, or set `files` to a directory.',
+        ? `To restore a subset of the files inside this archive, add a slash to the path in the drill file: \`files: ${written}/\`.`
+        : 'In the drill file, remove `part` from this entry to restore the whole file, or set `files` to a directory.',
     );
   throw usage(
-    `restore.${name}: \`part\` can't be used, because the backup of ${path} contains a symlink and also files below that symlink`,
-    'In the drill file, remove `part` from this entry. A partial restore could follow the symlink and write to the wrong place on this machine.',
+    `restore.${name}: \`part\` can't be used, because some files in ${path} were backed up through a symlink to a directory`,
+    'In the drill file, remove `part` from this entry, so that each run restores all files. A partial restore could follow the symlink and write to the wrong place on this machine.',
   );
 }
 
@@ -143,7 +143,7 @@ function checkListing(name: string, files: Iterable<StoredFile>, always: readonl
   if (first !== undefined)
     throw missing(
       `the backup has no ${first}, which is listed in \`always\``,
-      'Correct the path (it is relative to the restored directory), or fix the backup.',
+      'In the drill file, `always` lists the paths that every run must restore. Correct the path there (it is relative to the restored directory), or add the missing files to the backup.',
     );
   return folders;
 }

@@ -66,9 +66,11 @@ async function resolve(
 ): Promise<string> {
   const isAllowed = (one: string): boolean => allowed.some((root) => isWithin(one, root));
   const followed: string[] = [];
-  const refusal = (problem = 'leads out of the directory that is being restored'): Error =>
+  const refusal = (problem = 'points outside the restored volume or bind mount'): Error =>
     usage(
-      `can't use the path ${path}, because the symlink ${followed[0]} in the backup ${problem}`,
+      followed[0] === path
+        ? `can't use the symlink ${path} in the backup, because it ${problem}`
+        : `can't use the path ${path}, because the symlink ${followed[0]} in the backup ${problem}`,
       `In production, run \`realpath ${path}\` to get the path without symlinks. Use that path in both the compose file and the drill file.`,
     );
   const rest = partsOf(path);

@@ -41,7 +41,7 @@ const SAME_NIGHT = 20 * HOUR;
 export const describeUnused = ({ pattern, what }: Unused): string => `${what} (${pattern})`;
 
 export const adviseOnUnused = ({ pattern, advice }: Unused): string =>
-  `${advice}, or give the reason why it is not needed: \`${yamlLine({ unused: { [pattern]: '<why>' } })}\``;
+  `${advice}. If this data is not needed, add this top-level field instead: \`${yamlLine({ unused: { [pattern]: '<why>' } })}\``;
 
 /** Those that are needed first. What can't be listed is not named: the entries that use the store say what is wrong with it. */
 export async function findUnused(stored: readonly StoredTarget[], read: Drill): Promise<Unused[]> {
@@ -133,7 +133,7 @@ async function dumpsBeside(
     const named = databaseOfDump(path, needed);
     const isNeeded = named !== undefined && ofItem !== undefined && !entries.some(([one]) => one === named);
     const all = Object.fromEntries([...entries, [isNeeded ? named : '<its database>', pattern] as const]);
-    const advice = `name the dump of each database in the restore target ${entry}: \`${yamlLine({ [database]: all })}\``;
+    const advice = `list the dump of each database under \`restore.${entry}\`: \`${yamlLine({ [database]: all })}\``;
     return [
       {
         path,

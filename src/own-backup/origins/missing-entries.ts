@@ -9,20 +9,20 @@ import { FIRST_START } from '../places/kept.ts';
 
 /** What `restore` has to say of a place, in words. */
 export interface MissingEntry extends PlaceWithoutEntry {
-  /** `./conf (web: the path does not exist on this machine)`. */
+  /** `./conf (used by service web, but the path does not exist on this machine)`. */
   readonly text: string;
   /** A line for `restore`, with the most likely value; undefined where no entry helps. */
   readonly line: string | undefined;
 }
 
 const OTHERS =
-  '{ files: … } restores the volume or bind mount from the backup, { project: <why> } uses the files in your project directory, and { empty: <why> } leaves it empty';
+  '{ files: <path in the backup> } restores the data, { project: <reason> } uses the files in your project directory, and { empty: <reason> } starts without data';
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
   const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
   const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add the suggested lines under \`restore\` in the drill file, and adjust their values: ${OTHERS}.`;
+  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Then adjust ${lines.length === 1 ? 'the value' : 'each value'}: ${OTHERS}.`;
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',
@@ -33,15 +33,19 @@ export function requireEntries(missing: readonly MissingEntry[]): never {
 
 /** Names these places, for errors that they may have caused. */
 export const describeMissing = (missing: readonly MissingEntry[]): string =>
-  `there is no restore target for ${missing.map(({ text }) => text).join(', ')}`;
+  `${missing.some(({ mend }) => mend === undefined) ? 'there is no restore target for' : 'this machine has no usable copy of'} ${missing.map(({ text }) => text).join(', ')}`;
 
 /** For a list of what a drill needs. */
 export function describeEntry({ line, mend = '', place }: MissingEntry): string {
   if (line === undefined) return mend;
   const isPath = place === undefined || place.kind === 'bind';
-  const all = ['{ files: <path> }', ...(isPath ? ['{ project: <why> }'] : []), '{ empty: <why> }'];
+  const all = [
+    '{ files: <path in the backup> } to restore the data',
+    ...(isPath ? ['{ project: <reason> } to use the files in your project directory'] : []),
+    '{ empty: <reason> } to start without data',
+  ];
   const others = all.filter((one) => !line.includes(one.split(' <')[0] ?? ''));
-  return `Add \`${line}\` to \`restore\`, or ${others.join(', or ')}.`;
+  return `Add \`${line}\` under \`restore\` in the drill file${line.includes('TODO-path') ? ', and replace TODO-path with the path in the backup' : line.includes('TODO-why') ? ', and replace TODO-why with a reason' : ''}. Or set the value to ${others.join(', or to ')}.`;
 }
 
 /** @param stored paths in the newest backup, by the names of the places @param taken the keys that `restore` has */
@@ -61,8 +65,11 @@ export const proposeEntries = (
       .filter(({ fullName }) => services.includes(fullName))
       .map((user) => user.name);
     // Such a name begins with the service.
-    const who = place?.kind === 'anonymous' ? [] : [users.join(' and ')];
-    const known = [...who, ...(why === undefined ? [] : [why])].join(': ');
+    const who =
+      place?.kind === 'anonymous' || users.length === 0
+        ? []
+        : [`used by ${users.length === 1 ? 'service' : 'services'} ${users.join(' and ')}`];
+    const known = [...who, ...(why === undefined ? [] : [why])].join(', but ');
     return {
       ...one,
       text: known === '' ? name : `${name} (${known})`,

@@ -216,7 +216,7 @@ async function findMissing({ path, real, type, clone, except }: ProjectPath): Pr
       {
         name: path,
         why: 'the path does not exist on this machine',
-        mend: 'Create the missing file or directory before the drill runs.',
+        mend: 'Create the missing file or directory, with the contents that the service needs.',
       },
     ];
   const asMounted = (one: string): string => join(path, relative(real, one));

@@ -2,7 +2,7 @@
 import { open } from 'node:fs/promises';
 
 const LOCKED: readonly (readonly [start: string, why: string, mend: string])[] = [
-  ['\0GITCRYPT\0', 'git-crypt has encrypted it', 'Run `git-crypt unlock` before the drill.'],
+  ['\0GITCRYPT\0', 'the file is encrypted with git-crypt', 'Run `git-crypt unlock` before the drill.'],
   [
     'version https://git-lfs.github.com/',
     'the file is only a Git LFS pointer',

@@ -120,7 +120,7 @@ export async function compareArrived(volume: Volume, entries: Iterable<StoredEnt
   const own = directory && (await read(streamProgram('find', [directory, ...LIST])).catch(() => undefined));
   if (own) return own;
   const listed = await runAsRoot(volume, '/volume:ro', ['find', '/volume', ...LIST], { read });
-  return askOwn('list the files', async () =>
+  return askOwn('list the restored files', async () =>
     outputOrThrow('find', volume.node, 'volume-unreadable', listed),
   );
 }

@@ -31,7 +31,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
     explain: (error: DrillError): DrillError =>
       error.blame === 'finding' && (NEEDS_OTHER.test(error.message) || isNewerThan(software))
         ? labFailure(
-            `${error.message}; possible cause: the image ${image} was not available, so the lab used ${software} instead`,
+            `${error.message}; possible cause: the lab could not pull the image ${image}, and used its own substitute image with ${software}`,
             {
               code: error.code,
               output: error.output ?? '',

@@ -81,13 +81,10 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
 /** What is wrong, and what helps. */
 const SKIPPED: Readonly<Record<Exclude<Skipped['because'], 'another section'>, readonly [string, string]>> = {
   'no command': [
-    'this block is skipped: it contains only output or comments',
-    'If the block contains commands, start each command with the prompt `$ `, or open the block with ```sh.',
+    'this block is skipped: swarm-drill recognises no command in it',
+    'If the block has commands that must run, open it with ```sh.',
   ],
-  'no language': [
-    'this block is skipped: it has no language tag',
-    'To run the block, open it with ```sh. Or, in the drill file, set `runbook.section` to the heading above the block.',
-  ],
+  'no language': ['this block is skipped: it has no language tag', 'To run the block, open it with ```sh.'],
   'another language': [
     'this block is skipped: it is not a shell block',
     'If the restore needs this code, add a ```sh block with a command that runs it.',

@@ -20,9 +20,9 @@ export interface Foreign {
 }
 
 const PLACE =
-  'If the operator copies this path to the manager node before a real restore, add the path to `runbook.place` in the drill file.';
+  'If you would copy it there by hand before a real restore, add `place: { <path on the manager>: <local path> }` under `runbook` in the drill file. Otherwise, make the runbook create it or restore it from the backup.';
 const OTHER =
-  'The lab cannot reach that host. If the runbook fetches the backup from that host, add the backup address as a key under `restore` in the drill file: { user@host:/path: { files: … } }.';
+  'The lab cannot reach that host, but it can simulate a server that holds your backup. If the runbook downloads the backup from that host, add this line under `restore` in the drill file, with the address that the runbook uses: `user@host:/path: { files: <path in the backup> }`.';
 
 const OLD_NODE = 'a node of the old swarm';
 const LOOK_UP =
@@ -33,7 +33,7 @@ const IN_WORDS: readonly (readonly [RegExp, string, string])[] = [
   [
     /(?<![\w-])(?=[a-z]*\d)[a-z0-9]{25}(?![\w-])/g,
     'the id of a node or service of the old swarm',
-    'Look it up by name.',
+    'The ids are different in a new swarm. Make the runbook look up the id at run time, with `docker node ls` or `docker service ls`.',
   ],
   [/(?<=\bnode\.hostname\s*==\s*)[\w.-]+/g, OLD_NODE, LOOK_UP],
   [/(?<=\bs3:\/\/)[a-z\d][\w.-]*(?![\w.$-])/g, 'a bucket', OTHER.replace('user@host:', 's3://bucket')],

@@ -132,7 +132,7 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'If this runbook line fails only in the lab, and the rest of the runbook works without it, add part of its text to the list `runbook.may-fail` in the drill file.'
+    ? 'If this command fails only in the lab, and the rest of the runbook works without it, add the command or its first words to the list `runbook.may-fail` in the drill.'
     : 'Open the report, which shows the runbook line by line, and find the first line that failed. Then fix the runbook or the backup.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })

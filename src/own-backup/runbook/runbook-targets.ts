@@ -21,8 +21,8 @@ export function findRunbookTargets(
     const isRepository = 'repository' in entry;
     if (!/^\/|:/.test(name) || !(isRepository || 'files' in entry))
       throw usage(
-        `${entryName(name)}: this entry restores data itself, but in a drill with a \`runbook\`, that is the runbook's job`,
-        'Remove this entry. If the runbook needs a file from the backup, add an entry under `restore` that only copies the file: `<absolute path that the runbook reads>: { files: <path in the backup> }`.',
+        `${entryName(name)}: this drill has a \`runbook\`, so only the runbook may restore databases and volumes`,
+        'Remove this entry from the drill file. With a runbook, use `restore` only to copy backup files to where the runbook reads them: `<absolute path that the runbook reads>: { files: <path in the backup> }`.',
       );
     const address = requireAddress(name);
     const source = entry.from ?? from;
@@ -30,8 +30,8 @@ export function findRunbookTargets(
     if (!source || 'swarm-state' in source) return findTargets({ restore: { [name]: entry }, from }, stacks);
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
-        `${entryName(name)}: the field \`repository\` needs a restic or borg backup, but the backup source is \`from.${storeKindOf(source).field}\``,
-        'In this entry, replace `repository` with `files`, which copies a path from any kind of backup. Or, if the backup source is itself a restic or borg repository, name it with `from.restic` or `from.borg`.',
+        `${entryName(name)}: the field \`repository\` needs a restic or borg backup to copy for the runbook, but the drill file sets \`from.${storeKindOf(source).field}\``,
+        'In this entry, replace `repository` with `files`, which copies a path from any kind of backup. Or, if restic or borg made your backup, set `from.restic` or `from.borg` instead.',
       );
     const path = isRepository ? entry.repository : entry.files;
     const forRunbook = { address, isRepository };
@@ -45,11 +45,11 @@ function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
   const change = address
-    ? `Under \`restore\`, replace ${hostOf(address)} with another host name, such as \`backup-host\`.`
-    : 'Under `restore`, replace this address with a path, or with an SSH or S3 address without a password, such as `user@host:/path` or `s3://bucket/path`.';
+    ? `Under \`restore\` in the drill file, replace ${hostOf(address)} with a made-up host name, such as \`backup-host\`.`
+    : 'Under `restore` in the drill file, replace this address with an absolute path, or with a made-up address such as `user@host:/path` or `s3://bucket/path`.';
   throw usage(
-    `${entryName(name)}: the lab cannot simulate backup storage at this address${address ? ', because it points to localhost' : ''}`,
-    `${change} Then make the runbook use the new address in the lab: add \`values: { <old address>: <new address> }\` under \`runbook\`. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
+    `${entryName(name)}: the lab simulates the server that the runbook downloads the backup from, but ${address ? 'cannot do so for localhost' : 'can do so only for an SSH or S3 address without a password'}`,
+    `${change} Then make the runbook use the new address in the lab: add \`values: { <whole old address>: <whole new address> }\` under \`runbook\`. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
   );
 }
 

@@ -55,7 +55,7 @@ export class ServicePorts {
   /** @param wanted default: the only port that other containers can connect to */
   async #awaitListening(service: ServiceFacts, wanted: number | undefined): Promise<LabPort> {
     const { name, fullName } = service;
-    const hint = `Name the container port: \`app.url('${name}', { port: 8080 })\`.`;
+    const hint = `In the drill's code, pass the container port to connect to: \`app.url('${name}', { port: <number> })\`.`;
     if (wanted !== undefined && !(Number.isInteger(wanted) && wanted > 0 && wanted < 65_536))
       throw usage(`${name}: expected a port from 1 to 65535, got ${wanted}`, hint);
     const [first, ...others] = await waitUntil(

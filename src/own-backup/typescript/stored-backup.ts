@@ -85,6 +85,6 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 
 const misplaced = (part: string, place: string): Error =>
   usage(
-    `${part} was given the wrong destination: it can be restored only into a ${place} of a stack`,
-    'When you restore the stack, pass `files(…)` in `volumes`, and `dump(…)` in `databases`. For example: `shop.restoreInto(swarm, { volumes: { uploads: night.files(…) }, databases: { db: night.dump(…) } })`.',
+    `${part} can be restored only into a ${place} of a stack`,
+    'Call `restoreInto` on the stack, and pass `files(…)` in `volumes` and `dump(…)` in `databases`. For example, with `backup = storedBackup(…)`: `shop.restoreInto(swarm, { volumes: { uploads: backup.files(…) }, databases: { db: backup.dump(…) } })`.',
   );

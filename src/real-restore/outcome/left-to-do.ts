@@ -56,9 +56,9 @@ export async function listLeftToDo(
 
 function adviseOnUse(job: Job, result: Outcome['result']): string {
   if (result === 'check-failed')
-    return `Do not send users to the restored application yet. Fix the cause of the failed check. ${adviseRetry(job)} To restore an older backup, add --at with an earlier day.`;
+    return `Do not send users to the restored application yet. Fix the cause of the failed check. ${job.remaining ? adviseRetry(job) : 'Then run the same command again.'} If the backup is at fault, add --at with an earlier day to restore an older backup.`;
   if (job.only)
-    return 'Check the application: the data that was not restored may be newer than the restored data.';
+    return 'Check the application. The volumes and databases that you did not select with --only are unchanged, so they may be newer than the restored data.';
   return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;
 }
 
@@ -134,7 +134,7 @@ const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
       .filter(([volume]) => places.some(({ source, entries }) => source === volume && entries.length > 0))
       .map(([volume, path]) =>
         say(
-          `The compose file mounts no named volume at ${path}, so a new container would start without the restored data. Add the external volume ${volume} to service ${name} in the compose file, at that path.`,
+          `The restore put the data of service ${name} into the volume ${volume}, because the compose file mounts no named volume at ${path}. Add the external volume ${volume} to service ${name} in the compose file, at that path. Otherwise, a new container would start without the restored data.`,
         ),
       ),
   );

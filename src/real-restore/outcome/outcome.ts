@@ -27,8 +27,8 @@ export const isFinished = ({ result }: Outcome): boolean => result === 'restored
 
 export const adviseRetry = ({ remaining }: Plan['job']): string =>
   remaining
-    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options: the earlier projects are already restored.`
-    : 'Run the same command again to resume the restore.';
+    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options, but without --all. This command continues with drill ${remaining[0]}, and skips the drills that have finished.`
+    : 'Run the command again to resume the restore.';
 
 export function judgeChecks(
   { job, gaps }: Plan,

@@ -18,7 +18,9 @@ const ageOf = (time: Date | string): number => (Date.now() - Number(new Date(tim
 export function describeFound({ found, drill }: Job): Row[] {
   const { stored, swarm, externals } = found;
   return [
-    ...[...new Set(stored.map(({ store }) => store.name))].map((name) => ok('store', `${name} can be read`)),
+    ...[...new Set(stored.map(({ store }) => store.name))].map((name) =>
+      ok('backup source', `${name} can be read`),
+    ),
     ...stored.map((one) => {
       const { changedAt, bytes, doubts } = one.item;
       const isOld = found.at === undefined && ageOf(changedAt) > (drill.rpo ?? Infinity);
@@ -80,7 +82,7 @@ async function readDrills({ name, found, stacks }: Job, reports: string): Promis
     return [
       note(
         'last drill',
-        `the directory ${reports} has no run of this drill`,
+        `no report of this drill was found in the directory "${reports}"`,
         'If the reports of your drills are elsewhere, pass their directory with --reports.',
       ),
       ...losses,

@@ -76,7 +76,7 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
         {
           name,
           isDeclared: false,
-          reason: `service ${place.service.name} is in \`leave-out\`, and ${reason}`,
+          reason: `service ${place.service.name} is excluded by \`leave-out\` in the drill file, and ${reason}`,
           fix: `${fix} If the data is not needed, set \`${yamlLine({ [name]: { empty: '<why>' } })}\` in \`restore\`.`,
         },
       ];
@@ -92,7 +92,7 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
       } catch (error) {
         return gap(
           `the backup could not be searched for its data: ${reasonOf(error)}`,
-          'Add a restore target to `restore`.',
+          'Fix the error that stopped the search, and run the command again to see whether the backup has this data.',
         );
       }
     });

@@ -70,8 +70,8 @@ const canBeLoaded = ({ digest }: ImageName): boolean => digest === undefined;
 const refusePinned = ({ local }: ImageName): Row =>
   stop(
     `image ${local}`,
-    'is pinned by digest and comes from an archive, but Docker resolves a digest only through a registry',
-    'Remove the digest from the compose file, or keep the image in its registry instead of the archive.',
+    'is pinned by digest, so Docker cannot load it from the image archive that is listed under `images` in the drill file',
+    'Remove the digest (@sha256:…) from the image name in the compose file. Or push the image to its registry, and remove it from the image archive.',
   );
 
 const refuseUnbuildable = ({ local }: ImageName): Row =>

@@ -77,7 +77,7 @@ export async function findJob(
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
-    const useOlder = `To restore from the newest backup that contains this path, if there is one, add --at with today's date: --at ${new Date().toISOString().slice(0, 10)}.`;
+    const useOlder = `To fall back to an older backup, add --at ${new Date().toISOString().slice(0, 10)}: the restore then searches backwards from that day for a backup that contains this path.`;
     const hint = [error.hint, useOlder].filter(Boolean).join(' ');
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });

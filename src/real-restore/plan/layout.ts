@@ -19,8 +19,8 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
     return [
       stop(
         source,
-        'the restore itself needs this path, so the path can’t be replaced from the backup',
-        'To keep the existing files, set the restore target of this path to { project: <why> } in the drill file. Or let the services mount another path.',
+        'can’t be replaced from the backup, because swarm-drill uses this path during the restore, for example to read the compose files or the backup',
+        'To keep the existing files and restore nothing here, set the restore target of this path to `{ project: <reason> }` in the drill file. To restore the data, choose another host path for it, in both the compose file and the drill file.',
       ),
     ];
   return job.targets.flatMap((target) => {
@@ -63,14 +63,14 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
             `Add --only ${target.name}.`,
           );
     });
-  const withoutEntry = job.found.missingEntries.flatMap(({ name, stack, text }) => {
+  const withoutEntry = job.found.missingEntries.flatMap(({ name, stack }) => {
     const source = stack.volumes.find((one) => one.name === name)?.fullName ?? name;
     const place = filled.find((one) => [one.source, one.volume?.Name].includes(source));
     return place
       ? stop(
           describePlace(place),
-          `would be replaced as a whole, but also has data without a restore target, in the mount ${text}`,
-          'Add a restore target for that mount to the drill file, and select that target too with --only.',
+          'would be replaced as a whole, but also holds data that has no restore target',
+          `In the drill file, add a restore target for the ${name.startsWith('/') ? 'path' : 'volume'} "${name}". Then select that target too with --only.`,
         )
       : [];
   });
@@ -79,12 +79,15 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     .map((one) =>
       stop(
         '--only',
-        `no restore target covers ${describeUnused(one)}, which belongs to a selected target`,
+        `the selected data would be incomplete, because no restore target covers ${describeUnused(one)}`,
         `In the drill file, ${adviseOnUnused(one)}.`,
       ),
     );
   const wholeServers = [...new Set(servers)].map(({ name }) =>
-    note(name, 'is set aside with all of its databases, and gets only those of the backup'),
+    note(
+      name,
+      'all existing databases of this service will be set aside. Afterwards, the service has only the databases that were restored from the backup',
+    ),
   );
   return [...ofEntries, ...withoutEntry, ...unrestored, ...wholeServers];
 }

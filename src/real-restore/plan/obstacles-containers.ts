@@ -125,8 +125,8 @@ async function judgeStacks(job: Job, { scope }: Survey, { machines, members }: P
       .map((name) =>
         stop(
           `node ${name}`,
-          'runs some of the services to restore, and may have their data',
-          `Add --node ssh://<user>@${name}.`,
+          'runs some of the services to restore and may have their data, but swarm-drill has no access to this node',
+          `To give swarm-drill access to the node, add --node ssh://<user>@${name} to the command.`,
         ),
       ),
   ];

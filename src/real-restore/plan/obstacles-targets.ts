@@ -21,7 +21,7 @@ export function judgePlaces(job: Job, seen: SeenMachine): Row[] {
       .map(({ volume }) =>
         note(
           `volume ${volume?.Name}`,
-          'already exists with a different driver or different options than in the compose file, and the restore keeps these settings',
+          'already exists, and its driver or options differ from the compose file. The restore does not change the settings of an existing volume',
           'To get the settings of the compose file, save the data of the volume and remove the volume before you restore.',
         ),
       ),
@@ -116,6 +116,6 @@ export function judgeImmovable(seen: SeenMachine, place: SeenPlace): Row | undef
   return stop(
     describePlace(place),
     `can't be set aside, because another file system is mounted at ${source}/${mount}`,
-    `Unmount that file system. Or, to leave it untouched, set the restore target of ${source}/${mount} to { empty: <why> } in the drill file.`,
+    `Unmount that file system. Or exclude it from the restore: set the restore target of ${source}/${mount} to \`{ empty: <reason> }\` in the drill file. \`empty\` only skips the path, and deletes no files.`,
   );
 }

@@ -23,7 +23,7 @@ export function judgeProjectFiles(job: Job, places: readonly Place[], machine: M
     return [
       stop(
         machine.name,
-        'is a remote machine, but this drill takes its compose files from the backup, and they can be restored only to the machine that runs swarm-drill',
+        'is a remote machine, but swarm-drill can restore the compose files from the backup only to the machine that it runs on',
         'Copy the drill file to the remote machine, and run the restore there.',
       ),
     ];

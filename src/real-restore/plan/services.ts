@@ -61,7 +61,7 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
     note(
       DRILL_LITERALS,
       listLiterals(job.drill).join(', '),
-      'If one of these secrets or configs does not exist in the swarm, the restore creates it with the `value` in the drill file. Before you restore, replace `value` with `file`, `env` or `command` to supply the production value.',
+      'The restore uses a test value only if the secret or config does not exist in the swarm yet. In that case, supply the production value before you restore: in the drill file, replace the field `value:` with the field `file:`, `env:` or `command:`.',
     ),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
@@ -102,7 +102,7 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
     ({ kind, name }) =>
       stop(
         `${kind} ${name}`,
-        'is external, which `docker compose` refuses',
+        'it is declared `external`, which works in a drill, but `docker compose` refuses it in a real restore',
         `Define the ${kind} with \`file:\` in the compose file, and remove the ${kind} from \`${kind}s:\` in the drill file.`,
       ),
   );

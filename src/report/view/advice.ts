@@ -9,7 +9,7 @@ import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.';
 
 const READ_LOG =
-  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. If the service must not run in drills, add it to `leave-out`.';
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. If the service must not start in drills, add it to `leave-out` in the drill file. If it should start but may fail, record that with `swarm-drill accept`.';
 const ASK_PRODUCTION =
   'Run the same query against production. If production meets the expectation, the backup lacks this data: fix the backup job. Otherwise, change the expectation.';
 
@@ -18,7 +18,7 @@ const ASK_RUNBOOK =
 
 const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
 const FIX_JOB =
-  'Make the backup job save this data, and add a target for it to `restore`. If the data needs no backup, set its target in `restore` to `{ empty: <reason> }`.';
+  'Make the backup job save this data, and list the data under `restore` in the drill file. If the data needs no backup, list it there with `{ empty: <reason> }`, which means that it is not restored on purpose.';
 
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
@@ -30,7 +30,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'has-all',
-    'Keep the older backups: `swarm-drill run --last-good` finds the newest complete one. If production still has the data, fix the backup job. If production lost the data, restore it from that backup. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
+    'Do not delete the older backups. To find the newest complete one, run this drill with `--last-good`. If production still has the data, fix the backup job. If production lost the data, restore it from that backup. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
   ],
   [
     'database-intact',
@@ -38,7 +38,10 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   ['backup-recent', BACKUP_JOB],
   ['runbook-works', FIX_RUNBOOK],
-  ['whole-in-time', 'Make the restore faster, or agree on a longer RTO.'],
+  [
+    'whole-in-time',
+    'This drill restored only a part of the data, and estimated the time of a full restore from that part. Make the restore faster, or agree on a longer RTO.',
+  ],
   [
     'files-whole',
     'Keep the older backups, and check the same files in production. To save their paths in a file, run the drill with `--in-full <file>`. If the files are intact in production, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the finding.',
@@ -64,7 +67,7 @@ const NEW_DATABASE =
   'Check which database production uses. If the dump belongs in the new database, set `database:` to that name in the restore target of the dump. Otherwise, add the new database to the backup job. If the new database needs no backup, run the `accept` command that is shown with the finding.';
 
 const REPAIR =
-  'This would happen in an emergency, too. Fix the backup job or the restore procedure, and run the drill again.';
+  'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
 
 export function adviseOn(report: Report): string {
   const { verdict, failure, checks, stored, complete } = report;
@@ -75,7 +78,7 @@ export function adviseOn(report: Report): string {
       failure.hint ??
       (isRed
         ? REPAIR
-        : 'This result says nothing about the backup. If the error is in the code of the drill, correct that code. Otherwise, check the machine with `swarm-drill doctor`. Then run the drill again.')
+        : `This result says nothing about the backup. ${failure.phase === 'seed' ? 'The drill stopped while it set up the application and its fixtures. ' : ''}If the error is in the code of the drill, correct that code. Otherwise, check the machine with \`swarm-drill doctor\`. Then run the drill again.`)
     );
   const lacksManifest = checks.some(
     (one) =>
@@ -87,9 +90,12 @@ export function adviseOn(report: Report): string {
   if (!isRed && doubted && isOfKind(doubted, 'no-new-database')) return NEW_DATABASE;
   if (!isRed && doubted)
     return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
+  const isProven = complete && checks.every(({ required, result }) => !required || result !== 'unproven');
+  if (!isRed && isProven && (report.cleanup?.leaked.length ?? 0) > 0)
+    return 'The drill could not remove all of its containers, volumes and networks from the lab. Remove them with `swarm-drill clean`, and run the drill again.';
   if (!isRed)
     return complete && stored
-      ? `The drill could not tell whether the backup is good. Change \`${report.file ?? 'the drill file'}\` as the verdict above says, and run the drill again.`
+      ? `The drill could not prove that a recovery would work. Do what the verdict above says, and run the drill again.${report.file ? ` The drill file is \`${report.file}\`.` : ''}`
       : 'This result says nothing about the backup. Fix the problem that the verdict above describes, and run the drill again.';
   // A loss is why expectations fail, too.
   const failed = checks.filter(({ result }) => result === 'fail');
@@ -104,8 +110,11 @@ export function adviseOn(report: Report): string {
     return 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.';
   if (failed.length > 0) return advice ?? REPAIR;
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
-  if (missed === 'RTO') return 'Speed up the longest step in the report, or agree on a longer RTO.';
-  return stored ? BACKUP_JOB : 'Back up more often, or agree on a longer RPO.';
+  if (missed === 'RTO')
+    return 'The measured recovery time (RTA) is longer than the RTO. Speed up the longest step in the report, or agree on a longer RTO.';
+  return stored
+    ? BACKUP_JOB
+    : "The measured age of the restored data (RPA) exceeds the RPO. If the drill makes the backup itself, shorten the time between the backup and the disaster in the drill's code. Otherwise, back up more often. You can also set a longer `rpo`.";
 }
 
 function adviseOnRestore(report: Report): string | undefined {
@@ -138,5 +147,5 @@ function adviseOnRemarks(remarked: Report['checks']): string {
   if (remarked.length === 0) return 'Nothing needs fixing.';
   return remarked.every((check) => isOfKind(check, 'files-survive'))
     ? 'No check has failed. For each file in the warnings, keep a current copy in git or in the backup.'
-    : 'No check has failed. Check whether the warnings apply to production too.';
+    : 'No check has failed. Check whether production has the problems that the warnings describe. If a warning is about missing files, run the drill with `--in-full <file>` to save some of their names.';
 }

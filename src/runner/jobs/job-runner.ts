@@ -152,13 +152,13 @@ export class JobRunner {
   #reasonNotStarted(): Cause {
     if (this.#isStopping)
       return {
-        reason: 'the drill was not started: the run was stopped',
-        hint: 'Run it again with --last-failed.',
+        reason: 'not started: the run was stopped',
+        hint: 'Repeat the `run` command with --last-failed.',
       };
     const engines = [...this.#lost].map(([address, reason]) => `${address}: ${reason}`);
     return {
-      reason: `the drill was not started: no Docker engine is reachable any more (${engines.join('; ')})`,
-      hint: 'Start the Docker engine, and run the drill again with --last-failed.',
+      reason: `not started: no Docker engine is reachable any more (${engines.join('; ')})`,
+      hint: 'Start the Docker engine, and repeat the `run` command with --last-failed.',
     };
   }
 }

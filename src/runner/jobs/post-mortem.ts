@@ -30,7 +30,7 @@ export const recordNotStarted = (run: RunSettings, drill: Drill, why: Cause): Pr
   const options = drillOptions(run, drill.name);
   return recordUnstarted(
     options.dir,
-    { ...why, hint: why.hint ?? 'Look for the cause in the console output of this run.' },
+    { ...why, hint: why.hint ?? 'Look for an error message of this drill earlier in the output of the run.' },
     { drill, options },
   );
 };

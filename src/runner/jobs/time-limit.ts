@@ -38,7 +38,7 @@ export function limitTime({ drill, stopping }: TimeLimit, process: DrillProcess)
   };
   let timer = setTimeout(stop, drill * 1000, {
     reason: `the drill timed out after ${formatSeconds(drill)}`,
-    hint: 'Check what the last step was waiting for, or raise the timeout with --drill-limit (minutes).',
+    hint: 'Open the report of the drill to see which step did not finish, or raise the timeout with --drill-limit (minutes).',
   });
   const ended = process.ended.then((end): DrillEnd => {
     clearTimeout(timer);

@@ -41,9 +41,9 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
     if (place !== undefined)
       rejected.set(
         promise,
-        mistake(`${place}: this call was not awaited, and it failed`, {
+        mistake(`${place}: the call on this line has no \`await\`, and it failed`, {
           cause,
-          hint: 'Add `await` before the call. If the call is allowed to fail, add `.catch(() => undefined)`.',
+          hint: 'Add `await` before the call on that line of your code. If the call is allowed to fail, add `.catch(() => undefined)`.',
         }),
       );
   });
@@ -54,9 +54,9 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
     const place = isOfConnection(cause) ? undefined : ownPlace(cause.stack, cause);
     if (place !== undefined)
       thrown.push(
-        mistake(`${place}: a timer or an event listener failed`, {
+        mistake(`${place}: a timer or an event listener in the drill's code threw this error`, {
           cause,
-          hint: 'Catch the error inside the timer or listener, or do the work in a function that the drill awaits.',
+          hint: 'Catch the error with `try` and `catch` inside the timer or listener. Or move that code into the function of the phase, and call it with `await`.',
         }),
       );
   });

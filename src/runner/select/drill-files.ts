@@ -118,14 +118,17 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
   } catch (cause) {
     // No change of the file would correct what is wrong with the machine.
     if (cause instanceof DrillError && (cause.blame === 'usage' || cause.blame === 'lab')) throw cause;
-    throw new DrillError(`${relative(process.cwd(), file)} can't be loaded: ${reasonOf(cause)}`, {
-      code: 'usage',
-      blame: 'usage',
-      output: withoutLoader(describeError(cause)),
-      isOwnOutput: true,
-      hint: 'Correct the file. Nothing was started.',
-      cause,
-    });
+    throw new DrillError(
+      `${relative(process.cwd(), file)} can't be loaded: ${cause instanceof ReferenceError ? 'JavaScript error: ' : ''}${reasonOf(cause)}`,
+      {
+        code: 'usage',
+        blame: 'usage',
+        output: withoutLoader(describeError(cause)),
+        isOwnOutput: true,
+        hint: 'Correct the file. Nothing was started.',
+        cause,
+      },
+    );
   }
   const drills = declaredDrills().filter((drill) => drill.file === file);
   if (drills.length === 0)

@@ -44,5 +44,5 @@ function adviseFor({ directory, pattern }: NonNullable<Chain['local']>): string 
     .map((part) => (part === '' ? '' : commandLine([part])))
     .join('*');
   const command = `(mkdir -p unpacked && for one in ${all}; do tar --incremental -xpf "$one" -C unpacked || exit; done)`;
-  return `Unpack all archives of the chain, oldest first: \`${command}\`. Under \`from\` in the drill file, set \`fetch\` to that command, and replace \`archives\` with \`directory: unpacked\`.`;
+  return `swarm-drill cannot combine incremental archives by itself. Under \`from\` in the drill file, replace \`archives\` with \`directory: unpacked\`, and set \`fetch\` to this command, which unpacks the whole chain: \`${command}\``;
 }

@@ -19,7 +19,7 @@ const LINE = new RegExp(
 );
 
 export const UNPACK_CHAIN =
-  'In the drill file, set `from.fetch` to a command that unpacks the last full archive and each later one, oldest first, with `tar --incremental`. Set `from.directory` to the directory with the unpacked files.';
+  'swarm-drill cannot combine incremental archives by itself. In the drill file, set `from.fetch` to a command that unpacks the last full archive and each later one, oldest first, with `tar --incremental`. If the archives are remote, the command must also download them. Set `from.directory` to the directory with the unpacked files.';
 
 /** @throws a finding if there is no file in it, or only what changed since another archive */
 export async function listTar(tar: Readable): Promise<StoredFile[]> {

@@ -39,8 +39,10 @@ export async function unseal(bytes: Readable, keys: Keys, stored = bytes): Promi
   return GPG.test(start) ? unseal(await decryptGpg(all, keys), keys) : all;
 }
 
-const NAME_KEY =
-  'Set `key` or `passphrase-file` under `from` in the drill file, or set GPG_PASSPHRASE or AGE_PASSPHRASE in the env file that `from.env` names.';
+const NAME_GPG_KEY =
+  'Set `key` under `from` in the drill file to the path of the private key file. If the backup was encrypted with a passphrase instead, set GPG_PASSPHRASE in the env file that `from.env` names.';
+const NAME_AGE_KEY =
+  'Set `key` under `from` in the drill file to the path of the private key file. If the backup was encrypted with a passphrase instead, set AGE_PASSPHRASE in the env file that `from.env` names.';
 
 /** By itself: the options of `base64` differ between machines. Each line but the last has whole groups of four characters. */
 async function* withoutArmor(input: Readable): AsyncGenerator<Buffer> {
@@ -62,10 +64,10 @@ async function decryptAge(
     if (keyFile !== undefined) return decryptByProgram(input, keyFile);
     throw isForSsh
       ? usage(
-          'is encrypted with age, and the drill names no private SSH key to decrypt it',
+          'is encrypted with age for an SSH key, but the drill file does not name the private key',
           'In the drill file, add `key: <path of the private SSH key>` under `from`.',
         )
-      : usage('is encrypted with age', NAME_KEY);
+      : usage('is encrypted with age', NAME_AGE_KEY);
   }
   const decrypter = new Decrypter();
   if (passphrase !== undefined) decrypter.addPassphrase(passphrase);
@@ -105,7 +107,10 @@ async function decryptByProgram(input: Readable, keyFile: string): Promise<Reada
 async function decryptGpg(input: Readable, { key, passphrase }: Keys): Promise<Readable> {
   await runProgram('gpg', ['--version']);
   if (key === undefined && passphrase === undefined)
-    return streamProgram('gpg', ['--batch', '--quiet', '--no-tty', '--decrypt'], { input, hint: NAME_KEY });
+    return streamProgram('gpg', ['--batch', '--quiet', '--no-tty', '--decrypt'], {
+      input,
+      hint: NAME_GPG_KEY,
+    });
   await using unused = new AsyncDisposableStack();
   const home = unused.use(await createPrivateFolder());
   const gpg = (task: string, data: Iterable<Buffer> | AsyncIterable<Buffer>): Readable => {

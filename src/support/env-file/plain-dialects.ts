@@ -32,7 +32,8 @@ export const parseLiterally = (text: string): Values =>
 
 const PORTABLE_LINE = /^(?:export\s+)?([A-Za-z_]\w*)=(?:'([^']*)'|"([^"$`\\]*)"|([^\s'"$`\\#]*))(?:\s+#.*)?$/;
 
-const QUOTE_IT = "Write the line as NAME='a value', with single quotes.";
+const QUOTE_IT =
+  "The drill reads this env file from the git repository of the stack. Write the line there as NAME='a value', with single quotes, and commit the change.";
 
 /** Only some tools drop or keep these, so a stack that a shell deployed would have other values. */
 const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string, hint: string])[] = [
@@ -46,7 +47,11 @@ const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string, hin
     'ends with a carriage return (CRLF), which a shell treats as part of the value',
     'Save the file with Unix line endings (LF).',
   ],
-  [/^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/, 'contains an unquoted shell special character', QUOTE_IT],
+  [
+    /^[^'"#]*?=(?:~|[^\s'"]*(?:[;&|<>()]|:~))/,
+    'contains one of the characters ; & | < > ( ) ~ without quotes',
+    QUOTE_IT,
+  ],
 ];
 
 /** @throws DrillError `env-file`, a finding with the number of the line and nothing of its value */

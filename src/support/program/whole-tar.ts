@@ -9,7 +9,7 @@ import { eachEntry } from './tar-entries.ts';
 const END_BYTES = 1024;
 
 const TORN =
-  'The archive breaks if a file shrinks while it is being read. Stop the service that writes the files, and back up again.';
+  "A file may have shrunk while it was being read. In the drill's code, stop the service that writes the files before the backup, for example with `operator.scaleService`.";
 
 /**
  * Passes the bytes on; the stream fails with a finding when they are not a whole tar with at least one entry.

@@ -32,13 +32,10 @@ export function openRaftKey(name: string, value: string, key: Uint8Array): Uint8
       { code: 'raft-key-unknown', hint: 'Use a newer swarm-drill.' },
     );
   if (raftKey?.length !== RAFT_KEY_BYTES)
-    throw finding(
-      `the header ${name} in swarm-node.key is damaged: the unlock key decrypts the private key in that file, but not the raft key in this header`,
-      {
-        code: 'raft-key-damaged',
-        hint: 'Use another backup. The damaged file is swarm/certificates/swarm-node.key, which holds the private key of the manager and the key that decrypts its raft log.',
-      },
-    );
+    throw finding(`the encryption key of the raft log is damaged (the header ${name} in swarm-node.key)`, {
+      code: 'raft-key-damaged',
+      hint: 'Use another backup. Your unlock key is correct, but the file swarm/certificates/swarm-node.key in this backup is damaged.',
+    });
   return raftKey;
 }
 

@@ -46,7 +46,7 @@ function requireKnownHeaders(headers: ReadonlyMap<string, string>): void {
     );
   if (!headers.has('raft-dek'))
     throw finding(
-      "the manager's private key file (swarm-node.key) has no raft-dek header, so a Docker engine cannot decrypt the raft log",
+      'the encryption key of the raft log is missing from swarm-node.key, so Docker cannot read the swarm state',
       {
         code: 'key-damaged',
         hint: 'Use another backup. The damaged file is swarm/certificates/swarm-node.key.',

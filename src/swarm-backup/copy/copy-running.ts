@@ -76,7 +76,7 @@ async function copyOnce({ root, engine }: RunningManager, raftIndex: number): Pr
   log.end();
   if (log.committed < raftIndex)
     throw new NotWhole(
-      `the copied raft log is committed only up to entry ${log.committed} (expected ${raftIndex})`,
+      `the raft log on disk lacks the latest changes to the swarm (it reaches entry ${log.committed} of ${raftIndex})`,
     );
   const nodeKey = String(before.certificates.find(({ path }) => path === NODE_KEY)?.bytes ?? '');
   const unlockKey = isKeyEncrypted(nodeKey) ? await engine.swarm.unlockKey() : '';

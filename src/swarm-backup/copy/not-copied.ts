@@ -3,12 +3,12 @@ import type { Engine } from '../../lab/engine/engine.ts';
 import { managersOf, probeSwarm } from '../engine/probe.ts';
 
 const NO_RESTART =
-  'Do not restart this engine: its swarm files may be damaged. A running engine does not notice that, but it may fail to start again.';
+  'Do not restart Docker on this manager: the swarm files on its disk may be damaged, and Docker may not be able to start with them.';
 
 export async function adviseOnCopy(engine: Engine): Promise<string> {
   const probe = await probeSwarm(engine).catch(() => undefined);
   if (probe?.state !== 'manager')
-    return 'Check with `docker node ls` whether the swarm works, then try again.';
+    return 'This manager may have lost contact with the swarm. Check with `docker node ls` that the swarm works, then try again.';
   const others = managersOf(probe.members)
     .filter(({ ID, ManagerStatus }) => ID !== probe.nodeId && ManagerStatus?.Reachability === 'reachable')
     .map(({ Description }) => Description.Hostname);

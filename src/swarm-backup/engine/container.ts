@@ -68,15 +68,15 @@ export async function openContainerManager(options: ContainerOptions): Promise<M
   if (reason !== undefined)
     throw new DrillError(`the engine at ${engine} doesn't answer: ${reason}`, {
       code: 'no-engine',
-      hint: 'Start this Docker engine. If the container that you passed with --node runs on another engine, pass the address of that engine with --engine.',
+      hint: 'Start this Docker engine, or pass the address of another engine with --engine. Use --node only if the manager is a Docker-in-Docker container on that engine.',
     });
   const found = await inspect(outer, node);
   const name = found.Name.slice(1);
   const mount = found.Mounts.find(({ Destination }) => Destination === dataRoot);
   if (!mount)
     throw usage(
-      `the container ${name} has no volume at ${dataRoot}, but swarm-drill can reach the Docker data in a container only through a volume`,
-      'If the Docker engine inside the container keeps its data in a volume at another path, pass that path with --data-root. Otherwise, this container cannot be used with --node.',
+      `the container ${name} has no volume at ${dataRoot}`,
+      '--node works only with a Docker-in-Docker container that keeps its Docker data in a volume. If that volume is mounted at another path, pass the path with --data-root.',
     );
   const helper = await startHelper(outer, found, scope);
   const paths = { path: dataRoot, localPath: mount.Source };

@@ -116,7 +116,7 @@ async function requireDefaultUnit(dataRoot: string): Promise<void> {
   if (unit === undefined || unit === 'docker.service') return;
   const ofUser = unit.startsWith('user@');
   throw usage(
-    `the engine with its data in ${dataRoot} runs in the systemd unit ${unit}, but by default swarm-drill stops and starts docker.service`,
+    `swarm-drill has to restart the Docker engine, but the engine runs in the systemd unit ${unit} instead of docker.service`,
     ofUser
       ? `Pass --stop-command and --start-command with the commands that stop and start only this engine. Do not stop ${unit} itself: it runs all services of a user, such as rootless Docker.`
       : `Pass --stop-command 'systemctl stop ${unit}' --start-command 'systemctl start ${unit}'`,
@@ -128,7 +128,7 @@ async function shell(command: string, option: string, limit: Seconds): Promise<v
   await runProgram('sh', ['-c', command], {
     timeout: limit * 1000,
     detached: true,
-    hint: `Use ${option} to specify the correct command for this host.`,
+    hint: `Use ${option} to specify the command that ${option === '--stop-command' ? 'stops' : 'starts'} the Docker engine on this host. Without systemd, you need both --stop-command and --start-command.`,
   });
 }
 
@@ -155,7 +155,7 @@ async function dataRootOf({ engine, dataRoot }: HostOptions): Promise<string> {
       hint:
         code === 'EACCES' || code === 'EPERM'
           ? 'Run this as root.'
-          : 'Run this on the machine that the engine runs on, and use --data-root if its data is elsewhere.',
+          : 'If Docker keeps its data in another directory, pass that directory with --data-root. If swarm-drill runs in a container, or Docker runs in a virtual machine, run swarm-drill directly on the Docker host instead.',
     });
   }
 }

@@ -22,10 +22,10 @@ export async function requireAddress(
   if (own.includes(address)) return addressIsFree ? undefined : requireOnlyHere(manager, address, name);
   const first = isTaken
     ? `A machine still answers at ${address}, though not as a manager of this swarm. If that machine is the old manager "${name}", start its Docker engine, or run the restore there instead. Otherwise, shut that machine down, or give it another address.`
-    : `No manager answers at ${address}. Make sure that the old manager "${name}" is permanently shut down, and not just unreachable.`;
+    : `A swarm can be restored only at its old address. Make sure that the old manager "${name}" is permanently shut down, and not just unreachable.`;
   const then = (await manager.network?.adviseToTake(address)) ?? 'use a machine that has this address.';
   throw finding(
-    `the backup is from the manager at ${address}, and ${manager.name} does not have that address (it has ${own.join(', ')})`,
+    `the backup is from the manager at ${address}, and ${manager.name} does not have that address (its addresses: ${own.join(', ')})`,
     { code: 'moved-address', hint: `${first} Then ${then}` },
   );
 }
@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}), and may be the old manager "${backedUp}"`,
     {
       code: 'address-taken',
-      hint: `Remove the address from ${name} for now (\`${twin.release}\`), and run the restore again. Only then can the restore contact that machine, to check whether the old manager still runs. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
+      hint: `Remove the address from ${name} (\`${twin.release}\`), and run the restore again. The restore then checks whether the old manager is still running, and tells you when to add the address back. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
     },
   );
 }

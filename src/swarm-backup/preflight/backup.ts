@@ -39,7 +39,7 @@ export async function requireManager(
         probe.state === 'locked'
           ? 'Unlock the swarm first: docker swarm unlock.'
           : ((probe.state === 'pending' ? await adviseOnQuorum({ root }) : undefined) ??
-            `The swarm may still be starting: check with \`docker node ls\`. If the swarm does not become active, make a copy of ${root.path}/swarm before you try a repair.`),
+            `The swarm may still be starting: check with \`docker node ls\`. If the swarm does not become active, look for the cause in Docker's log. Make a copy of ${root.path}/swarm before you change anything.`),
     });
   await requireSameEngine({ root, engine }, probe.nodeId);
   await requireKey();

@@ -23,8 +23,10 @@ export async function adviseOnQuorum(
     return `${start} An autolocked manager can't force a new cluster: without the other managers, a restore is the only option.`;
   const known = settings ?? parsePool(await root.read(ENGINE_STATE));
   const command = forceCommand({ ListenAddr: '', ...known, AdvertiseAddr: self.address, ...unlocked(known) });
-  const pool = known ? '' : ' If the swarm uses a custom --default-addr-pool, add that option.';
-  return `${start} If the other managers are gone for good, force a new cluster on this manager, which keeps its swarm state: \`${command}\`.${pool} If Docker then refuses networks ("${OUTSIDE_SWARM}"), restart Docker.`;
+  const pool = known
+    ? ''
+    : ' If the swarm was created with --default-addr-pool, add the same option to this command.';
+  return `${start} If the other managers are gone for good, force a new cluster on this manager, which keeps its swarm state: \`${command}\`.${pool} If creating an overlay network later fails with "${OUTSIDE_SWARM}", restart Docker.`;
 }
 
 /** Somebody may have turned autolock off since the backup. */

@@ -8,7 +8,7 @@ import { readOwner } from './own-directory.ts';
 const OTHERS_RUN =
   'Do not restore: a running manager has the current swarm state. Run `docker node ls` on that manager. If it lists the nodes, join this machine to the swarm ' +
   'with the command that `docker swarm join-token manager` prints there. If it reports that there is no leader, run `swarm-drill swarm backup` there, which ' +
-  'explains how to keep that state. To roll back to the backup anyway, first shut down the other managers permanently.';
+  'explains how to keep that state. To roll back to the backup anyway, first shut down the other managers. They must never start again with their current swarm state.';
 
 interface Looked {
   /** About what could not be proven. */

@@ -44,7 +44,10 @@ async function compareWithFile(manager: Manager, probe: SwarmProbe, manifest: Ma
   if (clusterId !== undefined && clusterId !== manifest.cluster.id)
     return { standing: `is not the one in the backup${lost}`, mayBeNewer: false };
   if (probe.state === 'worker')
-    return { standing: 'is the one in the backup, with this node as a worker', mayBeNewer: true };
+    return {
+      standing: 'is the one in the backup; this node is currently one of its workers',
+      mayBeNewer: true,
+    };
   const [here, there] = [await readRaftIndex(manager.root), manifest.raftIndex];
   if (probe.state !== 'manager' && here === undefined)
     return {
@@ -70,13 +73,13 @@ async function describeLost({ engine }: Manager, probe: SwarmProbe, { objects }:
     .map(({ kind, name }) => `${kind.slice(0, -1)} ${name}`);
   if (names.length === 0) return '';
   const more = names.length > SHOWN_OBJECTS ? ` and ${names.length - SHOWN_OBJECTS} more` : '';
-  return `; the backup lacks ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
+  return `; a restore removes what is not in the backup: ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
 }
 
 async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manifest): Promise<string> {
   const { state } = probe;
   if (state === 'error')
-    return `Docker can't start the existing swarm (${probe.reason}): first check whether it can be repaired.`;
+    return `First try to fix the error that keeps Docker from starting the existing swarm: "${probe.reason}".`;
   if (state === 'manager') return 'The existing swarm works, so it needs no restore.';
   if (state === 'worker')
     return 'First check whether a manager of the existing swarm is running (`docker info` lists the manager addresses). If a manager is running, the swarm needs no restore.';

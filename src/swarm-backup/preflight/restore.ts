@@ -136,7 +136,7 @@ function requireAlone({ name }: Manager, probe: SwarmProbe, backedUp: string): v
         `${name} belongs to a swarm whose other managers still run (${names.join(', ')}): a restore would make two swarms with one identity`,
         {
           code: 'others-alive',
-          hint: 'Do not restore: this swarm works, and is newer than the backup. To roll back to the backup anyway, first shut down the other managers permanently.',
+          hint: 'Do not restore: this swarm works, and is newer than the backup. To roll back to the backup anyway, first shut down the other managers. They must never start again with their current swarm state.',
         },
       )
     : finding(

@@ -48,6 +48,6 @@ export function updateObjection({ UpdateStatus }: ServiceInspection): Objection 
   if (!UPDATING.includes(state)) return undefined;
   return {
     reason: `can't be stopped safely, because it has an unfinished update (state: ${state}): scaling the service to 0 would continue that update`,
-    hint: 'Finish the update or roll it back, then back up.',
+    hint: "In the drill's code, finish or roll back the update of this service before the backup.",
   };
 }

@@ -148,7 +148,7 @@ const MISSING: FailureKind = { ...FAILURES.damaged, reason: 'the vault does not 
 const WRONG_KEY: FailureKind = {
   code: 'wrong-key',
   reason: 'the private key of the vault does not decrypt this backup file',
-  hint: 'Use the key that the vault had when the backup was made.',
+  hint: "swarm-drill generates this key for each drill. Check whether the drill's code replaces the key after the backup, with `vault.keys.replaceIdentity()`.",
 };
 
 type Ended = Pick<ProcessOutput, 'stderr' | 'exitCode'>;

@@ -16,9 +16,9 @@ test.each([
   [
     'files that are three weeks older than their tar',
     staleFiles,
-    /^inconclusive: .*storage got files on .* and none in the 2\d days since/,
+    /^inconclusive: .*storage has had no new files for 2\d days/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* of storage have zeros instead of their contents/],
+  ['files of zeros', zeros, /^not-recovered: .* in storage have zeros instead of their contents/],
   ['a plugin that its PHP refuses', oldPlugin, /^not-recovered: .*status 500 .*must be compatible with/],
 ])('is not green with %s, and says why', async (_, damage, reason) => {
   expect(await firstNight(DOKUWIKI, damage)).toMatch(reason);

@@ -18,8 +18,8 @@ test.each([
     staleFiles,
     /^not-recovered: the newest \d+ of \d+ files referenced by column image\.img_name are missing/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* pictures of images have zeros instead of their contents/],
-  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures of images are truncated/],
+  ['files of zeros', zeros, /^not-recovered: .* pictures in images have zeros instead of their contents/],
+  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures in images are truncated/],
   [
     'the tables of another version',
     otherSchema,

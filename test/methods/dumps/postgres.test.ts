@@ -187,7 +187,7 @@ test.for([
   ['SELECT count(*) FROM gone', 'finding', 'service pg_db: relation "gone" does not exist'],
   ['DELETE FROM shop', 'finding', 'service pg_db: cannot execute DELETE in a read-only transaction'],
   ['SELECT pg_sleep(60)', 'finding', 'service pg_db: canceling statement due to statement timeout'],
-  ['SELECT 1, 2', 'usage', 'SELECT 1, 2: expected one value, got several'],
+  ['SELECT 1, 2', 'usage', 'the query "SELECT 1, 2" returned more than one value'],
   ['SELEC 1', 'usage', 'SELEC 1: syntax error at or near "SELEC"'],
 ] as const)('refuses %s', async ([sql, blame, message]) => {
   const answer = queryDatabase({ ...query, database: 'postgres', limit: seconds(1) }, sql);

@@ -171,7 +171,7 @@ test('reports a flipped bit in a segment with the message of pg_waldump', async 
   expect(await attempt(between, flip)).toMatchObject({
     ...finding('wal-damaged'),
     output: expect.stringMatching(/pg_waldump: error: error in WAL record at/),
-    hint: expect.stringMatching(/^Set `to` to a time up to \d{4}/),
+    hint: expect.stringMatching(/option `to` .* Use \d{4}\S+ or an earlier time/),
   });
 });
 

@@ -130,7 +130,8 @@ test('a backup refuses to interrupt a running job, and stops nothing', async () 
     await using store = await openArtifactStore();
     expect(await findingOf(stopped.backup(site.volume('files'), store.writer))).toMatchObject({
       code: 'not-pausable',
-      message: 'service long: is a running job, which would start over if it were stopped and restarted',
+      message:
+        "service long can't be stopped safely, because it is a running Swarm job, which would start over afterwards",
     });
     expect(await stateOf(site.swarm, 'web')).toEqual(web);
     await site.swarm.converged();

@@ -274,7 +274,10 @@ test('refuses an empty repository', async () => {
   const empty = `${repository.directory}-empty`;
   await runProgram('git', ['init', '--quiet', empty]);
   const found = await findingOf(vault.keep(method, { ...source, directory: empty }));
-  expect(found).toMatchObject({ code: 'no-commit', message: 'the current branch has no commit yet' });
+  expect(found).toMatchObject({
+    code: 'no-commit',
+    message: expect.stringMatching(/^the current git branch in .+ has no commit yet$/) as string,
+  });
 });
 
 test('refuses a branch without a commit', async () => {

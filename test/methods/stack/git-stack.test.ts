@@ -549,14 +549,14 @@ describe('a restore', () => {
 
   test('refuses a missing value of a secret before anything is created', async () => {
     expect(await refusal({ secrets: sealedFor({}) })).toMatch(
-      /no value for secret shop_token in the sealed file/,
+      /no value for secret shop_token in the encrypted secrets file/,
     );
   });
 
   test('refuses another identity before anything is created', async () => {
     const { identity } = await createAgeIdentity();
     expect(await refusal({ secrets: sealedFor({ shop_token: TOKEN }, identity) })).toMatch(
-      /encrypted for another age identity/,
+      /encrypted for another key/,
     );
   });
 

@@ -40,7 +40,9 @@ test('the last of two managers keeps the secret that was made after the backup',
   await type(first, 'echo x | docker secret create late -');
   expect(errorOf(await stage.restore(first.volume, 'one.age'))).toMatchObject({
     code: 'swarm-exists',
-    reason: expect.stringMatching(/is newer than the backup .*; the backup lacks secret late$/) as string,
+    reason: expect.stringMatching(
+      /is newer than the backup .*; a restore removes what is not in the backup: secret late$/,
+    ) as string,
   });
   await (await addManager(stage, first)).destroy();
   await shows(first, 'docker node ls', /does not have a leader|deadline exceeded/i);
@@ -52,7 +54,7 @@ test('the last of two managers keeps the secret that was made after the backup',
   await shows(first, 'docker secret ls', /late/);
 
   const replaced = await stage.restore(first.volume, 'one.age', '--yes');
-  expect(replaced.json['replaced']).toContain('the backup lacks');
+  expect(replaced.json['replaced']).toContain('a restore removes what is not in the backup');
   expect(replaced.stderr).toMatch(/is newer than the backup[^]*stop the engine/);
   expect(await type(first, 'docker secret ls')).not.toContain('late');
 });

@@ -48,7 +48,7 @@ describe('the store shows that', needs('restic'), () => {
     );
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: 'there is no restore target for ./conf (web)',
+      reason: 'there is no restore target for ./conf (used by service web)',
     });
     expect(failure?.detail).toContain('\n  ./conf: { files: TODO-path }\n');
     // What the store lacks is the result, whatever else is open.

@@ -99,7 +99,7 @@ describe('a drill', needs('restic'), () => {
     expect(reports.forgotten).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringContaining(
-        'uploads (db) started empty, since the drill restores nothing there',
+        'uploads (used by service db) started empty, since the drill restores nothing there',
       ) as string,
     });
   });

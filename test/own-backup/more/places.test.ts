@@ -83,7 +83,9 @@ describe('a drill', needs('restic', 'sqlite3'), () => {
     const { verdict, reason, checks } = reports.forgotten;
     expect({ verdict, reason }).toEqual({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('there is no restore target for ./conf (settings)') as string,
+      reason: expect.stringContaining(
+        'there is no restore target for ./conf (used by service settings)',
+      ) as string,
     });
     expect(checks.find(({ name }) => name.startsWith('select count'))).toMatchObject({ result: 'pass' });
     expect(checks.filter(({ result }) => result === 'fail')).toEqual([]);

@@ -81,7 +81,9 @@ describe('an incomplete backup with a manifest', needs('root'), () => {
 
   test('does not excuse an empty or stale directory that has files in production', () => {
     expect(outcomeOf(report, 'places-have-data')).toMatch(/^unproven: notes\/media/);
-    expect(outcomeOf(report, 'folders-in-use')).toMatch(/^unproven: store got files/);
+    expect(outcomeOf(report, 'folders-in-use')).toMatch(
+      /^unproven: the directory store has had no new files/,
+    );
   });
 
   test('fails for a damaged page beside a partial search index, although production has the same file', () => {

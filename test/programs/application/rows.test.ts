@@ -185,7 +185,7 @@ test('counts old gaps, and fails each night from when there are more, until some
   const night = (...gaps: number[]) =>
     drill({ tables: scans(rows(40)), files: filesOf(without(...gaps)) }, nights);
   expect(await night(3, 9)).toBe(
-    'pass: 2 of 40 files referenced by column scan.path are missing: production may lack them, too',
+    'pass: 2 of 40 files referenced by column scan.path are missing from the restored data: production may lack them, too',
   );
   const more =
     'fail: 7 of 40 files referenced by column scan.path are missing, and 2 of 40 were missing in an earlier backup';

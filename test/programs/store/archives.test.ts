@@ -260,7 +260,7 @@ describe('encrypted with age for an SSH key', needs('age', 'ssh'), () => {
     await expect(pick(archives, '/backup/shop.dump')).rejects.toMatchObject({
       blame: 'usage',
       message: expect.stringMatching(
-        /\.age: is encrypted with age, and the drill names no private SSH key to decrypt it \(archives in /,
+        /\.age: is encrypted with age for an SSH key, but the drill file does not name the private key \(archives in /,
       ) as string,
     });
   });

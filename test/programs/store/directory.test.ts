@@ -99,7 +99,7 @@ test('gives a directory with every file, also one whose name is no text, and cha
 });
 
 test.for([
-  ['a misspelt directory', '/2026-12-19/dbs/shop.dump', /has \/2026-12-19\/db\/shop\.dump$/],
+  ['a misspelt directory', '/2026-12-19/dbs/shop.dump', /has the similar path \/2026-12-19\/db\/shop\.dump$/],
   ['nothing like it', '/latest/db/crm.sql.gz', /has \/latest\/db with shop\.dump$/],
 ] as const)('names the nearest path: %s', async ([, pattern, message]) => {
   await expect(pick(pattern)).rejects.toMatchObject({

@@ -56,6 +56,6 @@ test('finds the newest backup of the swarm state', async () => {
   });
   await expect(pickItem(store, '/swarm-8.bakcup', { now })).rejects.toMatchObject({
     blame: 'finding',
-    message: expect.stringMatching(/has \/swarm-8\.backup$/) as string,
+    message: expect.stringMatching(/has the similar path \/swarm-8\.backup$/) as string,
   });
 });

@@ -79,7 +79,7 @@ test('reads a dump in a tar', async () => {
 test('names what the tar has instead', async () => {
   await expect(pick('/shop-*/all.TAR/Bidler')).rejects.toMatchObject({
     blame: 'finding',
-    message: expect.stringMatching(/has \/shop-[\d-]+\/all\.TAR\/Bilder$/) as string,
+    message: expect.stringMatching(/has the similar path \/shop-[\d-]+\/all\.TAR\/Bilder$/) as string,
   });
 });
 

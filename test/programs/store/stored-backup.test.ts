@@ -99,19 +99,19 @@ test.for<[string, () => Promise<unknown>, string, string]>([
   [
     'files for a database',
     () => night.files('/srv').findFor(findService('db', stacks, ''), stacks),
-    "files('/srv') was given the wrong destination: it can be restored only into a volume of a stack",
-    'volumes: { uploads: night.files(…) }',
+    "files('/srv') can be restored only into a volume of a stack",
+    'volumes: { uploads: backup.files(…) }',
   ],
   [
     'a dump for a volume',
     () => night.dump('/a.sql').findFor('shop_uploads', stacks),
-    "dump('/a.sql') was given the wrong destination: it can be restored only into a database of a stack",
-    'databases: { db: night.dump(…) }',
+    "dump('/a.sql') can be restored only into a database of a stack",
+    'databases: { db: backup.dump(…) }',
   ],
   [
     'a part without its stack',
     () => night.files('/srv').restoreInto(uploads),
-    "files('/srv') was given the wrong destination: it can be restored only into a volume of a stack",
+    "files('/srv') can be restored only into a volume of a stack",
     'shop.restoreInto(swarm,',
   ],
   [

@@ -37,7 +37,7 @@ const CUT = {
   definitions: ['broker', { load: '/whole/definitions.json' }, 'whole/definitions.json', /^rabbitmqctl: /],
   documents: ['couchdb', { load: '/whole/couchdb' }, 'whole/couchdb/notes.json', /ends too early/],
   snapshot: ['etcd', { load: '/whole/etcd.db' }, 'whole/etcd.db', /^etcdctl: /],
-  rdb: ['sessions', { redis: '/whole/redis.rdb' }, 'whole/redis.rdb', /does not load the snapshot/],
+  rdb: ['sessions', { redis: '/whole/redis.rdb' }, 'whole/redis.rdb', /cannot load the data file/],
   aof: [
     'sessions',
     { redis: '/forms/appendonlydir' },

@@ -68,7 +68,8 @@ test('leaves the other checks as they are', () => {
 test('names the check that was probably meant', () => {
   expect(() => checks.mustDiffer([files({})], ['upload: files match'])).toThrow(
     expect.objectContaining({
-      message: 'mustDiffer: no check is called "upload: files match"',
+      message:
+        'the drill calls `checks.mustDiffer()` with the name "upload: files match", but no check has that name',
       hint: 'Did you mean "uploads: files match"? The checks are called "uploads: files match".',
     }),
   );

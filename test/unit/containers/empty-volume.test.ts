@@ -50,6 +50,6 @@ test('reports a volume that can not be emptied, after the first failure', async 
     ...finding('volume-not-emptied'),
     message: expect.stringMatching(/^the vault is gone; then the cleanup also failed: .*stuck/),
     output: expect.stringContaining('half'),
-    hint: expect.stringContaining('docker volume rm stuck'),
+    hint: expect.stringContaining('Make sure that the volume is writable'),
   });
 });

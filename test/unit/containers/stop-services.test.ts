@@ -136,7 +136,7 @@ test('refuses a service of which one task has finished, and stops no service', a
   expect(await failureOf(withVolumeUnused(lab.volume('files'), async () => {}))).toMatchObject({
     ...finding('not-pausable'),
     message:
-      'service workers: 1 of its tasks exited, and would run again if the backup stopped and restarted the service',
+      "service workers can't be stopped safely, because 1 of its tasks exited and would run a second time when the service is started again",
   });
   expect(lab.startsOf('workers')).toBe(2);
   expect(await lab.stateOf('web')).toEqual(before);
@@ -168,7 +168,7 @@ test('refuses a copy during which a container used the volume', async () => {
   });
   expect(await failureOf(refused)).toMatchObject({
     ...finding('volume-in-use'),
-    message: 'volume files: used during the backup by container cron',
+    message: 'volume files was used during the backup by container cron',
   });
   expect(await lab.stateOf('web')).toEqual(before);
 });

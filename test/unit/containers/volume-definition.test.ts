@@ -27,7 +27,7 @@ test('refuses a plain volume in place of one with options, and does not change i
   expect(await failureOf(restoreIntoEmptyVolume(volume('files'), wanted, fill))).toMatchObject({
     ...finding('other-volume'),
     message: expect.stringContaining('the driver "local" and the options "type", "o", "device"'),
-    hint: expect.stringContaining('docker volume rm files'),
+    hint: expect.stringContaining("exec(['docker', 'volume', 'rm', 'files'])"),
   });
   expect(await engine.volumes.inspect('files')).toEqual(before);
   expect(engine.calls).toEqual([]);

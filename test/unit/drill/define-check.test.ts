@@ -89,5 +89,7 @@ test('attaching a missing file, or outside a drill, is a mistake in the drill', 
   const { verdict, reason } = await drillWith(check('orders', () => attach('log', 'missing.log')));
   expect(verdict).toBe('inconclusive');
   expect(reason).toContain('cannot read the file for the attachment "log" (ENOENT)');
-  await expect(attach('log', import.meta.filename)).rejects.toThrow('no drill is running');
+  await expect(attach('log', import.meta.filename)).rejects.toThrow(
+    'called outside the phases and checks of a drill',
+  );
 });

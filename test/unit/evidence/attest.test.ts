@@ -95,7 +95,7 @@ test('refuses a reviewer who ran the drills: by key, as operator of evidence.yml
   for (const request of [review(directory, { key: by(reports.key) }), review(directory, { name: 'Ada' })])
     await expect(attest(request)).rejects.toMatchObject({
       blame: 'usage',
-      message: expect.stringContaining('ran the drills of this run') as string,
+      message: expect.stringContaining('the operator who ran the drills') as string,
     });
   expect(await readdir(directory)).not.toContain('attestations');
   await attest(review(directory));
@@ -105,7 +105,7 @@ test('refuses a key that is not listed for the role', async () => {
   const { directory } = await reports.addRun();
   const other = createKeyPair().id;
   await expect(attest(review(directory, { allowed: [other] }))).rejects.toThrow(
-    'has no entry that is valid today for the key',
+    'is not listed under `people.reviewers` in evidence.yml, or is not valid today',
   );
   await attest(review(directory, { allowed: [other, ben.id] }));
 });
@@ -158,7 +158,7 @@ test.each([
     'was less strict',
     '2026-11-24T02:00:00Z',
     withRto(recoveredSample(), 900),
-    'it tested RTO 900 s, RPO 30 s, but the failed run tested RTO 90 s, RPO 30 s',
+    'it was less strict (RTO 900 s, RPO 30 s) than the failed run (RTO 90 s, RPO 30 s)',
   ],
 ])('refuses to close a finding by a run that %s', async (_, startedAt, events, reason) => {
   const { directory } = await failed();
@@ -180,7 +180,7 @@ test('refuses to close a finding by a run with less data', async () => {
     return attest(review(directory, { role: 'closed-by', finding: 'total-loss', retest }));
   };
   await expect(close('small', '2026-11-24T02:00:00Z')).rejects.toThrow(
-    'it tested size small, but the failed run tested size medium',
+    'it was less strict (size small) than the failed run (size medium)',
   );
   await expect(close('large', '2026-11-25T02:00:00Z')).resolves.toMatchObject({ warnings: [] });
 });
@@ -227,7 +227,7 @@ test('passes every point of the verifier: a finding, its exception, the retest t
 
 test('refuses a run that is not sealed', async () => {
   const { directory } = await reports.startRun();
-  await expect(attest(review(directory))).rejects.toThrow('the run is not sealed');
+  await expect(attest(review(directory))).rejects.toThrow('the run has not written its evidence');
 });
 
 test('says of a wrong path what is there, and does not advise to seal it', async () => {

@@ -64,15 +64,11 @@ test('names evidence.yml when it is there and can’t be read', async () => {
 test('separates several mistakes, also on one line', () => {
   const wrong = 'ownr: me\nfrequency: [{ tag: nightly, every: 26 }]\n';
   const printed = reasonOf(catchError(() => parseFacts(wrong, 'evidence.yml')));
-  expect(printed).toMatch(/, got 26; evidence\.yml, line 1, column 1: the file: unknown field ownr$/);
+  expect(printed).toMatch(/, got 26; evidence\.yml, line 1, column 1: unknown field `ownr`$/);
 });
 
 test.each([
-  [
-    'a typo in a field',
-    'system: Shop\nownr: me\n',
-    'evidence.yml, line 2, column 1: the file: unknown field ownr',
-  ],
+  ['a typo in a field', 'system: Shop\nownr: me\n', 'evidence.yml, line 2, column 1: unknown field `ownr`'],
   [
     'an unknown kind of object',
     'exclusions:\n  - object: plugin\n    reason: x\n    accepted-by: y\n    until: 2027-01-01\n',
@@ -88,11 +84,7 @@ test.each([
     'exclusions: [{ object: plugins, reason: x, accepted-by: y, until: 2027-02-30 }]',
     'evidence.yml, line 1, column 67: exclusions.0.until: expected a date like 2027-06-01, got "2027-02-30"',
   ],
-  [
-    'a list instead of a mapping',
-    '- a\n',
-    'evidence.yml, line 1, column 1: the file: invalid input: expected object',
-  ],
+  ['a list instead of a mapping', '- a\n', 'evidence.yml, line 1, column 1: invalid input: expected object'],
   ['broken YAML', 'system: Shop\nowner: [a\n', 'evidence.yml, line'],
   [
     'two documents',
@@ -102,7 +94,7 @@ test.each([
   [
     'a comma in a number',
     'objectives-over-time:\n  - { tag: nightly, rta-p95-seconds: 1,5 }\n',
-    'evidence.yml, line 2, column 40: objectives-over-time.0: unknown field 5: a comma ends the number here: write 1.5 or 2000',
+    'evidence.yml, line 2, column 40: objectives-over-time.0: unknown field `5`: a comma ends the number here: write 1.5 or 2000',
   ],
   [
     'a number with a comma',

@@ -39,8 +39,8 @@ test('never shows the private part of a loaded key', () => {
 });
 
 test.each([
-  ['text', 'hello', 'got something else'],
-  ['a public key', createKeyPair().publicPem, 'got something else'],
+  ['text', 'hello', 'does not contain an Ed25519 private key'],
+  ['a public key', createKeyPair().publicPem, 'does not contain an Ed25519 private key'],
   [
     'an RSA key',
     generateKeyPairSync('rsa', {
@@ -60,7 +60,7 @@ test.each([
 test('says what to name instead of the public part', async () => {
   const file = await keyFile(createKeyPair().publicPem);
   await expect(readSigningKey({ file }, {})).rejects.toMatchObject({
-    hint: 'This is a public key. Specify the private key file instead.',
+    hint: 'You passed a public key. Pass the private key file instead.',
   });
 });
 

@@ -71,7 +71,7 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
       state === 'ok' ? [] : `${subject}: ${detail}`,
     );
   expect(await open({})).toEqual([
-    'restore: no restore target for uploads (web): the drill would be inconclusive',
+    'restore: no restore target for uploads (used by service web): the drill would be inconclusive',
     'expect: no expectations and no usable manifest: the drill would be inconclusive',
   ]);
   expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([
@@ -120,7 +120,11 @@ test('a backup that is older than the RPO is found before a drill fails because 
 test.for([
   ['12 orders\n', 'ok', '/shop.dump.counts: 1 table and 0 folders will be compared'],
   ['', 'missing', '/shop.dump.counts is empty: the backup job failed to write the row counts to it'],
-  ['orders: 12', 'missing', '/shop.dump.counts, line 1: expected a number and a name'],
+  [
+    'orders: 12',
+    'missing',
+    '/shop.dump.counts, line 1: expected a number of rows or files, followed by the name of a table or directory',
+  ],
 ] as const)('looks at the counts beside a dump: %j', async ([counts, state, detail]) => {
   const fields = {
     from: { directory: '.' },

@@ -59,8 +59,8 @@ test('a drill that no shard ran is inconclusive, and names the shards that were 
   expect(page).toContain('The run took 1 min 44 s.');
   expect(run.drills.find(({ name }) => name === 'b')).toMatchObject({
     verdict: 'inconclusive',
-    reason: expect.stringContaining('not run by the merged shards (1 and 3 of 3)') as string,
-    failure: { hint: expect.stringContaining('every shard') as string },
+    reason: expect.stringContaining('into 3 parts, and the merge includes parts 1 and 3') as string,
+    failure: { hint: expect.stringContaining('every part') as string },
   });
 });
 

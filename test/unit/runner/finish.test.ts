@@ -165,7 +165,7 @@ test('a run without a lab has a report, a page and an end in the ledger', async 
   expect(printed).toContain(`report: ${join(reports.path, directoryOf(AT), 'index.html')}`);
   expect(await eventsIn(reports.path)).toEqual(['start', 'end']);
   expect(await readFile(join(reports.path, 'index.html'), 'utf8')).toContain(
-    'the drill was not started: no engine answers',
+    'not started: no engine answers',
   );
 });
 

@@ -213,7 +213,7 @@ test('with a wrong path, only one of many archives that are too old is read', as
     isSlow: true,
   }));
   const { missing, reads } = await pick(backups, { pattern: '/dumps/shops.sql' });
-  expect(missing).toContain('has /dumps/shop.sql');
+  expect(missing).toContain('has the similar path /dumps/shop.sql');
   expect(new Set(reads).size).toBe(3);
 });
 
@@ -227,7 +227,7 @@ describe('a nightly backup has a dump', () => {
       written: written[index] ?? 0,
     }));
   const reason =
-    '/dumps/shop.sql: nightly of 1 h ago of 2026-12-22 04:00 UTC has no new version of this file, only the version from nightly of 25 h ago of 2026-12-21 04:00 UTC';
+    '/dumps/shop.sql: nightly of 1 h ago of 2026-12-22 04:00 UTC contains this file, but the file has not changed since nightly of 25 h ago of 2026-12-21 04:00 UTC';
 
   test('of the night before, though each backup before had a new one', async () => {
     expect((await pick(nights([26, 26, 50]))).missing).toBe(`${reason} (the store)`);

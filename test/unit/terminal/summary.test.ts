@@ -29,6 +29,23 @@ test('says what to do about the error that ended a drill', () => {
   );
 });
 
+test('says that the nodes of a failed drill are gone, unless they were kept', () => {
+  const failed = {
+    t: 98,
+    event: 'failed',
+    phase: 'restore',
+    blame: 'finding',
+    reason: 'no volume',
+    detail: '',
+  } as const;
+  const removed = { before: { containers: 2 }, after: { containers: 0 }, leaked: [], errors: [] };
+  const endWith = (cleanup: typeof removed & { shellCommand?: string }): string =>
+    summaryOf([...lastIs(failed), { t: 99, event: 'cleanup', cleanup }]).join('\n');
+  expect(endWith(removed)).toContain('have been removed: to inspect them, run the drill again with --keep');
+  expect(endWith({ ...removed, shellCommand: 'sh' })).not.toContain('have been removed');
+  expect(summaryOf(recoveredSample()).join('\n')).not.toContain('have been removed');
+});
+
 test('says that no check ran, and then nothing about a comparison', () => {
   const basis = { comparedWith: 'fixtures', isPartial: false } as const;
   const report = { ...buildReport(recoveredSample()), verdict: 'inconclusive', basis } as const;
@@ -69,7 +86,7 @@ test('says how to enter what was kept, and how to remove it', () => {
 
 test('names drills that were not started together, by the reason', () => {
   const unstarted = (name: string, why: string) => {
-    const reason = `the drill was not started: ${why}`;
+    const reason = `not started: ${why}`;
     const failed = {
       event: 'failed',
       phase: 'plan',
@@ -93,10 +110,10 @@ test('names drills that were not started together, by the reason', () => {
   ]);
   expect(formatSummary(run, 'reports/x', PLAIN).split('\n').slice(0, 6)).toEqual([
     '',
-    'inconclusive: one, three: the drill was not started: no lab',
+    'inconclusive: one, three: not started: no lab',
     '  what to do: Wait.',
     '',
-    'inconclusive: two: the drill was not started: stopped',
+    'inconclusive: two: not started: stopped',
     '  what to do: Wait.',
   ]);
 });

@@ -66,7 +66,7 @@ export const attestSubcommand = new Command('attest')
     if (directories.length > 1 && !['reviewer', 'approver'].includes(role))
       throw usage(
         `attest --as ${role}: expected one run, got ${directories.length}`,
-        'Pass only the directory of the run in which the drill failed. Only --as reviewer and --as approver accept several runs.',
+        `With --as ${role}, you sign a statement about one failed drill. Pass only the directory of the run in which that drill failed.`,
       );
     const loaded = await readSigningKey({ file: signingKey, descriptor: signingKeyFd });
     if (!loaded)

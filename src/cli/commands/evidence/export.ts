@@ -73,7 +73,7 @@ export const exportSubcommand = new Command('export')
     if (others.length > 0)
       throw usage(
         `expected one directory, got ${directories.length}`,
-        'Pass only one directory. Several directories are allowed only with --format reports.',
+        'Pass only one directory. To export several runs, repeat the command for each run.',
       );
     const text = await render(directory, options);
     if (options.output === undefined) process.stdout.write(text);
@@ -86,8 +86,8 @@ async function exportReports(
 ): Promise<void> {
   if (output === undefined || branch === undefined)
     throw usage(
-      `--format reports needs both --output and --ledger-branch`,
-      'Pass both options: a directory with --output, and the branch that holds the ledger with --ledger-branch, e.g. swarm-drill-ledger.',
+      `--format reports needs ${output !== undefined ? '--ledger-branch' : branch !== undefined ? '--output' : 'both --output and --ledger-branch'}`,
+      `This format combines the reports of runs in CI.${output === undefined ? ' Pass --output with the directory to write to.' : ''}${branch === undefined ? ' Pass --ledger-branch with the Git branch on which CI records its runs, e.g. swarm-drill-ledger.' : ''}`,
     );
   const { here, absent, unsealed, unknown } = await gatherReports(directories, output, {
     branch,
@@ -113,7 +113,7 @@ async function render(directory: string, { format, from, to, at }: Options): Pro
     if (at !== undefined)
       throw usage(
         '--at works only together with --from and --to',
-        'To export a single run, omit --at. To export all runs between two dates, add --from <date> and --to <date>.',
+        'Omit --at. The export of a single run does not use this option.',
       );
     if (existsSync(join(directory, LEDGER_FILE)))
       throw usage(

@@ -25,7 +25,7 @@ export async function loadSql(server: MariadbServer, dump: Readable, database: s
     stream.destroy();
     throw usage(
       `expected an SQL dump, got ${DUMP_KIND_NAMES[kind]} (service ${server.task.service})`,
-      'Use a dump from mariadb-dump or mysqldump. For a dump from mydumper, write `{ load: <dump>, with: <myloader command> }` under `restore` in the drill file.',
+      'Use a dump from mariadb-dump or mysqldump. For a dump from mydumper, write `<service>: { load: <dump directory>, with: <myloader command> }` under `restore` in the drill file. In that command, write `$BACKUP` for the path of the dump.',
     );
   }
   const notes = new DumpNotes(head);
@@ -58,7 +58,7 @@ function flawOf({ task }: MariadbServer, notes: DumpNotes): DrillError | undefin
       {
         node,
         code: 'dump-has-message',
-        hint: 'In the backup job, send standard error of the dump program to a separate file (no `2>&1`). Then make a new backup. The drill continued past that line of the dump, but a manual restore would stop there.',
+        hint: 'A manual restore would stop at that message. In the backup job, send standard error of the dump program to a separate file (no `2>&1`). Then make a new backup.',
       },
     );
   if (!notes.isCutOff) return undefined;

@@ -30,7 +30,7 @@ export async function asSql(
       `service ${server.service.service}: expected a Postgres dump, got ${DUMP_KIND_NAMES[kind]}`,
       {
         code: 'unknown-dump',
-        hint: 'Use a dump from pg_dump or pg_dumpall. In a drill file, check the path in the entry for this service under `restore`.',
+        hint: 'Under `restore` in the drill file, set the path for this service to a dump from pg_dump or pg_dumpall.',
       },
     );
   }

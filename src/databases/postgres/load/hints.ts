@@ -1,6 +1,9 @@
 // What to do about the first error of a dump.
 import { TRUNCATED_DUMP_HINT, UNKNOWN_ERROR_HINT } from '../../common/load-hints.ts';
 
+/** Shown in place of an error that a user's function raised, whose text may contain data. */
+export const FUNCTION_FAILED = 'a function of the database raised an error';
+
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [
     /^role ".*" does not exist/,
@@ -8,15 +11,15 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /^extension ".*" is not available|^could not (?:open extension control|access) file|^invalid (?:LC_\w+ )?locale name/,
-    'The image of the service lacks this extension, file or locale. Use the same image as the server that was dumped.',
+    'The dump needs something that is not installed in the image of the service. Use the same image as the server that was dumped.',
   ],
   [
     /^relation ".*" already exists|^duplicate key/,
-    'The database was not empty: the application may have created its tables first. Load the dump into an empty database, before the application starts.',
+    'The database was not empty when the dump was loaded. Under `restore` in the drill file, check that no other dump creates the same tables. In a TypeScript drill or a real restore, keep the application stopped until the dump is loaded.',
   ],
   [
     /violates .* constraint|^could not create unique index/,
-    'The dump contains rows that violate this constraint. Correct the rows in the source database, and make a new dump. Everything else is restored.',
+    'The dump contains rows that violate this constraint. The load skipped the failed statement and continued. Correct the rows in the source database, and make a new dump.',
   ],
   [
     // With its schema: the dump itself names it, and has not created it.
@@ -25,7 +28,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /^(?:function|operator) .* does not exist/,
-    'One of your functions probably uses this function or operator without a schema name. That fails because a dump is loaded with an empty search path. Your function runs during the load if a generated column, check constraint or index uses it. In the source database, run `ALTER FUNCTION <your function> SET search_path = public`, and make a new dump.',
+    'A function in your database probably uses this name without a schema. That fails during a restore, because the search path is empty. To find that function, search the column `prosrc` of `pg_proc` in the source database for the name. Then run `ALTER FUNCTION <function> SET search_path = public`, and make a new dump.',
   ],
   [
     /No space left on device|disk full/i,
@@ -58,7 +61,9 @@ export function explainRefusal(
       code: 'older-server',
     };
   return {
-    hint: UNKNOWN_ERROR_HINT,
+    hint: reason.includes(FUNCTION_FAILED)
+      ? 'The text of the error is hidden, because it may contain your data. To see the text and the name of the function, load the dump into a test database with psql or pg_restore.'
+      : UNKNOWN_ERROR_HINT,
     code: 'postgres-failed',
   };
 }

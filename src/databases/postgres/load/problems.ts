@@ -1,6 +1,7 @@
 // What psql reports of a script: which errors mean nothing, and what of the others can be shown. They quote rows, and passwords of roles.
 import { harmlessOfDatabase } from '../../../support/redaction/database.ts';
 import { noteGaps } from '../../../support/redaction/left-out.ts';
+import { FUNCTION_FAILED } from './hints.ts';
 
 const LINE = /^psql:(?:<stdin>:\d+:)? (ERROR|FATAL|PANIC|error|STATEMENT): +(?:([0-9A-Z]{5}): )?(.*)$/;
 
@@ -83,7 +84,7 @@ const isExpected = (state: string, text: string, statement: string): boolean =>
  * users raise, quote values even where these look like names.
  */
 export function withoutRows(state: string, text: string): string {
-  if (/^(?:P0|38|39)/.test(state)) return `a function of the database raised an error (${state})`;
+  if (/^(?:P0|38|39)/.test(state)) return `${FUNCTION_FAILED} (${state})`;
   if (/^(?:22021|22P05)/.test(state))
     return harmlessOfDatabase(text.replace(/(?: with byte sequence|:) 0x[0-9a-f x]+/, ''));
   // Only the first line of an error is here, and a value may go on in the next one.

@@ -30,7 +30,7 @@ export async function readWalCoverage(
       {
         code: 'no-volume',
         node: archive.node.name,
-        hint: 'Restore the archived WAL first, on the node of the database. If you have no archived WAL, create an empty volume with that name.',
+        hint: `In the drill's code, pass the WAL backups to \`combineWithWal\`, which restores them into this volume. If the drill has no WAL backups, make its code create an empty volume ${archive.name} on node ${archive.node.name} before the restore.`,
       },
     );
   const chain = chainSegments(lastSegment, await listArchive(archive, path, segmentBytes), segmentBytes);

@@ -37,14 +37,14 @@ export function parseTarget(to: string, baseEnded: string): RecoveryTarget {
   if (Number.isNaN(whole.getTime()))
     throw usage(
       `recovery target: expected a time with a time zone, got "${to}"`,
-      'Set the restore option `to` to a time like 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, to "base" (the end of the base backup), or to "latest" (the end of the archived WAL).',
+      'In the drill\'s code, change the recovery target (option `to` of `combineWithWal`). Use a time like 2026-11-23T02:15:07.123456Z or 2026-11-23T03:15:07+01:00, "base" for the end of the base backup, or "latest" for the end of the archived WAL.',
     );
   // Postgres writes microseconds into its WAL, which a Date does not have.
   const target = `${whole.toISOString().slice(0, 19)}.${fraction.padEnd(6, '0')}Z`;
   if (target < baseEnded)
     throw finding(`recovery target: ${target} is before the end of the base backup (${baseEnded})`, {
       code: 'target-before-base',
-      hint: 'Set `to` to a later time, or to "base" for the end of this base backup. Or restore an earlier base backup.',
+      hint: 'In the drill\'s code, change the recovery target (option `to` of `combineWithWal`). Use a later time, or "base" for the end of the base backup. Or keep the target, and restore an earlier base backup.',
     });
   return target;
 }

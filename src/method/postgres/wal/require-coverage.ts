@@ -16,7 +16,7 @@ export const lastPosition = (wal: readonly RestoredWal[], base: BaseBackupMetada
   furthestOf(base.end, ...wal.map(({ end }) => end));
 
 const describePlace = (volume: string, path: string): string =>
-  path === '' ? `the top directory of volume ${volume}` : `the directory ${path} in volume ${volume}`;
+  path === '' ? `the top directory of volume ${volume}` : `the subdirectory "${path}" of volume ${volume}`;
 
 /**
  * Refuses WAL that was not restored for this recovery.
@@ -34,10 +34,10 @@ export function requireOneArchive(
       throw usage(
         one.path === path
           ? `the archived WAL was restored into the volume ${one.volume}, but the recovery reads WAL from the volume ${archive}`
-          : `archived WAL was restored to ${describePlace(one.volume, one.path)}, but the recovery reads only ${describePlace(archive, path)}`,
+          : `the recovery can read WAL from only one directory, but the WAL backups were restored to two: ${describePlace(archive, path)}, and ${describePlace(one.volume, one.path)}`,
         one.path === path
-          ? `Set the restore option \`archive\` to "${one.volume}", or restore the WAL into the volume ${archive}. All WAL must be in one volume.`
-          : 'The WAL backups of this restore were made from different directories. Restore only WAL backups that have the same archive directory.',
+          ? `In the drill's code, set the option \`archive\` to "${one.volume}" in the \`restoreInto\` call of the base backup. Or restore the WAL into the volume ${archive}. All WAL must be in one volume.`
+          : "Each WAL backup is restored to the directory that it was made from. In the drill's code, set the option `archive` to the same directory in every `vault.keep` call that backs up WAL.",
       );
     if (one.server !== base.server)
       throw finding(
@@ -72,7 +72,7 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
       `cannot recover to "latest": the restore has no archived WAL from after the end of the base backup (${base.ended})`,
       {
         code: 'no-wal',
-        hint: 'Pass your WAL backups, made with `postgresWalArchive`, to `combineWithWal`. If you have none, set `to` to "base" to recover only to the end of the base backup.',
+        hint: 'In the drill\'s code, back up the WAL with `methods.postgresWalArchive()`, and restore it together with the base backup: `combineWithWal(base, [wal], …)`. To restore only the base backup, replace the recovery target "latest" with "base".',
       },
     );
   if (wanted.timeline !== base.end.timeline)
@@ -80,7 +80,7 @@ function requireEnd(coverage: WalCoverage, wal: readonly RestoredWal[], base: Ba
       `cannot recover to "latest": the base backup is on timeline ${base.end.timeline}, the archived WAL ends on timeline ${wanted.timeline}, and this backup method does not follow a timeline switch`,
       {
         code: 'other-timeline',
-        hint: `Restore a base backup that was made on timeline ${wanted.timeline}, or set \`to\` to a time before the failover or recovery that ended timeline ${base.end.timeline}.`,
+        hint: `In the drill's code, restore a base backup that was made on timeline ${wanted.timeline}. Or change the recovery target (option \`to\` of \`combineWithWal\`): use a time before the failover or recovery that ended timeline ${base.end.timeline}.`,
       },
     );
   const segment = segmentBefore(wanted, base.segmentBytes);
@@ -97,8 +97,8 @@ function endsEarly(
   // A time before the one that the base backup recorded is refused: the backup may have later transactions.
   const time = last !== undefined && last >= base.ended ? last : '';
   const gap = `before ${wanted}; recovery is possible up to ${time || 'the end of the base backup'}`;
-  const possible = time ? `a time up to ${time}` : '"base" (the end of the base backup)';
-  const hint = `Set \`to\` to ${possible}. Or find the missing WAL files and restore the WAL again.`;
+  const possible = time ? `${time} or an earlier time` : '"base" (the end of the base backup)';
+  const hint = `In the drill's code, change the recovery target (option \`to\` of \`combineWithWal\`). Use ${possible}. Or keep the target, and also restore a WAL backup that has intact copies of the affected segments.`;
   if (damage !== undefined)
     return finding(`archived WAL: damaged ${gap}`, { code: 'wal-damaged', output: damage, hint });
   if (unreachable.length > 0)
@@ -115,7 +115,7 @@ function endsEarly(
     `the archived WAL ends with segment ${contiguous.at(-1) ?? base.lastSegment}, so it stops ${gap}`,
     {
       code: 'wal-ends',
-      hint: `Set \`to\` to ${possible}, or to "latest". To recover to a later time, restore a newer backup of the WAL.`,
+      hint: `In the drill's code, change the recovery target (option \`to\` of \`combineWithWal\`). Use ${possible}, or "latest" for the end of the archived WAL. Or keep the target, and also restore a newer WAL backup.`,
     },
   );
 }

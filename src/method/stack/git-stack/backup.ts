@@ -56,9 +56,9 @@ export async function backUpStack(
   const { commit, top, prefix } = workTree;
   const branch = source.branch ?? workTree.branch;
   if (branch === undefined)
-    throw finding('the git work tree is on no branch (detached HEAD)', {
+    throw finding(`the git work tree ${top} is on no branch (detached HEAD)`, {
       code: 'no-branch',
-      hint: 'Check out a branch, or set the option `branch` to the remote branch that the stack is deployed from.',
+      hint: "Check out a branch in that work tree. Or, in the drill's code, set the option `branch` of `vault.keep` to the remote branch that the stack is deployed from.",
     });
   const stackCommit: StackCommit = { stack, commit, prefix, compose: [...compose], env };
   await using directory = await createTemporaryDirectory();

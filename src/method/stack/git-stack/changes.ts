@@ -118,7 +118,7 @@ export function withReplicasOf(
   if (wrong !== undefined)
     throw usage(
       `the option \`scaled\` lists "${wrong}", but the compose files have no replicated service with that name`,
-      'In the backup option `scaled`, write each name as it is in the compose files, without the stack name as a prefix. List only replicated services.',
+      `In the drill's code, correct the option \`scaled\` of \`vault.keep\`, which lists the services whose number of replicas may vary. List only replicated services, and write each name as in the compose files, without the prefix "${stack}_".`,
     );
   const services = running.services.map((spec) => {
     const Mode = names.includes(spec.Name) && spec.Mode?.Replicated ? modes.get(spec.Name) : undefined;

@@ -42,13 +42,13 @@ export async function runPreflight(
           .filter((name) => isMissing('configs', name))
           .map((name) => `the external config "${name}" does not exist`),
       ],
-      hint: 'Create each missing network or config in the swarm before the restore.',
+      hint: "In the drill's code, create each missing network or config before the restore.",
     },
     {
       reasons: missing
         .filter(({ Name, Driver }) => !Driver && !values.get(Name)?.length)
-        .map(({ Name }) => `no value for secret ${Name} in the sealed file`),
-      hint: 'Add the value of each missing secret to the sealed file (your age-encrypted secrets file).',
+        .map(({ Name }) => `no value for secret ${Name} in the encrypted secrets file`),
+      hint: "Add each missing secret to the encrypted secrets file, which the drill's code passes to `restoreInto` as `secrets.sealed`.",
     },
     {
       reasons: findMissingVolumes(external.volumes, nodes),

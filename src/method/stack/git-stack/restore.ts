@@ -97,7 +97,9 @@ export async function restoreStack(
         `the restored stack ${stack} differs from its definition in the backup: ${redactValues(files.values, found.join('; '))}`,
         {
           code: 'other-specs',
-          hint: `If the stack was already in this swarm before the restore, run \`docker stack rm ${stack}\` and restore again. Otherwise, the same compose files now deploy differently: check whether the docker CLI version or the environment variables on the manager have changed since the backup.`,
+          hint: running.services.some(({ Name }) => !record.services.some((own) => own.Name === Name))
+            ? `The swarm probably had a stack named ${stack} before the restore. In the drill's code, run \`docker stack rm ${stack}\` on a manager before the restore.`
+            : `If the swarm already has a stack named ${stack} before the restore, make the drill's code run \`docker stack rm ${stack}\` first. Otherwise, check whether the Docker CLI version or the environment variables on the manager have changed since the backup.`,
         },
       );
   });
@@ -137,19 +139,20 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
   const reasons = [...differing, ...missing];
   if (reasons.length > 0)
     throw finding(
-      `cannot restore the stack's bind-mounted files from git, so nothing was deployed: ${reasons.join('; ')}`,
+      `cannot restore the stack's bind-mounted files from the backed-up git commit, so nothing was deployed: ${reasons.join('; ')}`,
       {
         code: 'bind-sources',
         hint: [
           ...(differing.length > 0
             ? [
-                'The restore does not overwrite a file that differs. On the node, move each such file to another directory.',
+                "The restore does not overwrite files that differ from the commit: in the drill's code, move those files to another directory before you restore the stack.",
               ]
             : []),
           ...(missing.length > 0
-            ? ['Restore each missing path to the node from a separate backup, because git does not have it.']
+            ? [
+                "Paths that are not in the commit need a separate backup: in the drill's code, restore that backup before you restore the stack.",
+              ]
             : []),
-          'Then restore the stack again.',
         ].join(' '),
       },
     );

@@ -61,7 +61,7 @@ export async function fetchCommit(
       `cannot get commit ${commit.slice(0, 12)}: ${because}, and the git bundle in the backup is unusable too (${reasonOf(cause)})`,
       {
         code: 'commit-gone',
-        hint: 'Find another clone that has this commit, and pass its address to `restoreInto` as `remoteAddress`. The restore needs exactly this commit, because a different commit would deploy a different stack.',
+        hint: `Find a clone of the git repository that still has this commit on branch ${branch}. In the drill's code, set the option \`remoteAddress\` of \`restoreInto\` to the clone's git URL, or to its absolute path on this machine.`,
         output: cause instanceof DrillError ? cause.output : undefined,
         cause,
       },

@@ -66,7 +66,7 @@ export async function pushToVault(
 const REWRITTEN: FailureKind = {
   code: 'history-rewritten',
   reason: 'the remote branch has commits that are not in the local history',
-  hint: 'Either the local git history was rewritten, or someone else pushed to the vault. Find out which. To keep both histories, set the backup option `branch` to a new branch name.',
+  hint: "An earlier backup probably pushed these commits, and the local git history was then rewritten. To keep both histories, push to a new branch: in the drill's code, set the option `branch` of `vault.keep` to a new name.",
 };
 
 /** What only git prints; the rest is common to all programs. */
@@ -76,7 +76,11 @@ const GIT_PATTERNS: readonly (readonly [RegExp, FailureKind])[] = [
 ];
 /** The server process of the push ended, and neither it nor ssh said why. */
 const HUNG_UP = /hung up unexpectedly|unexpected disconnect|early EOF/;
-const FAILED: FailureKind = { code: 'push-failed', reason: 'git failed', hint: 'Read the output of git.' };
+const FAILED: FailureKind = {
+  code: 'push-failed',
+  reason: 'git failed',
+  hint: "The drill's report has the full output of git, in the details of the error. If git reports a bad or missing object, run `git fsck` in the git repository that the stack is deployed from.",
+};
 
 export function classifyPushFailure(output: string): FailureKind {
   const own = GIT_PATTERNS.find(([pattern]) => pattern.test(output))?.[1];

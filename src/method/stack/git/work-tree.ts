@@ -28,9 +28,9 @@ export async function readWorkTree({ directory, compose, env }: StackFilesInGit)
   const prefix = await runGit(directory, ['rev-parse', '--show-prefix'], { code: 'no-repository' });
   const commit = await tryGit(directory, ['rev-parse', '--quiet', '--verify', 'HEAD']);
   if (commit === undefined)
-    throw finding('the current branch has no commit yet', {
+    throw finding(`the current git branch in ${directory} has no commit yet`, {
       code: 'no-commit',
-      hint: 'Commit and push the files that the stack is deployed from; then back up again.',
+      hint: 'In that directory, commit and push the files that the stack is deployed from. Then run the drill again.',
     });
   if ((await runGit(directory, ['rev-parse', '--is-shallow-repository'])) === 'true')
     throw finding('the work tree is a shallow clone: its bundle would not hold the full history', {
@@ -137,7 +137,7 @@ export async function requireBranchAt(
   const pull = commandLine(['git', 'pull', '--no-rebase', '--no-edit', remote, branch]);
   throw finding(reason, {
     code: 'moved',
-    hint: `Run \`${pull}\`, deploy the new commit, and back up again.`,
+    hint: `The remote branch has commits that the local work tree lacks. Run \`${pull}\` in ${top}. Then run the drill again, so that it deploys and backs up the new commit.`,
   });
 }
 

@@ -75,9 +75,9 @@ export function serviceExport(): Method<Swarm, RebuildTarget, RebuiltServices> {
     async backup(swarm, artifact) {
       const objects = await step('read services and what they need', () => readSwarmObjects(swarm));
       if (objects.services.length === 0)
-        throw finding('the swarm has no service to export', {
+        throw finding('the swarm has no service to back up', {
           code: 'nothing-to-export',
-          hint: 'Deploy your services before the backup, or pass the swarm that runs them to `vault.keep`.',
+          hint: "In the drill's code, deploy the services before the backup, and check that the `vault.keep` call gets the right swarm.",
         });
       for (const kind of KINDS)
         await artifact.put(`${kind}.json`, Readable.from([JSON.stringify(objects[kind], null, 2)]));
@@ -204,6 +204,6 @@ function refuse(reasons: readonly string[]): void {
   const all = [...new Set(reasons)].join('; ');
   throw finding(`cannot recreate the exported services in this swarm (nothing was created): ${all}`, {
     code: 'not-rebuildable',
-    hint: 'Fix each listed problem. To skip a service, list it in the option `leaveOut` of `restoreInto`. If a node has a new host name, map the old name to the new name in the option `hosts`.',
+    hint: 'Fix each listed problem in the code of the drill, before or in its call to `restoreInto`. Add missing secret values to the sealed file, which is the age-encrypted file that this call gets from `secrets.sealed`. In the same call, the option `hosts` maps old host names to new ones, and `leaveOut` skips services.',
   });
 }

@@ -61,17 +61,20 @@ const measure = ({ last, lastRecovered, requiredSeconds, overdue, rta, ...status
 const GAUGES: Readonly<Record<keyof ReturnType<typeof measure>, string>> = {
   last_run_timestamp_seconds: 'When the last run of the drill started, in seconds since 1970.',
   last_recovered_timestamp_seconds:
-    'When the last run started in which the drill recovered, in seconds since 1970.',
-  required_interval_seconds: 'How old the last recovery of the drill may be.',
+    'Start time of the last run in which the drill had the verdict recovered, in seconds since 1970.',
+  required_interval_seconds:
+    'Required interval between successful runs of the drill. After this time without one, the drill is overdue.',
   overdue: '1 if the last recovery of the drill is older than allowed.',
-  rta_seconds: 'Recovery time (RTA) of the last result: from the disaster to the first answered request.',
+  rta_seconds:
+    'Recovery time (RTA) in the last completed run of the drill: from the disaster until the restored application responded.',
   rta_p95_seconds: '95th percentile of the recovery time of the last recoveries.',
-  rto_seconds: 'Recovery time objective (RTO) of the last result.',
-  rpa_seconds: 'Data loss window (RPA) of the last result.',
-  rpo_seconds: 'Recovery point objective (RPO) of the last result.',
-  proven_seconds: 'Time to proven of the last result: from the disaster to the end of the last check.',
-  duration_seconds: 'How long the drill of the last result took.',
-  stored_bytes: 'What the backups of the last result stored in the vault.',
+  rto_seconds: 'Recovery time objective (RTO) in the last completed run of the drill.',
+  rpa_seconds: 'Data age (RPA) in the last completed run of the drill.',
+  rpo_seconds: 'Recovery point objective (RPO) in the last completed run of the drill.',
+  proven_seconds:
+    'Time from the disaster until all checks had finished, in the last completed run of the drill.',
+  duration_seconds: 'Duration of the drill in its last completed run.',
+  stored_bytes: 'Size of the backups that the drill stored in the vault in its last completed run.',
   lost_writes: 'Acknowledged writes that were missing after the last restore.',
 };
 
@@ -131,7 +134,7 @@ function countResults(history: History, drills: readonly string[]): Family[] {
     {
       name: 'swarm_drill_unfinished_runs',
       type: 'counter',
-      help: 'Runs so far that started and did not end.',
+      help: 'Number of runs that never finished, e.g. because they crashed or were killed. Runs in progress are not counted.',
       samples: [{ labels: {}, value: unended }],
     },
   ];

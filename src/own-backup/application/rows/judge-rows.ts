@@ -96,7 +96,7 @@ function findingOf(
         is: 'fault',
         text: `${text}, and ${before.missing} of ${before.all} were missing in an earlier backup`,
       }
-    : { ...finding, is: 'remark', text: `${text}: production may lack them, too` };
+    : { ...finding, is: 'remark', text: `${text} from the restored data: production may lack them, too` };
 }
 
 /** Two files may be deleted between the dump and the copy, and new rows have gaps as the old ones do. */

@@ -13,7 +13,7 @@ export interface Judging {
 }
 
 const OF_SERVICE: Words = {
-  worseThanBefore: (thing) => `${thing} ran in an earlier drill, but does not run now`,
+  worseThanBefore: (thing) => `service ${thing} ran in an earlier drill, but does not run now`,
   worseThanEmpty: (thing) =>
     `${thing} does not run with the restored data, although it runs with empty volumes`,
 };
@@ -136,8 +136,8 @@ function judgePages(
     Object.fromEntries([...good, ...others].map((page) => [page.key, ANSWERS]));
   if (failed.length === 0) return { usual: usualWith([]) };
   const text = [
-    `${failed.length} of ${count(pages.length, 'page or picture', 'pages and pictures')} of ${thing} ${failed.length === 1 ? 'answers' : 'answer'} with status ${[...new Set(failed.map(({ status }) => status))].join(' or ')}`,
-    worse.length > 0 ? `, and ${worse.length} of them worked in an earlier drill` : '',
+    `${failed.length} of ${count(pages.length, 'page or picture', 'pages and pictures')} on ${thing} ${failed.length === 1 ? 'answers' : 'answer'} with status ${[...new Set(failed.map(({ status }) => status))].join(' or ')}`,
+    worse.length > 0 ? `, and ${worse.length} of the failing ones worked in an earlier drill` : '',
     error === undefined ? '' : ` (${error})`,
     lacking === undefined ? '' : `; ${lacking}`,
   ].join('');

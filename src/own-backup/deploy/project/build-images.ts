@@ -55,7 +55,7 @@ async function buildImage(
     {
       code: 'not-built',
       output,
-      hint: `Run \`docker compose build ${name}\` on this machine: the drill then uses the built image. Or write the image to a file with \`docker save ${image}\`, and list the file under \`images\`.`,
+      hint: `Run \`docker compose build ${name}\` on this machine: the drill then uses the built image. Or write the image to a file with \`docker save ${image}\`, and list that file under \`images\` in the drill file.`,
     },
   );
 }

@@ -60,7 +60,7 @@ export class JobOutput {
         hint ??
         (isInit
           ? 'By default, the drill creates the repository before the job runs. If your job creates the repository itself, add `creates-repository: true` under `backup` in the drill file.'
-          : "Read the job's output in the report. The lab has no internet access: the only backup storage that it simulates is at the address in `from`."),
+          : "Read the job's output in the report. The lab has no internet access, so the job must write to the address in `from`, and must tolerate that other servers are unreachable. For example, add `|| true` after a monitoring ping."),
     });
   }
 }

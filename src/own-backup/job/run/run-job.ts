@@ -84,7 +84,7 @@ export async function runJob(session: Session, { steps }: PlannedJob): Promise<v
         if (error !== timedOut) throw error;
         throw output.failure(
           timedOut.message,
-          'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. In the lab, the only external servers that the job can reach are those in the field `from`.',
+          'Under `backup` in the drill file, use a command that makes one backup and then exits, or raise `timeout`. Also check whether the job waits for a server on the internet, which the lab cannot reach.',
         );
       });
     });

@@ -27,7 +27,7 @@ export function planFiles(
   if (!isWithin(destination, '/volume'))
     throw usage(
       `${where}: the path ${into} leads outside the volume or bind mount "${mount}"`,
-      'Set `into` in this `seed` step to a directory inside a volume or bind mount.',
+      `Under \`seed\` in the drill file, find \`into: ${into}\`, and change the path to a directory inside a volume or bind mount.`,
     );
   return async (session) => {
     const volume = await volumeInUse(session, mount);

@@ -67,13 +67,13 @@ function locateServer(text: string, where: string, { drill, stacks }: Context): 
   if (!address || address.kind === 'manager' || isLoopback(address))
     throw usage(
       `the lab can't simulate backup storage at the address in the field \`${where}\``,
-      'Use an address that the lab can simulate, both in the job and in `from`: a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`. The address must not contain a password or point to localhost. See docs/reference/job-storage.md.',
+      'In the drill file, set `from` to one of these: a path, a volume, `user@host:/path`, `ssh://user@host:port/path`, `s3://bucket/path` or `s3:https://host/bucket/path`. The address must not contain a password or point to localhost. Use `env` in the drill file to point the job to the same address during the drill. See docs/reference/job-storage.md.',
     );
   const [service] = stacks.flatMap(({ services }) => allNamed(services, hostOf(address) ?? ''));
   if (service && ![service.name, service.fullName].some((name) => name in drill['leave-out']))
     throw usage(
       `the field \`${where}\` points to the service ${service.name} in the stack, so the simulated disaster would destroy the backup too`,
-      `If production runs ${service.name} on a separate machine, add the service to \`leave-out\` in the drill file. The lab then provides storage at the same address that survives the disaster. Otherwise, make the job write to storage outside the stack, and set \`${where}\` to that address.`,
+      `If production runs ${service.name} on a separate machine, add the service to \`leave-out\` in the drill file. The lab then replaces the service with its own storage server, which survives the disaster. Otherwise, make the job write to storage outside the stack, and set \`${where}\` to that address.`,
     );
   return address;
 }

@@ -39,7 +39,7 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (point.isSlow ?? (isDated || !(point.takenAt ?? point.localPath)))
     return {
       command: `${COMMAND} "$backup_dir/${NAME}" || true`,
-      note: `Set \`backup_dir\` to the directory that ${isWholeArchive ? 'contains' : `becomes ${directory} in`} ${point.name}.`,
+      note: `In your backup script, set the shell variable \`backup_dir\` to the directory that ${isWholeArchive ? 'contains' : `is stored as ${directory} in`} ${point.name}.`,
     };
   // Docker's own directories are no place for it, and borgmatic deletes its own after each run.
   if (point.takenAt && (directory === '/' || /\/docker\/volumes\b|\/\.?borgmatic\//.test(directory)))
@@ -50,6 +50,6 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),
-    note: 'The output directory is part of the backup; adjust the path if it differs in production.',
+    note: 'The backup already includes the output directory. If that directory has another path in production, change --output.',
   };
 }

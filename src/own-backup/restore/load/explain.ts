@@ -43,7 +43,7 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
   const hint =
     error.hint ??
     (known &&
-      `If the backup is good, your \`with\` command may be wrong. Remove \`with\` from \`restore.${name}\` in the drill file: swarm-drill then runs ${known.name} itself.`);
+      `Either the backup or your own restore command may be at fault. To find out, remove the field \`with\` from \`restore.${name}\` in the drill file: swarm-drill then runs ${known.name} itself.`);
   if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all))) {
     const program = missingProgramIn(all);
     return usage(
@@ -56,7 +56,7 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
   if (NO_SHELL.test(all))
     return usage(
       `restore.${name}: the image ${service.image} has no shell`,
-      'In the drill file, change the `with` field from a string to a list, which runs without a shell: `with: [<program>, <argument>, $BACKUP]`. swarm-drill replaces $BACKUP with the path of the backup file.',
+      'Your restore command in the drill file is a string, which needs a shell. Write the command as a list instead: `with: [<program>, <argument>, $BACKUP]`. swarm-drill replaces $BACKUP with the path of the backup file.',
     );
   if (NO_PROGRAM.test(all))
     return usage(

@@ -48,7 +48,7 @@ export function namedIn({ swarm, from }: Pick<BackupDrill, 'swarm' | 'from'>): N
   if (swarm && short)
     throw usage(
       'both `swarm` and `from` name a swarm state backup',
-      'Remove `swarm-state` from `from:`, or `swarm:`.',
+      'Keep only one of the two fields in the drill file: remove either `swarm` or `from`.',
     );
   const named = short ? { ...short, state: short['swarm-state'] } : swarm;
   if (!named) return undefined;

@@ -30,7 +30,7 @@ function findObstacle(report: Report): string | null {
   if (refusalsOf(report).length > 0)
     return 'A real restore would refuse to start. Apply the remedies at the top of this page, and run the drill again.';
   if (failure?.phase === 'plan' || failure?.phase === 'backup')
-    return 'The drill stopped before it could plan a real restore. Fix the cause, and run the drill again.';
+    return 'The drill stopped before it could plan a real restore. Fix the error shown at the top of this page, and run the drill again.';
   if (failure?.phase === 'restore' && failure.blame === 'finding')
     return 'A real restore of this backup would fail in the same way as this drill. Run `swarm-drill run --last-good` to find the newest backup that works.';
   return null;

@@ -124,12 +124,12 @@ function describeAge(report: Report): Fact {
 }
 
 /** Returns undefined if the drill made no test writes, or could not look for them. */
-function describeLostWrites({ actual }: Report): string | undefined {
-  const { lostWrites, lostBeforeBackup, acknowledgedWrites } = actual;
+function describeLostWrites(report: Report): string | undefined {
+  const { lostWrites, lostBeforeBackup, acknowledgedWrites } = report.actual;
   if (lostWrites === null) return undefined;
   if (lostWrites === 0) return `none of ${pluralize(acknowledgedWrites, 'test write')} was lost`;
   return lostBeforeBackup === 0
-    ? `${pluralize(lostWrites, 'test write')} from after the backup ${lostWrites === 1 ? 'is' : 'are'} absent, as expected`
+    ? `${pluralize(lostWrites, 'test write')} from after the backup ${lostWrites === 1 ? 'is' : 'are'} absent${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;
 }
 

@@ -23,11 +23,11 @@ export function buildAccountingView({ backups }: Accounting) {
 }
 
 const describeBackup = ({ name, error, restored, items }: AccountedBackup) => ({
-  backup: capitalize(name),
+  backup: error === undefined ? capitalize(name) : 'The contents of a backup repository could not be listed',
   summary:
     error === undefined
       ? `${restored.drills.length === 0 ? 'No drill restores any of it' : `Drills cover ${pluralize(restored.files, 'file')} with ${formatSize(restored.bytes)}`}.`
-      : `It could not be listed: ${error}.`,
+      : `Fix this error, and run the drills again: ${error}.`,
   rows: items.slice(0, SHOWN_ITEMS).map(({ kind, path, bytes, status, note = '' }) => ({
     kind: capitalize(kind),
     path,

@@ -7,7 +7,6 @@ import { exportCycloneDx } from '../../../../src/evidence/export/cyclonedx.ts';
 import { exportOscal } from '../../../../src/evidence/export/oscal.ts';
 import { renderRunPage } from '../../../../src/evidence/export/run-page.ts';
 import { readRunView, type RunView } from '../../../../src/evidence/export/view.ts';
-import { SELF_TESTS } from '../../../../src/evidence/statement/negative-tests.ts';
 import type { Check } from '../../../../src/model/check.ts';
 import { AssessmentResults } from '../../../support/evidence/oscal-model.ts';
 import { SampleReports } from '../../../support/evidence/signed-run.ts';
@@ -32,7 +31,7 @@ test('does not repeat the faults that a released statement credits to its checks
   const { faults } = view.predicate.results;
   expect(faults.map(({ kind }) => kind)).toContain('expectation');
   for (const text of exportsOf(view)) {
-    expect(text.split(SELF_TESTS)).toHaveLength(2);
+    expect(text.split('on damaged sample data, but that suite was not part of this run')).toHaveLength(2);
     for (const { fault } of faults) expect(text).not.toContain(fault);
   }
   // Consumers still find the observation, without the untrue property.

@@ -35,7 +35,8 @@ test('blames the lab for an image that could not be prepared, and the plan for o
   expect(() => nodeImage(lab, '20.10')).toThrow(
     expect.objectContaining({
       blame: 'lab',
-      message: 'this machine has no image for lab nodes with Docker 20.10: no registry',
+      message:
+        'the image for lab nodes with Docker 20.10 could not be built from Debian packages: no registry',
     }),
   );
   expect(() => nodeImage(lab, '26.1')).toThrow(

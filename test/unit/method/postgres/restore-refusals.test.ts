@@ -141,7 +141,9 @@ test('refuses the time at which the base backup ended: a transaction before it m
   const { restored, filesOf } = recover('0/300000|', undefined, METADATA.ended);
   expect(await failureOf(restored)).toMatchObject({
     ...finding('wal-ends'),
-    hint: expect.stringContaining('Set `to` to "base" (the end of the base backup)'),
+    hint: expect.stringContaining(
+      '(option `to` of `combineWithWal`). Use "base" (the end of the base backup)',
+    ),
   });
   expect(filesOf('data')).toBeUndefined();
 });

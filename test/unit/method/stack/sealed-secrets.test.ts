@@ -42,14 +42,14 @@ test('returns the exact bytes from a binary and an armored file', async () => {
 test('refuses another identity without showing either key', async () => {
   const { identity: other } = await createAgeIdentity();
   const message = await textOfError(open(await sealSecrets(values, recipient), other));
-  expect(message).toMatch(/encrypted for another age identity/);
+  expect(message).toMatch(/encrypted for another key/);
   expect(message).not.toContain('AGE-SECRET-KEY-1');
 });
 
 test('refuses a mistyped identity without showing it', async () => {
   const mistyped = `${identity.slice(0, -1)}${identity.endsWith('Q') ? 'P' : 'Q'}`;
   const message = await textOfError(open(await sealSecrets(values, recipient), mistyped));
-  expect(message).toMatch(/the age identity \(private key\) for the sealed secrets is invalid/);
+  expect(message).toMatch(/the private key for the encrypted secrets file is invalid/);
   expect(message).not.toContain(mistyped.slice(20, 40));
   await expect(open(await sealSecrets(values, recipient), '# nothing\n')).rejects.toMatchObject({
     code: 'no-identity',

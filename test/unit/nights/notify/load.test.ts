@@ -65,7 +65,7 @@ test.each([
 test.each([
   ['kind: pager', 'line 2, column 11: notify.0.kind: '],
   ['kind: slack', 'line 2, column 5: notify.0: expected one of url-file and url-env'],
-  ['{ kind: slack, url-env: A, channel: b }', 'line 2, column 32: notify.0: unknown field channel'],
+  ['{ kind: slack, url-env: A, channel: b }', 'line 2, column 32: notify.0: unknown field `channel`'],
 ])('says what is wrong with %s', async (target, message) => {
   await expect(loadRecipients(undefined, await file(`notify:\n  - ${target}\n`))).rejects.toThrow(message);
 });

@@ -29,7 +29,7 @@ test('doubts a folder that got files every day and none for weeks, until somebod
   const { night, accept } = await openNights();
   const old = surveyed(daily('media', 120, 60));
   expect(await night((past) => judgeFolders(old, past))).toMatch(
-    /^unproven: data got files on 28 of 28 days until 2026-10-21, and none in the 60 days since/,
+    /^unproven: the directory data has had no new files for 60 days\. Until 2026-10-21, it got new files on 28 of 28 days/,
   );
   await accept('the shop is closed');
   expect(await night((past) => judgeFolders(old, past))).toMatch(/^pass: .*accepted: the shop is closed/);
@@ -37,12 +37,14 @@ test('doubts a folder that got files every day and none for weeks, until somebod
 
 test('doubts it also beside a log of last night', async () => {
   expect(await judge([...daily('media', 60, 21), ['log/app.log', 0]])).toMatch(
-    /^unproven: data\/media got files/,
+    /^unproven: the directory data\/media has had no new files/,
   );
 });
 
 test('doubts a folder that was only two weeks old when its files stopped', async () => {
-  expect(await judge(daily('media', 34, 22))).toMatch(/^unproven: data got files on 13 of 14 days/);
+  expect(await judge(daily('media', 34, 22))).toMatch(
+    /^unproven: the directory data has had no new files .* on 13 of 14 days/,
+  );
 });
 
 test.each([

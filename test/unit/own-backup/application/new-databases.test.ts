@@ -27,7 +27,9 @@ test('a migration may add tables to the restored database', async () => {
 
 test('names both databases if the new one has the tables of the dump', async () => {
   const { after } = await openDesk();
-  expect(await after({ live: RESTORED.desk })).toMatch(/^unproven: .*restored into desk\..*`database: live`/);
+  expect(await after({ live: RESTORED.desk })).toMatch(
+    /^unproven: .*the restored database desk\..*`database: live`/,
+  );
 });
 
 test('another new database is a doubt every night, until it is accepted', async () => {

@@ -60,11 +60,11 @@ test('passes when each place has an entry: a dump has the files of its database,
 });
 
 test.for([
-  ['uploads', 'uploads (db)', 'uploads: { files: TODO-path }'],
-  ['db', 'db (db)', 'db: { files: TODO-path }'],
-  ['/srv/photos', '/srv/photos (web)', '/srv/photos: { files: TODO-path }'],
+  ['uploads', 'uploads (used by service db)', 'uploads: { files: TODO-path }'],
+  ['db', 'db (used by service db)', 'db: { files: TODO-path }'],
+  ['/srv/photos', '/srv/photos (used by service web)', '/srv/photos: { files: TODO-path }'],
   // Only a person can say that a path with `tmp` in it has no accounts.
-  ['mail', 'mail (web)', 'mail: { empty: rebuilt at start }'],
+  ['mail', 'mail (used by service web)', 'mail: { empty: rebuilt at start }'],
   ['web:/drafts', 'web:/drafts', 'web:/drafts: { files: TODO-path }'],
 ] as const)('without the entry %s, names the place', async ([left, named, line]) => {
   const { [left]: _, ...restore } = ALL;
@@ -77,7 +77,9 @@ test.for([
 test('what only services use that the drill leaves out needs none', async () => {
   const { '/srv/photos': _, 'web:/drafts': __, mail: ___, ...restore } = ALL;
   expect(await check(restore, ['shop_web', 'shop_backup'])).toMatchObject({ result: 'pass' });
-  expect(await check(ALL, [])).toMatchObject({ detail: expect.stringContaining('store (backup)') as string });
+  expect(await check(ALL, [])).toMatchObject({
+    detail: expect.stringContaining('store (used by service backup)') as string,
+  });
 });
 
 test('data that a left out service writes is needed by one that reads it', async () => {
@@ -99,7 +101,7 @@ services: { db: { image: "postgres:17", volumes: ["rows:/var/lib/postgresql/data
 volumes: { rows: {}, logs: {} }`;
   const logs = { empty: 'logs' };
   expect(await check({ logs }, [], compose)).toMatchObject({
-    detail: expect.stringMatching(/^rows \(db\) started empty/) as string,
+    detail: expect.stringMatching(/^rows \(used by service db\) started empty/) as string,
   });
   expect(await check({ logs, db: { empty: 'a copy' } }, [], compose)).toMatchObject({ result: 'pass' });
 });
@@ -114,7 +116,9 @@ services:
       - { type: cluster, source: "group:fast", target: /fast }
       - { type: volume, source: sessions, target: /sessions }
 volumes: { files: { driver: csi }, sessions: { driver_opts: { type: tmpfs, device: tmpfs } } }`;
-  expect((await check({}, [], compose)).detail).toMatch(/^files \(web\), web:\/fast started empty/);
+  expect((await check({}, [], compose)).detail).toMatch(
+    /^files \(used by service web\), web:\/fast started empty/,
+  );
   expect(await check({ files: { files: 'x' }, 'web:/fast': { empty: 'x' } }, [], compose)).toMatchObject({
     result: 'pass',
   });

@@ -51,7 +51,7 @@ services:
   expect(shop.problems.filter(({ isFatal }) => isFatal)).toEqual([]);
   expect(reasonsOf(shop)).toEqual([
     expect.stringContaining('Docker reads the hyphen in ${ZONE:?must-not-be-empty} as a default'),
-    'service dns: Swarm ignores privileged',
+    'service dns: Swarm ignores the field `privileged`',
     'service dns: the environment entry HOST:db sets nothing: write NAME=value',
     expect.stringContaining('port 53/tcp is dropped'),
     expect.stringContaining('MYSQL_PASSWORD is the text /run/secrets/pw'),

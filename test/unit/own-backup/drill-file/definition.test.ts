@@ -67,7 +67,7 @@ test('numbers among the variables stay as they are written', () => {
 
 test('a field that no kind of entry has is named alone', () => {
   expect(() => read('stack: { shop: shop.yml }\nrestore:\n  db: { mariadbb: x }\n')).toThrow(
-    /^shop\.drill\.yml, line 3, column 9: restore\.db: unknown field mariadbb$/,
+    /^shop\.drill\.yml, line 3, column 9: restore\.db: unknown field `mariadbb`$/,
   );
 });
 

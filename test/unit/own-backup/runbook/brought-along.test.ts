@@ -67,7 +67,7 @@ test('below `restore` are paths of the manager, and nothing that the runbook doe
   const one = { target, item: { kind: 'file', path: '/shop-1.dump' } } as unknown as StoredTarget;
   expect(intoFolder(one).target).toMatchObject({ source: '/srv/backup/shop-1.dump', services: [] });
   expect(() => findRunbookTargets({ restore: { db: { postgres: '/shop.dump' } }, from }, [])).toThrow(
-    "restore.db: this entry restores data itself, but in a drill with a `runbook`, that is the runbook's job",
+    'restore.db: this drill has a `runbook`, so only the runbook may restore databases and volumes',
   );
 });
 

@@ -159,7 +159,7 @@ test('validate says what the page leaves to people', () => {
     'a.md: contains other procedures besides the restore, and all of them would run',
     'a.md, line 18: needs a running service, but no earlier line starts it',
     'a.md, line 12: this block is skipped: it has no language tag',
-    'a.md, line 24: this block is skipped: it contains only output or comments',
+    'a.md, line 24: this block is skipped: swarm-drill recognises no command in it',
     'a.md, line 29: this block is skipped: it has no language tag',
   ]);
 });

@@ -147,7 +147,7 @@ test('gives up with the reason when the manager never receives a change', async 
   await expect(copyRunning(manager)).rejects.toMatchObject({
     code: 'not-copied',
     message: expect.stringContaining(
-      `the copied raft log is committed only up to entry ${log.committed} (expected ${log.committed + 5})`,
+      `the raft log on disk lacks the latest changes to the swarm (it reaches entry ${log.committed} of ${log.committed + 5})`,
     ),
   });
 });

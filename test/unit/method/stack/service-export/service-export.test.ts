@@ -222,9 +222,7 @@ describe('what no service uses and can’t be created is left out, and said', ()
 
 test('refuses another identity than that of the recipient', async () => {
   const { identity } = await createAgeIdentity();
-  expect(await refusal(fresh, { secrets: sealed(VALUES, identity) })).toMatch(
-    /encrypted for another age identity/,
-  );
+  expect(await refusal(fresh, { secrets: sealed(VALUES, identity) })).toMatch(/encrypted for another key/);
 });
 
 describe('a restore fails when the engine', () => {
