@@ -22,7 +22,7 @@ export async function findDataDirectory(task: ServiceTask, directory: string) {
     throw finding(`the directory ${directory} of service ${task.service} is not on a Docker volume`, {
       code: 'no-volume',
       node: task.node.name,
-      hint: `In the service's compose file, mount a named volume at ${directory}, not a bind mount. The container currently has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,
+      hint: `The backup method that this drill uses works only with volumes. In the service's compose file, mount a named volume at ${directory}. The container currently has ${Mounts.map(({ Type, Destination }) => `a ${Type} mount at ${Destination}`).join(', ') || 'no mounts'}.`,
     });
   const inspection = await task.node.engine.volumes.inspect(mount.Name);
   requireRestorable({ node: task.node, name: mount.Name }, inspection);

@@ -59,8 +59,8 @@ export async function recordServices(
 function pauseObjection({ service, finished, failed }: ServiceProgress): Objection | undefined {
   const { Mode = {}, TaskTemplate } = service.Spec;
   const keepRunning =
-    "To back up without stopping the service, remove the `whileStopped` option in the drill's code, or the service's label `docker-volume-backup.stop-during-backup`.";
-  const wait = `In the drill's code, first wait until the service has finished. ${keepRunning}`;
+    'make the backup without stopping services (remove the backup option `whileStopped`, or the service label `docker-volume-backup.stop-during-backup`).';
+  const wait = `In the drill's code, wait until the service has finished before the step that stops it. Or ${keepRunning}`;
   if (isJob(service))
     return {
       reason: "can't be stopped safely, because it is a running Swarm job, which would start over afterwards",
@@ -69,7 +69,7 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   if (!Mode.Replicated)
     return {
       reason: `can't be stopped, because its mode is ${Object.keys(Mode).join()}, and only a replicated service can be scaled to 0`,
-      hint: keepRunning,
+      hint: `In the drill's code, ${keepRunning}`,
     };
   if (TaskTemplate.RestartPolicy?.Condition === 'none')
     return {
@@ -80,8 +80,8 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   const ended = finished.length + failed.length;
   if (ended > 0)
     return {
-      reason: `can't be stopped safely, because ${ended} of its tasks exited and would run a second time when the service is started again`,
-      hint: `In the drill's code, first scale the service down to its number of running tasks. ${keepRunning}`,
+      reason: `can't be stopped safely, because ${ended} of its tasks exited for good, and scaling the service to 0 and back up would repeat their work`,
+      hint: `In the drill's code, first reduce the replicas of the service by ${ended}. Or ${keepRunning}`,
     };
   return updateObjection(service);
 }

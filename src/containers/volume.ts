@@ -45,7 +45,7 @@ export async function requireFilledVolume(volume: Volume): Promise<VolumeInspect
   if (!inspection)
     throw finding(
       isBindMount(volume)
-        ? `there is no directory ${volume.name} on ${volume.node.name}`
+        ? `${volume.name} on ${volume.node.name} does not exist or is not a directory`
         : `volume ${volume.name} does not exist on ${volume.node.name}`,
       {
         code: 'no-volume',

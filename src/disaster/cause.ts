@@ -96,13 +96,13 @@ async function requireOriginal(
   original: readonly Sighting[],
 ): Promise<void> {
   await waitUntil(
-    `the simulated failure "${name}" to end`,
+    `the simulated failure to end (${name})`,
     async () => {
       const now = await lookAtAll(witnesses);
       const first = now.findIndex(({ state }, at) => state !== original[at]?.state);
       if (first < 0) return { done: true };
       const { what } = witnesses[first] as Witness;
-      return { notYet: `${what} has not returned to normal (now: ${describe(now[first])})` };
+      return { notYet: `${what} has not returned to normal (state: ${describe(now[first])})` };
     },
     {
       limit,

@@ -171,8 +171,8 @@ export function inTemplate(workloads: readonly ImageRecipe[]): ImageRecipe[] {
     const { role } = recipe;
     if (recipes.has(role) && !isDeepStrictEqual(recipes.get(role), recipe))
       throw usage(
-        `the drills of this run use the name "${role}" for two different images`,
-        `In the code of the drills, search for \`role: '${role}'\`, which sets the name of an image. Give one of the two images another name.`,
+        `the drills of this run define two different images under the same alias, "${role}"`,
+        `The field \`role\` of an image definition is its alias. Search the code of the drills for \`role: '${role}'\`, and change that value in one of the two definitions.`,
       );
     recipes.set(role, recipe);
   }

@@ -146,7 +146,7 @@ const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
   detail: 'no restore target reads from a backup',
-  fix: 'Under `restore` in the drill file, add a restore target such as `<volume>: { files: <path in the backup> }`. If the drill has a runbook, replace <volume> with the path where the runbook expects the backup on the manager node.',
+  fix: 'Under `restore` in the drill file, add a line like `<destination>: { files: <path in the backup> }`. The destination is a volume or bind mount. In a drill with a runbook, it is the directory from which the runbook reads the backup.',
 };
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({

@@ -99,7 +99,7 @@ export function checkRoom(
       : {
           ...time,
           state: 'unproven',
-          detail: `${time.detail}: the restore would take too long for a nightly run`,
+          detail: `${time.detail}: the restore would take more than ${NIGHT / 3600} h, which is too long for a nightly run`,
           fix:
             (!largest?.item.isSlow && proposal) ||
             'Run this drill weekly, with a longer timeout (--drill-limit).',

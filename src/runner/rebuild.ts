@@ -103,8 +103,8 @@ const namesIn = (plans: readonly PlanRecord[]): string[] =>
 export async function requireUnsealed(directory: string): Promise<void> {
   if (![BUNDLE_FILE, STATEMENT_FILE].some((file) => existsSync(join(directory, file)))) return;
   throw usage(
-    `${directory}: cannot rebuild the reports in place, because the hashes of all files of this finished run are recorded as evidence`,
-    `Run \`swarm-drill report --merge ${directory}\`. With a single run, --merge copies the run to a new directory, rebuilds the reports there, and prints their path.`,
+    `${directory}: the reports of this run cannot be regenerated in place, because changing any file would invalidate the run's evidence`,
+    `To regenerate the reports in a new directory, run \`swarm-drill report --merge ${directory}\`.`,
   );
 }
 

@@ -104,7 +104,10 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const written = options.isWrittenEachTime && at === undefined ? (match.tar ?? match) : undefined;
   const unchanged = written && (await findUnchanged(written, own, { ...wanted, pattern: outer }));
   if (unchanged?.isCertain)
-    throw missing(`${unchanged.reason} (${name})`, 'Check the log of the job that writes this file.');
+    throw missing(
+      `${unchanged.reason} (${name})`,
+      'This file is normally rewritten before each backup. Check the log of the job that writes it.',
+    );
   const dated = match.isCopy && !live?.isInVolume ? await dateByStagingJob(match, own) : match;
   const item = await itemOf(dated, own, pattern, now, live);
   const { type, bytes } = match.file;

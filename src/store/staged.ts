@@ -77,7 +77,7 @@ export async function readStoredLink(directory: StoredItem, path: string): Promi
     `${posix.join(directory.path, path)} is a symlink in ${directory.pointName}, and swarm-drill cannot read where it points`,
     {
       code: 'not-in-store',
-      hint: 'The restore must write data to a path that passes through this symlink. In production, run `realpath` on the symlink to get its target. Then use the path of the target in the compose file, the drill file and the backup job.',
+      hint: 'Data cannot be restored through this symlink, so use the real path instead. In production, run `realpath` on the symlink to get its target. Then use the path of the target in the compose file, the drill file and the backup job.',
     },
   );
 }

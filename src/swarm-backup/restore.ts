@@ -268,7 +268,7 @@ async function rollBack(manager: Manager, cause: unknown, probe: SwarmProbe): Pr
       ...detail,
       code: 'not-rolled-back',
       blame: 'harness',
-      hint: 'Fix the rollback error above, then run the restore again. The new run first moves the previous swarm state back into place.',
+      hint: 'Fix the cause of the failed rollback, then repeat the command. It finishes the rollback first, and then tries the restore again.',
     });
   }
 }

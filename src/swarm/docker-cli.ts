@@ -23,7 +23,7 @@ export async function requireStackConfig(node: Pick<Node, 'name' | 'exec'>): Pro
   throw finding(`${name}: docker stack config needs docker CLI 23.0 or later, got ${version.join('.')}`, {
     code: 'old-cli',
     node: name,
-    hint: "In the drill's code, set `engineVersion` to 26.1 or later. In production, it is enough to upgrade the docker CLI on the manager.",
+    hint: "The nodes of this drill run an old Docker version. In the drill's code, set `engineVersion` to a newer one.",
   });
 }
 

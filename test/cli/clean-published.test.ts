@@ -50,7 +50,7 @@ describe('what 3110a09c has published', () => {
     );
     expect(exitCode).toBe(0);
     expect(stdout).toContain(
-      `${UNSIGNED}: secrets would be removed. These lines are quoted from the run's reports, with possible secrets masked as "…":\n  drill by-hand: line 4 of restore.sh: `,
+      `${UNSIGNED}: secrets would be removed. Affected lines of the reports ("…" hides the sensitive text):\n  drill by-hand: line 4 of restore.sh: `,
     );
     expect(stdout).toContain('by-hand: line 5 of restore.sh: unzip -q -o -P … uploads.zip -d /srv/uploads');
     expect(stdout).not.toMatch(SECRETS);

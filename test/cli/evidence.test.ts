@@ -110,7 +110,7 @@ test('refuses to rebuild the reports of a sealed run, and builds them in a new o
   for (const path of [directory, join(directory, 'total-loss')]) {
     const { exitCode, stderr } = await swarmDrill('report', path);
     expect(exitCode).toBe(64);
-    expect(stderr).toContain('the run is sealed');
+    expect(stderr).toContain('cannot be regenerated in place');
   }
   expect(await readFile(join(directory, 'index.html'), 'utf8')).toBe(before);
 

@@ -54,7 +54,7 @@ test('exits with 64 for a journal of version 1, and says what to do', async () =
   const { exitCode, stderr } = await swarmDrill('report', await journalOf('old', text));
   expect(exitCode).toBe(64);
   expect(stderr).toContain('the journal is in format 1, but this swarm-drill reads only format 3');
-  expect(stderr).toContain('what to do: Rebuild this report with the version of swarm-drill that wrote');
+  expect(stderr).toContain('Rebuild the report with that older release');
 });
 
 test('exits with 64 for a directory without a journal', async () => {

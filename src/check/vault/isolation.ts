@@ -22,8 +22,7 @@ export async function vaultIsolatedFromSwarm(vault: Vault, swarm: Swarm): Promis
     name: 'vault isolated from the swarm',
     required: true,
     covers: [],
-    doesNotProve:
-      'that the vault outlives the machine that the lab runs on: in production it is at another site',
+    doesNotProve: 'that your own backups are stored away from your production machines',
     observe: () => isIsolated(vault, then, nodes),
   };
 }
@@ -58,7 +57,7 @@ async function isIsolated(
     compared,
     differences,
     detail:
-      `${compared} containers, volumes and networks were checked for being shared between the swarm and the vault; the vault has run since ${then[0]?.startedAt}` +
+      `${compared} containers, volumes and networks were checked: the swarm and the vault must not share any; the vault was started at ${then[0]?.startedAt}` +
       (gateway.volumes.length === 0
         ? ''
         : '; the container that connects the swarm to the vault has a volume'),

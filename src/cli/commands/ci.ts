@@ -41,17 +41,13 @@ ciSubcommand
     const needs = await findJobNeeds(drills, FILES);
     for (const path of await writeTemplates(kind, FILES, { force, needs }))
       console.log(`wrote ${projectFile(path)}`);
+    const rules = await proposeRules(FILES, kind);
+    if (rules.written) console.log(`wrote ${projectFile(rules.written)}`);
     const missing = CI[kind].inCheckout && explainMissing();
     if (missing) console.error(missing);
     const [first = '', ...next] = CI[kind].next;
     const forPullRequests = CI[kind].inCheckout ? await stepsForPullRequests(drills, FILES) : [];
-    const all = [
-      first,
-      ...forPullRequests,
-      ...stepsForBackups(kind, needs),
-      ...next,
-      ...(await proposeRules(FILES, kind)),
-    ];
+    const all = [first, ...forPullRequests, ...stepsForBackups(kind, needs), ...next, ...rules.steps];
     const steps = all.map((step, index) => `${index + 1}. ${step}`);
     const more = 'docs/nights.md explains the schedule, the caches, the ledger and the exit codes.';
     console.log(asReachedHere(['', 'Next:', ...steps, '', more].join('\n')));

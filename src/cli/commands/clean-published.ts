@@ -15,7 +15,7 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: Look up the masked text in the original reports, and change each password that you find there. Then delete all copies of these reports, such as CI artifacts and emails. ' +
+  'what to do: Rotate each password that the original reports show in these lines. Then delete all copies of these reports, such as CI artifacts and emails. ' +
   'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
@@ -27,12 +27,12 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   const showing = runs.filter((run) => placesIn(run).length > 0);
   for (const run of showing) {
     const done = run.cover
-      ? `secrets cannot be removed, because ${run.cover} protects this run against changes`
+      ? `the reports may contain passwords, but cannot be edited, because ${run.cover} protects this run against changes`
       : dryRun
-        ? 'secrets would be removed'
-        : 'secrets were removed';
+        ? 'possible passwords would be removed from the reports'
+        : 'possible passwords were removed from the reports';
     console.log(
-      `${join(reports, run.directory)}: ${done}. These lines are quoted from the run's reports, with possible secrets masked as "…":`,
+      `${join(reports, run.directory)}: ${done}. Affected lines of the reports ("…" hides the sensitive text):`,
     );
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }

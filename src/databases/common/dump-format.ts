@@ -55,13 +55,13 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
   ],
   [
     /^(?:PK\x03\x04|7z\xbc\xaf|Rar!)/,
-    'is a zip, 7z or rar archive',
-    "For a zip or 7z archive, append the dump's name to the archive's path under `restore` in the drill file, e.g. `/dumps/shop.zip/shop.sql`. For a rar archive, make the backup job store the dump itself instead.",
+    'is a zip, 7z or rar archive, not a dump',
+    'Under `restore` in the drill file, give the path of the dump inside the archive, e.g. `/dumps/shop.zip/shop.sql`. This works for zip and 7z only: if the backup job uses rar, change the job.',
   ],
   [
     /^[^]*\0/,
     'is not in any dump format that swarm-drill knows',
-    "Back up the output of the database's dump program.",
+    'Check that the path in the drill file names a database dump, such as a file written by pg_dump or mariadb-dump.',
   ],
 ];
 

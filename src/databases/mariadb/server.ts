@@ -71,7 +71,7 @@ export async function findServer(service: MariadbService): Promise<MariadbServer
     {
       code: 'no-access',
       node: task.node.name,
-      hint: `In the drill's code, name a user with all privileges in the object that you pass to \`vault.keep\` or \`restoreInto\`: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
+      hint: `In the drill's code, add the login of a database administrator to the options of the backup or restore call: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
     },
   );
 }

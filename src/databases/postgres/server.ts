@@ -134,7 +134,7 @@ async function openMaintenance(server: PostgresServer): Promise<PostgresServer> 
     code: 'no-access',
     node: task.node.name,
     output: answer.output ?? '',
-    hint: `In the drill's code, name a superuser in the object that you pass to \`vault.keep\` or \`restoreInto\`: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
+    hint: `In the drill's code, add the login of a superuser to the options of the backup or restore call: \`{ swarm, service: '${service.service}', user: '<name>', passwordFile: '<path in the container>' }\`.`,
     cause: answer,
   });
 }

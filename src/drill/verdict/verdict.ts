@@ -106,10 +106,17 @@ const formatOf = ({ basis }: VerdictFacts): Format => (basis ? formatSeconds : f
 
 function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
   const format = formatOf(facts);
+  // An old backup fails its check and misses the RPO, which is one problem.
+  const isTooOld =
+    facts.basis && facts.checks.some(({ kind, result }) => kind === 'backup-recent' && result === 'fail');
   for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts, format))
     if (measured === null)
       yield unclear(`${objective} of ${plain(asked, format)} is open: ${name} was ${words}`);
-    else if (isMissed) yield red(`${objective} missed: ${name} is ${words}, ${plain(asked, format)} allowed`);
+    else if (isMissed)
+      yield red(
+        `${objective} missed: ${name} is ${words}, ${plain(asked, format)} allowed`,
+        objective === 'RPO' && isTooOld ? 0 : 1,
+      );
 }
 
 /** Returns the objectives that were set, each with what was measured. A lower bound of the RPA meets no RPO, however small it is. */
@@ -166,9 +173,14 @@ function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generato
       );
 }
 
-const ofCleanup = ({ cleanup }: VerdictFacts): Objection[] =>
+function describeLeaked(leaked: readonly string[], basis: Basis | undefined): string {
+  if (!basis) return `clean-up left ${count(leaked.length, 'object')}, first ${leaked[0]}`;
+  return `the clean-up could not remove ${leaked[0]}${leaked.length > 1 ? ` and ${count(leaked.length - 1, 'other Docker object')}` : ''} from the lab`;
+}
+
+const ofCleanup = ({ cleanup, basis }: VerdictFacts): Objection[] =>
   cleanup && cleanup.leaked.length > 0 && cleanup.shellCommand === undefined
-    ? [unclear(`clean-up left ${count(cleanup.leaked.length, 'object')}, first ${cleanup.leaked[0]}`)]
+    ? [unclear(describeLeaked(cleanup.leaked, basis))]
     : [];
 
 function recoveredReason(facts: VerdictFacts): string {

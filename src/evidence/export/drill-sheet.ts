@@ -76,7 +76,7 @@ const describeBackups = ({ sources, kind }: Procedure): string =>
   sources.length > 0
     ? capitalize(abbreviate(sources.map(describeSource), 3, '; '))
     : kind === 'stored-backup'
-      ? 'None: the drill stopped before it found a backup to restore'
+      ? 'None: the drill stopped before the restore'
       : `Made during the drill${kind === 'backup-job' ? ", by the system's own backup job" : ''}`;
 
 /** A repository may keep its databases and volumes for different times. The shortest history counts. */

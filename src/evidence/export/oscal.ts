@@ -29,7 +29,7 @@ export function exportOscal(view: RunView): string {
       'import-ap': {
         href: `${name}/plan.json`,
         remarks:
-          'The list of drills and their settings, which swarm-drill recorded before the first drill started. This file is not an OSCAL assessment plan.',
+          'swarm-drill has no assessment plan in OSCAL format. This field links to its own plan instead, which lists the drills of the run and their settings.',
       },
       results: [
         {

@@ -71,7 +71,7 @@ function buildPage(period: PeriodEvidence) {
     unproven: listUnproven(runs),
     compared: scope
       ? describeScope(scope)
-      : 'The reports directory contains no intact run of this period, so this page cannot say which kinds of objects were compared.',
+      : 'The table above is based on the ledger. The detailed reports of these runs are missing or have been changed, so this page cannot list what the drills checked.',
     runs: runs.map(buildRunRow),
     limits: EVIDENCE_LIMITS,
   };

@@ -38,8 +38,8 @@ export async function gatherReports(
   // The end of a killed run that was sealed in this folder is taken from its statement again.
   if ((await listUnshared(output, stored.directory)).some(({ event }) => event !== 'end'))
     throw usage(
-      `the ledger in "${output}" lists runs that the ledger on the git branch "${where.branch}" lacks, so the export would lose those runs`,
-      `Keep the directory "${output}" for those runs, and pass a new directory with --output. The new directory will contain only the runs from the git branch.`,
+      `the export would overwrite the list of runs in the output directory "${output}", and some of those runs are not recorded on the git branch "${where.branch}"`,
+      `Pass a new directory with --output, so that no run is lost.`,
     );
   for (const name of filesIn(stored.directory)) await cp(join(stored.directory, name), join(output, name));
   const { entries } = await readLedger(output);

@@ -28,7 +28,7 @@ export function buildTried({ drills }: Run): Tried {
   const own = tests.filter(({ inThisRun }) => inThisRun).length;
   const made = own === 0 ? 'no negative test' : count(own, 'negative test');
   return {
-    summary: `This run recorded ${made}${own === 0 ? ', so this run alone does not show that the checks can fail' : ''}. A negative test runs the checks against missing or wrong data on purpose. The test suite of swarm-drill tests the built-in checks on damaged sample data, but that suite was not part of this run, and did not use the backups or expectations of this run.`,
+    summary: `A negative test confirms that a check fails when data is missing or wrong. This run recorded ${made}. The developers of swarm-drill also run negative tests for the built-in checks, but only on their own sample data.`,
     tests,
   };
 }

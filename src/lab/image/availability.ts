@@ -108,7 +108,7 @@ export function howToGet(
         ...(references.every((reference) => loadable.includes(reference))
           ? []
           : [
-              'Each swarm-drill/* image in that file already includes the missing image that it was built on.',
+              'The `docker save` command names the images that swarm-drill builds, instead of their base images. This is intended.',
             ]),
       ].join(' ');
   }

@@ -210,11 +210,11 @@ export function imageReference({ images }: Pick<LabFacts, 'images'>, role: strin
   const image = images.find((candidate) => candidate.role === role);
   if (image) return image.reference;
   throw new DrillError(
-    `the drill has no image named "${role}" (available images: ${quoteNames(images.map((known) => known.role))})`,
+    `the drill uses the image "${role}", but does not declare it (declared: ${quoteNames(images.map((known) => known.role))})`,
     {
       code: 'no-image',
       blame: 'usage',
-      hint: `In the drill's code, add the image to the option \`images\` of \`drill()\`. The field \`role\` sets the name of an image: \`role: '${role}'\`. For common databases, you can import a ready-made image from "swarm-drill/workload", such as \`postgresImage\`.`,
+      hint: `In the drill's code, add an image definition with \`role: '${role}'\` to the list \`images\` of \`drill()\`. For common databases, you can import a ready-made definition from "swarm-drill/workload", such as \`postgresImage\`.`,
     },
   );
 }

@@ -117,11 +117,11 @@ async function countTables(server: MariadbServer, database: string): Promise<Num
 function databaseOf({ database, task }: MariadbServer): string {
   if (database !== undefined) return database;
   throw finding(
-    `service ${task.service}: neither the drill nor the environment of the service names the database to use`,
+    `service ${task.service}: no database name is set, either in the drill or in the environment of the service`,
     {
       code: 'no-database',
       node: task.node.name,
-      hint: "In the drill's TypeScript code, add `database: '<name of your database>'` to the `vault.keep` and `restoreInto` calls for this service. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.",
+      hint: "In the drill's TypeScript code, add `database: '<name of your database>'` to the options of the backup call and of the restore call. Or set MARIADB_DATABASE or MYSQL_DATABASE in the environment of the service.",
     },
   );
 }

@@ -58,8 +58,8 @@ export async function takeAttested(attested: string, run: string): Promise<void>
   const unknown = globSync(`${ATTESTATIONS}/*`, { cwd: run }).filter((name) => !isKnown(name));
   if (unknown.length > 0)
     throw usage(
-      `the run directory ${run} has ${unknown.length === 1 ? 'a signature that is' : 'signatures that are'} missing from the Git branch that stores the ledger: ${unknown.join(', ')}`,
-      'Someone ran `attest` on this directory without --ledger-branch. Move the directory away, download the run again from its CI job, and repeat your command. The other person can sign again later, with --ledger-branch.',
+      `the run directory ${run} has ${unknown.length === 1 ? 'an earlier sign-off that is' : 'earlier sign-offs that are'} missing from the Git branch that stores the ledger: ${unknown.join(', ')}`,
+      'All sign-offs of a run must be recorded on that Git branch, but someone ran `attest` here without --ledger-branch. Download a fresh copy of the run from its CI job, and repeat your command on that copy. Ask the other person to sign again with --ledger-branch.',
     );
   if (existsSync(attested)) await copyAttested(attested, run);
 }

@@ -100,29 +100,39 @@ frequency: # \`swarm-drill status\` and \`swarm-drill verify\` say when a drill 
 
 const SUMMARY = '{ kind: github-summary }';
 
-/** Writes evidence.yml for these schedules if there is none. @returns the steps that are left */
-export async function proposeRules(directory: string, kind: CiKind): Promise<string[]> {
-  const file = join(directory, 'evidence.yml');
+interface ProposedRules {
+  /** The name of the file, if it is new. */
+  readonly written?: string;
+  /** What is left for the user to do. */
+  readonly steps: readonly string[];
+}
+
+/** Writes evidence.yml for these schedules if there is none. */
+export async function proposeRules(directory: string, kind: CiKind): Promise<ProposedRules> {
+  const name = 'evidence.yml';
+  const file = join(directory, name);
   const ping =
     'add an entry with `kind: ping` under `notify:`. A monitoring service such as healthchecks.io can then alert you if the scheduled runs stop.';
   if (existsSync(file)) {
     const text = decodeText(await readFile(file), file);
     const hasRules = /^frequency:/m.test(text);
     const lacksSummary = kind === 'github' && !text.includes('github-summary');
-    return [
+    const steps = [
       `In evidence.yml, ${hasRules ? '' : 'set how often drills must pass (`frequency:`), and '}${ping}`,
       ...(lacksSummary
         ? [`To see results on the job's summary page, add ${SUMMARY} to \`notify:\` in evidence.yml.`]
         : []),
     ];
+    return { steps };
   }
   await writeAtomically(
     file,
     kind === 'github' ? RULES.replace('# notify:\n#  ', `notify:\n  - ${SUMMARY}\n  #`) : RULES,
   );
-  return [
-    `This command also created evidence.yml. In that file, review how often drills must pass (\`frequency:\`), and ${ping}`,
-  ];
+  return {
+    written: name,
+    steps: [`In evidence.yml, review how often drills must pass (\`frequency:\`), and ${ping}`],
+  };
 }
 
 /**

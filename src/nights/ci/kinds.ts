@@ -20,7 +20,7 @@ const SIGNING = '`swarm-drill keys init` creates a signing key. Without a key, r
 const REPORTS =
   'See the results of the scheduled runs: `swarm-drill status --reports /var/lib/swarm-drill/reports`';
 const NOTIFY =
-  'Your project has a settings file for swarm-drill, evidence.yml. Set up notifications in that file under `notify:`, and test them with `swarm-drill notify test`.';
+  'Set up notifications under `notify:` in the settings file evidence.yml, and test them with `swarm-drill notify test`.';
 /** @param owner who has to be able to read them */
 const secretsFile = (owner: string): string =>
   `If your notifications use \`url-env\` or \`token-env\`, write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;

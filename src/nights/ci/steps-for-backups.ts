@@ -32,7 +32,7 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
   return [
     ...(needs.uncommitted.length > 0
       ? [
-          `The drills read files that are neither committed nor ignored by Git: ${needs.uncommitted.join(', ')}. If a file contains a secret, add the file to .gitignore and store it as described below. Otherwise, commit the file and run this command again with --force.`,
+          `The drills read files that are neither committed nor ignored by Git: ${needs.uncommitted.join(', ')}. The steps below treat these files as secrets, so add them to .gitignore. If a file is not secret, commit it instead, and regenerate the CI jobs by repeating this command with --force.`,
         ]
       : []),
     ...secretsOf(kind, needs).map(STORE[kind]),

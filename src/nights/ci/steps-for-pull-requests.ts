@@ -16,7 +16,7 @@ export async function stepsForPullRequests(drills: readonly Drill[], directory: 
     `On pull requests, CI runs the drills that have the tag \`smoke\` (currently ${smoke.map(({ name }) => name).join(', ')}). If these drills use an image that you build yourself, add the build command to the generated file, at the comment "Build your own images here".`,
     ...(missing.length > 0
       ? [
-          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. Change these drill files to use test values instead: write the values under \`env\`, or give the path of a committed file that contains them. Your other drills keep using the real values.`,
+          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. In those drills only, use test values instead, either written under \`env\` in the drill file or read from a committed file.`,
         ]
       : []),
   ];

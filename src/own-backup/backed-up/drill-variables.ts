@@ -87,7 +87,7 @@ export function requireNotWithheld(
     if (selectsFiles || (name !== 'PWD' && texts.some((text) => reference.test(text))))
       throw usage(
         `your compose files need ${name}, but swarm-drill ignores this variable in the backed-up file ${file}`,
-        `For safety, a backup may not set ${name}, because the variable can also affect programs on this machine. If you trust the value, set it yourself in the drill file: \`env: [backup:${file}, { ${name}: <value> }]\`.${name.startsWith('DOCKER_') ? ' This does not change which Docker engine the drill runs on.' : ''}`,
+        `A tampered backup could use ${name} to influence programs on this machine. If your compose files need the variable, set its value in the drill file, after the env file from the backup: \`env: [backup:${file}, { ${name}: <value> }]\`.`,
       );
   }
 }

@@ -25,8 +25,8 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     );
   if (from.fetch !== undefined)
     throw usage(
-      `the drill must read ${pattern} from the backup at startup, but the backup is available only later, after the command in the field \`from.fetch\` has run`,
-      'Remove `from.fetch` from the drill file, and run that command yourself before each drill.',
+      `swarm-drill cannot read ${pattern} from a backup that is downloaded with \`from.fetch\``,
+      'This file is needed to plan the drill, which happens before the download. Remove `from.fetch` from the drill file, and download the backup yourself before each run.',
     );
   const item = await findItem(from, pattern, {
     base,

@@ -79,7 +79,7 @@ function requireHarmless(values: Readonly<Record<string, string>>, file: string)
   const names = Object.keys(values).filter(controlsPrograms);
   if (names.length > 0)
     throw usage(
-      `${file} in the backup takes a secret or config from the environment variable ${names.join(', ')}, but swarm-drill does not accept this variable from a backup, because programs such as Docker, Git or the shell may read it as a setting`,
-      `In production, rename the variable, e.g. to APP_${names[0] ?? ''}, and make a new backup. Or review the compose file, copy it to this machine, and set \`compose\` in the drill file to that copy.`,
+      `${file} in the backup takes a secret or config from the environment variable ${names.join(', ')}, but that name is not allowed`,
+      `For safety, a compose file from a backup may not use variable names that Docker, Git, the shell or similar programs read. In production, rename the variable, e.g. to APP_${names[0] ?? ''}, and make a new backup. Or review the compose file, copy it to this machine, and set \`compose\` in the drill file to that copy.`,
     );
 }

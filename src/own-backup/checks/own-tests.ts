@@ -55,7 +55,7 @@ export function findTestService(
   const service = findService(tests.in, stacks, 'tests.in');
   if (!leftOut.has(service.fullName)) return service;
   throw usage(
-    `tests.in: the tests can't run in the service ${tests.in}, because it is listed under \`leave-out\``,
+    `the field \`tests.in\` names the service "${tests.in}", but the drill does not start that service, because it is listed under \`leave-out\``,
     'Set `tests.in` to a service that the drill starts, or remove this service from `leave-out`.',
   );
 }

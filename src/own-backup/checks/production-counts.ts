@@ -56,8 +56,8 @@ export async function checkCounts(stored: readonly StoredTarget[], drill: Drill)
           : {
               subject,
               state: 'unproven',
-              detail: `the row count file ${counts.problem}`,
-              fix: 'The drill needs this file to compare the restored tables with production. In your backup job, find the commands that write the file, and run them by hand to see the error.',
+              detail: `the counts file ${counts.problem}`,
+              fix: 'Your backup job writes this file next to the dump, so that the drill can compare the restored row counts with production. Run that part of the job by hand to see the error.',
               isNotice: true,
             },
       );

@@ -7,7 +7,7 @@ import { isAbout } from './is-about.ts';
 import type { Target } from './targets.ts';
 
 export const WHOLE_DATABASE =
-  'Remove `part` from this target: `part` restores only some of the files, and a database needs all of its files. To use `part` for a directory that has no database files, add a separate restore target for that directory.';
+  'The field `part` restores only a sample of the files, but a database needs all of its files. Remove `part` from this restore target. You can still use `part` in a separate target for a subdirectory without database files.';
 
 /** Returns the database that keeps its files in this place. */
 export const databaseIn = (target: Target, stacks: readonly StackFacts[]): string | undefined =>

@@ -43,7 +43,7 @@ export function listDumps(
   );
   if (unclear)
     throw usage(
-      `restore.${entry}: the file name of the dump ${unclear[1]} does not start with a unique database name`,
+      `restore.${entry}: the database for the dump ${unclear[1]} cannot be derived from the start of its file name`,
       'In this `restore` entry of the drill file, replace the list of dumps with a map from database name to dump, e.g. `{ shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }`.',
     );
   const own = ownDatabaseOf(service);

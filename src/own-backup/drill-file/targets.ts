@@ -140,7 +140,7 @@ function findTarget(
   if ('project' in entry) {
     if (!name.startsWith('/'))
       throw usage(
-        `restore.${name}: the field \`project\` takes the files of a bind mount from your Git repository instead of the backup, but "${name}" is not the host path of a bind mount`,
+        `restore.${name}: the field \`project\` works only for bind mounts, and "${name}" is not the host path of a bind mount`,
         `If ${name} is a volume, replace \`project\` with \`files: <path inside the backup>\`. If you mean a bind mount, replace the key \`${name}\` with the host path from the compose file, e.g. \`./conf\`.`,
       );
     sourceOf(name, stacks);
@@ -160,7 +160,7 @@ function findTarget(
   if ('repository' in entry)
     throw usage(
       `restore.${name}: the field \`repository\` can be used only in a drill that has a \`runbook\``,
-      'To restore files, replace `repository` with `files: <path inside the backup>`. The location of the restic or borg repository belongs in `from`. To test your own restore script instead, see "Runbook" in docs/reference/drill-file.md.',
+      'This field copies the whole backup repository into the lab, for your own restore script. To let swarm-drill restore the data, replace `repository` with `files: <path inside the backup>`. To test your own script, see "Runbook" in docs/reference/drill-file.md.',
     );
   if ('files' in entry) {
     const source = sourceOf(name, stacks);

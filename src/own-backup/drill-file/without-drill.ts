@@ -23,7 +23,7 @@ export async function readWithoutDrill(base: string): Promise<Record<string, str
   if (!/^[^#\s]/m.test(text)) return {};
   return parseYaml(z.record(z.string(), z.string()), text, {
     name,
-    hint: 'This file must be a YAML map of the backed-up paths that need no drill. Write one line for each path, with no leading dash: `<path>: <reason>`.',
+    hint: 'This file lists the paths in your backup that you have chosen not to test. Write one line for each path, with no leading dash: `<path>: <reason>`.',
   });
 }
 

@@ -117,7 +117,7 @@ function requireParts(
     throw usage(
       `restore.${name}: the field \`part\` restores a subset of the files in a directory, but ${path} is one file`,
       splitAtTar(`${written}/`)?.inside === '/'
-        ? `To restore a subset of the files inside this archive, add a slash to the path in the drill file: \`files: ${written}/\`.`
+        ? `To restore a subset of the files inside this archive, end the path with a slash in the drill file, so that the archive is read as a directory: \`files: ${written}/\`.`
         : 'In the drill file, remove `part` from this entry to restore the whole file, or set `files` to a directory.',
     );
   throw usage(

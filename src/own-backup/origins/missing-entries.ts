@@ -16,13 +16,13 @@ export interface MissingEntry extends PlaceWithoutEntry {
 }
 
 const OTHERS =
-  '{ files: <path in the backup> } restores the data, { project: <reason> } uses the files in your project directory, and { empty: <reason> } starts without data';
+  'To restore the data, give its path in the backup: { files: <path> }. If the data needs no backup, give the reason instead: { empty: <reason> } starts without data, and { project: <reason> } uses the files in your project directory';
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
   const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
   const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Then adjust ${lines.length === 1 ? 'the value' : 'each value'}: ${OTHERS}.`;
+  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. ${OTHERS}.`;
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',

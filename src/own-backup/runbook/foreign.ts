@@ -22,7 +22,7 @@ export interface Foreign {
 const PLACE =
   'If you would copy it there by hand before a real restore, add `place: { <path on the manager>: <local path> }` under `runbook` in the drill file. Otherwise, make the runbook create it or restore it from the backup.';
 const OTHER =
-  'The lab cannot reach that host, but it can simulate a server that holds your backup. If the runbook downloads the backup from that host, add this line under `restore` in the drill file, with the address that the runbook uses: `user@host:/path: { files: <path in the backup> }`.';
+  'The lab cannot reach that host, but it can simulate a server that holds your backup. If the runbook downloads the backup from that host, use the download address as a key under `restore` in the drill file, e.g. `"backup@nas:/srv/dumps": { files: /dumps }`. The lab then serves /dumps from your backup at that address.';
 
 const OLD_NODE = 'a node of the old swarm';
 const LOOK_UP =

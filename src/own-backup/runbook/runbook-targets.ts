@@ -30,7 +30,7 @@ export function findRunbookTargets(
     if (!source || 'swarm-state' in source) return findTargets({ restore: { [name]: entry }, from }, stacks);
     if (isRepository && !storeKindOf(source).isRepository)
       throw usage(
-        `${entryName(name)}: the field \`repository\` needs a restic or borg backup to copy for the runbook, but the drill file sets \`from.${storeKindOf(source).field}\``,
+        `${entryName(name)}: the field \`repository\` works only with a restic or borg backup, but the drill file sets \`from.${storeKindOf(source).field}\``,
         'In this entry, replace `repository` with `files`, which copies a path from any kind of backup. Or, if restic or borg made your backup, set `from.restic` or `from.borg` instead.',
       );
     const path = isRepository ? entry.repository : entry.files;
@@ -49,7 +49,7 @@ function requireAddress(name: string): Address {
     : 'Under `restore` in the drill file, replace this address with an absolute path, or with a made-up address such as `user@host:/path` or `s3://bucket/path`.';
   throw usage(
     `${entryName(name)}: the lab simulates the server that the runbook downloads the backup from, but ${address ? 'cannot do so for localhost' : 'can do so only for an SSH or S3 address without a password'}`,
-    `${change} Then make the runbook use the new address in the lab: add \`values: { <whole old address>: <whole new address> }\` under \`runbook\`. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
+    `${change} Then add \`values: { <old address>: <new address> }\` under \`runbook\`, which replaces that text in the runbook during the drill. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
   );
 }
 

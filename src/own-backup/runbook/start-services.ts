@@ -66,8 +66,8 @@ export async function commandToStart(
   const variables = Object.entries(env).map(([name, value]) => `export ${commandLine([`${name}=${value}`])}`);
   if (lines.size > 0) return [...variables, ...lines].join('\n');
   throw usage(
-    `\`runbook.${field}: true\` tells the drill to start the services ${field === 'starts-empty' ? 'before' : 'after'} the runbook, but their compose files are not copied into the lab`,
-    `In the drill, add the directory with the compose files to \`runbook.place\`. For example, \`place: { /opt/shop: ../deploy }\` copies your local ../deploy to /opt/shop in the lab. Or replace \`true\` with a shell command that starts the services.`,
+    `the drill must start the services ${field === 'starts-empty' ? 'before' : 'after'} the runbook, but their compose files are not copied into the lab`,
+    `In the drill, add the directory with the compose files to \`runbook.place\`. For example, \`place: { /opt/shop: ../deploy }\` copies your local ../deploy to /opt/shop in the lab. Or give your own shell command for starting the services, in the field \`runbook.${field}\`.`,
   );
 }
 

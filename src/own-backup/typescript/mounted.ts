@@ -54,7 +54,7 @@ export async function findMounted(
   const paths = names.length === 1 ? 'the path' : 'the paths';
   throw usage(
     `the stack mounts ${quoteNames(names)}, which would be missing if you had to recover from a fresh git clone`,
-    `Commit ${paths} to git. Or let the drill copy ${paths} from the project on this machine: add \`${field}: { ${entries} }\` to ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. If the services can start with an empty directory there, write \`empty\` instead of \`project\`.`,
+    `Commit ${paths} to git. Or tell the drill to copy ${paths} from your project directory, and note the reason: add \`${field}: { ${entries} }\` to ${field === 'mounts' ? 'the options of `stack`' : 'the drill file'}. To use an empty directory instead, change the word \`project\` to \`empty\`.`,
   );
 }
 

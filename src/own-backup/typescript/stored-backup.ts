@@ -85,6 +85,6 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 
 const misplaced = (part: string, place: string): Error =>
   usage(
-    `${part} can be restored only into a ${place} of a stack`,
-    'Call `restoreInto` on the stack, and pass `files(…)` in `volumes` and `dump(…)` in `databases`. For example, with `backup = storedBackup(…)`: `shop.restoreInto(swarm, { volumes: { uploads: backup.files(…) }, databases: { db: backup.dump(…) } })`.',
+    `${part} cannot be restored on its own, only into a ${place} of a stack`,
+    'Restore the whole stack in one call, and say which part of the backup goes where. For a stack `shop` and a stored backup `backup`: `shop.restoreInto(swarm, { volumes: { uploads: backup.files(…) }, databases: { db: backup.dump(…) } })`.',
   );

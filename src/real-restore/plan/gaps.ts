@@ -91,8 +91,8 @@ async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise
         );
       } catch (error) {
         return gap(
-          `the backup could not be searched for its data: ${reasonOf(error)}`,
-          'Fix the error that stopped the search, and run the command again to see whether the backup has this data.',
+          `swarm-drill could not check whether the backup has data for this service: ${reasonOf(error)}`,
+          'Fix this error and repeat the command, to learn whether the restore skips any backed-up data.',
         );
       }
     });

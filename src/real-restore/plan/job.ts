@@ -77,7 +77,7 @@ export async function findJob(
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
-    const useOlder = `To fall back to an older backup, add --at ${new Date().toISOString().slice(0, 10)}: the restore then searches backwards from that day for a backup that contains this path.`;
+    const useOlder = `To skip the backups that lack this path, pass today's date: --at ${new Date().toISOString().slice(0, 10)}. The restore then uses the newest backup that has the path, if there is one.`;
     const hint = [error.hint, useOlder].filter(Boolean).join(' ');
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });

@@ -20,7 +20,7 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
       stop(
         source,
         'can’t be replaced from the backup, because swarm-drill uses this path during the restore, for example to read the compose files or the backup',
-        'To keep the existing files and restore nothing here, set the restore target of this path to `{ project: <reason> }` in the drill file. To restore the data, choose another host path for it, in both the compose file and the drill file.',
+        'To keep the existing files, set the restore target of this path to `{ project: <reason> }` in the drill file, which means "use the files of the project directory, not the backup". To restore the data, choose another host path for it, in both the compose file and the drill file.',
       ),
     ];
   return job.targets.flatMap((target) => {
@@ -32,7 +32,7 @@ function judgeNeeded(job: Job, place: Place, places: readonly Place[]): Row[] {
       .map((path) =>
         stop(
           path,
-          `the restore must leave this path unchanged, but it is inside the data directory of ${target.name}, which the database's restore tool may overwrite completely`,
+          `is not restored from the backup and would be lost, because it is inside the data directory of ${target.name}, which the database's restore tool may overwrite completely`,
           `Move ${path} out of the data directory.`,
         ),
       );
@@ -69,8 +69,8 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     return place
       ? stop(
           describePlace(place),
-          'would be replaced as a whole, but also holds data that has no restore target',
-          `In the drill file, add a restore target for the ${name.startsWith('/') ? 'path' : 'volume'} "${name}". Then select that target too with --only.`,
+          'holds the selected target and other data that has no restore target. The restore would replace both',
+          `In the drill file, add a restore target named "${name}" for the other data. Then select that target too with --only.`,
         )
       : [];
   });
@@ -79,7 +79,7 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     .map((one) =>
       stop(
         '--only',
-        `the selected data would be incomplete, because no restore target covers ${describeUnused(one)}`,
+        `the selected target would lose data, because the drill file does not restore ${describeUnused(one)}`,
         `In the drill file, ${adviseOnUnused(one)}.`,
       ),
     );

@@ -125,7 +125,7 @@ async function judgeStacks(job: Job, { scope }: Survey, { machines, members }: P
       .map((name) =>
         stop(
           `node ${name}`,
-          'runs some of the services to restore and may have their data, but swarm-drill has no access to this node',
+          'may hold data of the services to restore, but swarm-drill has no access to this node',
           `To give swarm-drill access to the node, add --node ssh://<user>@${name} to the command.`,
         ),
       ),

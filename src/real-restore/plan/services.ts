@@ -61,7 +61,7 @@ export async function describeServices(job: Job, places: readonly Place[]): Prom
     note(
       DRILL_LITERALS,
       listLiterals(job.drill).join(', '),
-      'The restore uses a test value only if the secret or config does not exist in the swarm yet. In that case, supply the production value before you restore: in the drill file, replace the field `value:` with the field `file:`, `env:` or `command:`.',
+      'These values are written in the drill file with `value:`, so they are probably meant for tests. The restore creates each missing secret or config with that value. To use the production value, replace `value:` with `file:`, `env:` or `command:`.',
     ),
     ...findImpossible(job, places),
   ].filter(({ detail }) => detail !== '');
@@ -102,8 +102,8 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
     ({ kind, name }) =>
       stop(
         `${kind} ${name}`,
-        'it is declared `external`, which works in a drill, but `docker compose` refuses it in a real restore',
-        `Define the ${kind} with \`file:\` in the compose file, and remove the ${kind} from \`${kind}s:\` in the drill file.`,
+        `the compose file declares it \`external\`, but \`docker compose\` does not support external ${kind}s`,
+        `In the compose file, read the ${kind} from a file with \`file:\`. The drill file then no longer needs to supply the value, so remove its entry under \`${kind}s:\`.`,
       ),
   );
   return [...volumes, ...values];

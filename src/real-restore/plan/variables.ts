@@ -82,7 +82,7 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
   if (names === '') return [];
   const remedy = project
     ? `Remove ${names} from \`env:\` in the drill file, so that the drill and the real restore both take the values from .env. If CI has no .env, create one there with test values.`
-    : `Make the drill read ${file}: in the drill file, turn the top-level \`env:\` into a list that ends with that file, such as \`env: [<what is there now>, <path of .env>]\`. Later items override earlier ones.`;
+    : `To use the value from ${file}, list that file last under \`env:\` in the drill file, e.g. \`env: [{ NAME: value }, ../.env]\`.`;
   return [
     stop(
       subject,

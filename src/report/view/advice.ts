@@ -9,7 +9,7 @@ import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.';
 
 const READ_LOG =
-  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. If the service must not start in drills, add it to `leave-out` in the drill file. If it should start but may fail, record that with `swarm-drill accept`.';
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. To skip the service in drills, add it to `leave-out` in the drill file. To tolerate this failure in future drills, run `swarm-drill accept`.';
 const ASK_PRODUCTION =
   'Run the same query against production. If production meets the expectation, the backup lacks this data: fix the backup job. Otherwise, change the expectation.';
 

@@ -33,7 +33,7 @@ export const parseLiterally = (text: string): Values =>
 const PORTABLE_LINE = /^(?:export\s+)?([A-Za-z_]\w*)=(?:'([^']*)'|"([^"$`\\]*)"|([^\s'"$`\\#]*))(?:\s+#.*)?$/;
 
 const QUOTE_IT =
-  "The drill reads this env file from the git repository of the stack. Write the line there as NAME='a value', with single quotes, and commit the change.";
+  "Shells and Docker would read this line differently, so the stack might not be restored as it was. Write the line as NAME='a value', with single quotes, and commit the change.";
 
 /** Only some tools drop or keep these, so a stack that a shell deployed would have other values. */
 const READ_DIFFERENTLY: readonly (readonly [pattern: RegExp, reason: string, hint: string])[] = [

@@ -68,7 +68,7 @@ export async function openContainerManager(options: ContainerOptions): Promise<M
   if (reason !== undefined)
     throw new DrillError(`the engine at ${engine} doesn't answer: ${reason}`, {
       code: 'no-engine',
-      hint: 'Start this Docker engine, or pass the address of another engine with --engine. Use --node only if the manager is a Docker-in-Docker container on that engine.',
+      hint: 'Start Docker, or pass the address of the right Docker engine with --engine.',
     });
   const found = await inspect(outer, node);
   const name = found.Name.slice(1);

@@ -118,7 +118,7 @@ async function requireDefaultUnit(dataRoot: string): Promise<void> {
   throw usage(
     `swarm-drill has to restart the Docker engine, but the engine runs in the systemd unit ${unit} instead of docker.service`,
     ofUser
-      ? `Pass --stop-command and --start-command with the commands that stop and start only this engine. Do not stop ${unit} itself: it runs all services of a user, such as rootless Docker.`
+      ? `Pass --stop-command and --start-command with the commands that stop and start only this engine. Do not stop ${unit} itself: that would also stop all other services of that user.`
       : `Pass --stop-command 'systemctl stop ${unit}' --start-command 'systemctl start ${unit}'`,
   );
 }

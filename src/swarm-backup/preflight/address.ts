@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}), and may be the old manager "${backedUp}"`,
     {
       code: 'address-taken',
-      hint: `Remove the address from ${name} (\`${twin.release}\`), and run the restore again. The restore then checks whether the old manager is still running, and tells you when to add the address back. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
+      hint: `While ${name} has this address, it cannot reach that machine to check whether the old manager is still running. Remove the address temporarily (\`${twin.release}\`), and run the command again. It then checks the other machine, and tells you the next step. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
     },
   );
 }

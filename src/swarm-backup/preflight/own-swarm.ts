@@ -45,7 +45,7 @@ async function compareWithFile(manager: Manager, probe: SwarmProbe, manifest: Ma
     return { standing: `is not the one in the backup${lost}`, mayBeNewer: false };
   if (probe.state === 'worker')
     return {
-      standing: 'is the one in the backup; this node is currently one of its workers',
+      standing: 'may still be working: this node is a worker in the swarm that was backed up',
       mayBeNewer: true,
     };
   const [here, there] = [await readRaftIndex(manager.root), manifest.raftIndex];
@@ -73,7 +73,7 @@ async function describeLost({ engine }: Manager, probe: SwarmProbe, { objects }:
     .map(({ kind, name }) => `${kind.slice(0, -1)} ${name}`);
   if (names.length === 0) return '';
   const more = names.length > SHOWN_OBJECTS ? ` and ${names.length - SHOWN_OBJECTS} more` : '';
-  return `; a restore removes what is not in the backup: ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
+  return `; a restore would delete ${names.slice(0, SHOWN_OBJECTS).join(', ')}${more}`;
 }
 
 async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manifest): Promise<string> {

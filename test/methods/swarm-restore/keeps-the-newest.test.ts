@@ -41,7 +41,7 @@ test('the last of two managers keeps the secret that was made after the backup',
   expect(errorOf(await stage.restore(first.volume, 'one.age'))).toMatchObject({
     code: 'swarm-exists',
     reason: expect.stringMatching(
-      /is newer than the backup .*; a restore removes what is not in the backup: secret late$/,
+      /is newer than the backup .*; a restore would delete secret late$/,
     ) as string,
   });
   await (await addManager(stage, first)).destroy();

@@ -66,7 +66,7 @@ export const attestSubcommand = new Command('attest')
     if (directories.length > 1 && !['reviewer', 'approver'].includes(role))
       throw usage(
         `attest --as ${role}: expected one run, got ${directories.length}`,
-        `With --as ${role}, you sign a statement about one failed drill. Pass only the directory of the run in which that drill failed.`,
+        `With --as ${role}, you sign ${role === 'exception' ? 'an acknowledgement that one drill failed' : 'a confirmation that the cause of one failed drill is fixed'}. Pass only the directory of the run in which that drill failed.`,
       );
     const loaded = await readSigningKey({ file: signingKey, descriptor: signingKeyFd });
     if (!loaded)

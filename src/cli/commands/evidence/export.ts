@@ -87,7 +87,7 @@ async function exportReports(
   if (output === undefined || branch === undefined)
     throw usage(
       `--format reports needs ${output !== undefined ? '--ledger-branch' : branch !== undefined ? '--output' : 'both --output and --ledger-branch'}`,
-      `This format combines the reports of runs in CI.${output === undefined ? ' Pass --output with the directory to write to.' : ''}${branch === undefined ? ' Pass --ledger-branch with the Git branch on which CI records its runs, e.g. swarm-drill-ledger.' : ''}`,
+      `This export builds one reports directory from the downloaded artifacts of CI runs, and reads the list of those runs from a Git branch.${output === undefined ? ' Pass --output with the directory to write to.' : ''}${branch === undefined ? ' Pass the name of that branch with --ledger-branch, e.g. swarm-drill-ledger.' : ''}`,
     );
   const { here, absent, unsealed, unknown } = await gatherReports(directories, output, {
     branch,

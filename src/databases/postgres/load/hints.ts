@@ -15,7 +15,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /^relation ".*" already exists|^duplicate key/,
-    'The database was not empty when the dump was loaded. Under `restore` in the drill file, check that no other dump creates the same tables. In a TypeScript drill or a real restore, keep the application stopped until the dump is loaded.',
+    'The database was not empty when the dump was loaded. Check that no other dump in the drill creates the same tables, and that no running application creates them before the dump is loaded.',
   ],
   [
     /violates .* constraint|^could not create unique index/,
@@ -28,7 +28,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /^(?:function|operator) .* does not exist/,
-    'A function in your database probably uses this name without a schema. That fails during a restore, because the search path is empty. To find that function, search the column `prosrc` of `pg_proc` in the source database for the name. Then run `ALTER FUNCTION <function> SET search_path = public`, and make a new dump.',
+    'The dump is loaded with an empty search path, so names without a schema are not found. One of your own functions probably contains such a name. In the source database, run `ALTER FUNCTION <your function> SET search_path = public`, and make a new dump.',
   ],
   [
     /No space left on device|disk full/i,

@@ -55,7 +55,7 @@ export function requireReplayed(printed: string): void {
   const [major = ''] = all('version')[0]?.split(' ') ?? [];
   if (Number(major) < 12)
     throw usage(
-      `the backup is from Postgres ${major}, but WAL replay needs version 12 or newer`,
+      `the backup is from Postgres ${major}, but swarm-drill can replay WAL only for version 12 or newer`,
       'Write your own restore commands in a script, and add `runbook: { run: <script> }` to the drill file. The drill then runs your script instead of its built-in restore.',
     );
   const size = BigInt(all('size')[0] ?? 2 ** 24);

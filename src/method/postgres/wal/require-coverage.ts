@@ -36,8 +36,8 @@ export function requireOneArchive(
           ? `the archived WAL was restored into the volume ${one.volume}, but the recovery reads WAL from the volume ${archive}`
           : `the recovery can read WAL from only one directory, but the WAL backups were restored to two: ${describePlace(archive, path)}, and ${describePlace(one.volume, one.path)}`,
         one.path === path
-          ? `In the drill's code, set the option \`archive\` to "${one.volume}" in the \`restoreInto\` call of the base backup. Or restore the WAL into the volume ${archive}. All WAL must be in one volume.`
-          : "Each WAL backup is restored to the directory that it was made from. In the drill's code, set the option `archive` to the same directory in every `vault.keep` call that backs up WAL.",
+          ? `In the drill's code, restore the WAL into the volume ${archive}. Or make the recovery read from ${one.volume}: pass \`archive: '${one.volume}'\` when you restore the base backup.`
+          : "The WAL backups were made from different directories. In the drill's code, make all of them from one directory, by passing the same `archive` option to each WAL backup.",
       );
     if (one.server !== base.server)
       throw finding(

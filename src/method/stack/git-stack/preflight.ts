@@ -48,7 +48,7 @@ export async function runPreflight(
       reasons: missing
         .filter(({ Name, Driver }) => !Driver && !values.get(Name)?.length)
         .map(({ Name }) => `no value for secret ${Name} in the encrypted secrets file`),
-      hint: "Add each missing secret to the encrypted secrets file, which the drill's code passes to `restoreInto` as `secrets.sealed`.",
+      hint: 'Docker does not export the values of secrets, so the restore reads them from an age-encrypted file (restore option `secrets.sealed`). Add the missing values to that file.',
     },
     {
       reasons: findMissingVolumes(external.volumes, nodes),

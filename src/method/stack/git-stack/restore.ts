@@ -144,13 +144,11 @@ async function putInPlace(swarm: Swarm, options: CheckoutOptions, binds: readonl
         code: 'bind-sources',
         hint: [
           ...(differing.length > 0
-            ? [
-                "The restore does not overwrite files that differ from the commit: in the drill's code, move those files to another directory before you restore the stack.",
-              ]
+            ? ["The restore does not overwrite changed files, so make the drill's code move them away first."]
             : []),
           ...(missing.length > 0
             ? [
-                "Paths that are not in the commit need a separate backup: in the drill's code, restore that backup before you restore the stack.",
+                'Git cannot restore a path that was never committed, so back it up separately, and restore it before the stack.',
               ]
             : []),
         ].join(' '),

@@ -65,8 +65,8 @@ export async function pushToVault(
 
 const REWRITTEN: FailureKind = {
   code: 'history-rewritten',
-  reason: 'the remote branch has commits that are not in the local history',
-  hint: "An earlier backup probably pushed these commits, and the local git history was then rewritten. To keep both histories, push to a new branch: in the drill's code, set the option `branch` of `vault.keep` to a new name.",
+  reason: "the branch in the vault's git repository has commits that are not in the local history",
+  hint: "This backup method pushes your git repository to the vault. The local history was probably rewritten after the previous push. To keep both histories, set the backup option `branch` to a new name in the drill's code.",
 };
 
 /** What only git prints; the rest is common to all programs. */

@@ -53,7 +53,7 @@ export function runPreflight(
     ...each('secret', desired.secrets, ({ Name, Driver }) => [
       ...(Driver || values.get(Name)?.length
         ? []
-        : [`${values.has(Name) ? 'empty' : 'no'} value for secret ${Name} in the sealed file`]),
+        : [`${values.has(Name) ? 'empty' : 'no'} value for secret ${Name} in the encrypted secrets file`]),
       ...(current.secrets.has(Name) ? [`secret ${Name} exists, and its value can't be compared`] : []),
     ]),
     ...each('node', desired.nodes, ({ labels, ready }, host) => {
@@ -61,7 +61,7 @@ export function runPreflight(
       const isGone = ready && !current.nodes.get(host)?.ready;
       return [
         ...(isGone
-          ? [`node ${host} has labels in the export, but this swarm has no ready node with that name`]
+          ? [`node ${host} has labels in the backup, but this swarm has no ready node with that name`]
           : []),
         ...findNamesakes(host, desired, current),
       ];

@@ -204,6 +204,6 @@ function refuse(reasons: readonly string[]): void {
   const all = [...new Set(reasons)].join('; ');
   throw finding(`cannot recreate the exported services in this swarm (nothing was created): ${all}`, {
     code: 'not-rebuildable',
-    hint: 'Fix each listed problem in the code of the drill, before or in its call to `restoreInto`. Add missing secret values to the sealed file, which is the age-encrypted file that this call gets from `secrets.sealed`. In the same call, the option `hosts` maps old host names to new ones, and `leaveOut` skips services.',
+    hint: 'Fix each listed problem in the drill's code. If a secret has no value, add the value to the encrypted secrets file. If a node has a new host name, map the old name to the new one with the restore option `hosts`. To skip a service, list it in the restore option `leaveOut`.',
   });
 }

@@ -18,7 +18,7 @@ export class JobOutput {
   #printed = '';
   #running: ContainerProcess | undefined;
 
-  /** @param title the subject of the finding: `the backup job in db` */
+  /** @param title the subject of the finding: `the backup job in the service "db"` */
   constructor(title: string) {
     this.#title = title;
   }

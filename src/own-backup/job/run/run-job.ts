@@ -26,7 +26,7 @@ export interface PlannedJob {
 }
 
 interface PlannedStep {
-  /** `the backup job in db`. */
+  /** `the backup job in the service "db"`. */
   readonly title: string;
   readonly timeout: Seconds;
   readonly run: (session: Session, output: JobOutput) => Promise<void>;
@@ -64,7 +64,7 @@ export async function planJob(
           'Set `backup.command` to the command that starts the backup in production, e.g. the command in the crontab. You can omit it only for a one-shot service, such as a swarm job or a service with 0 replicas.',
         );
       steps.push({
-        title: `the backup job in ${service.name}`,
+        title: `the backup job in the service "${service.name}"`,
         timeout,
         run: (session, output) => runInService(session, service, command, output),
       });

@@ -39,7 +39,7 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (point.isSlow ?? (isDated || !(point.takenAt ?? point.localPath)))
     return {
       command: `${COMMAND} "$backup_dir/${NAME}" || true`,
-      note: `In your backup script, set the shell variable \`backup_dir\` to the directory that ${isWholeArchive ? 'contains' : `is stored as ${directory} in`} ${point.name}.`,
+      note: `Replace $backup_dir with the directory in production that ${isWholeArchive ? 'contains' : `your backup job saves as ${directory} in`} ${point.name}.`,
     };
   // Docker's own directories are no place for it, and borgmatic deletes its own after each run.
   if (point.takenAt && (directory === '/' || /\/docker\/volumes\b|\/\.?borgmatic\//.test(directory)))

@@ -43,7 +43,7 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
   const hint =
     error.hint ??
     (known &&
-      `Either the backup or your own restore command may be at fault. To find out, remove the field \`with\` from \`restore.${name}\` in the drill file: swarm-drill then runs ${known.name} itself.`);
+      `Either the backup or your own restore command (\`restore.${name}.with\` in the drill file) may be at fault. To find out, remove that command: swarm-drill then runs ${known.name} itself.`);
   if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all))) {
     const program = missingProgramIn(all);
     return usage(

@@ -31,8 +31,7 @@ export const describeSource = ({ repository, id = 'backup', takenAt }: BackupSou
 
 /** For a drill without a source. */
 export function describeOwnBackup({ stored, job, artifacts }: Report): { value: string; note: string } {
-  if (stored)
-    return { value: 'None was read', note: 'the drill stopped before it found a backup to restore' };
+  if (stored) return { value: 'None was restored', note: 'the drill stopped before the restore' };
   if (job) return { value: 'Made by your backup job', note: 'in this drill, from fixtures' };
   const methods = [...new Set(artifacts.map(({ method }) => method))];
   return methods.length === 0

@@ -106,7 +106,9 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const estimates = (report.stored?.parts ?? []).flatMap((part) =>
-    part.estimate ? `all of ${part.of} would take ${describeEstimate(part)}` : [],
+    part.estimate
+      ? `only part of ${part.of} was restored: all of it would take ${describeEstimate(part)}`
+      : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
   return { label: 'Recovery time', value, notes: [...notes, ...estimates], ...state };

@@ -72,7 +72,7 @@ test('needs a value for every secret without a driver', () => {
     ['driven', { Name: 'driven', Driver: { Name: 'keeper' } }],
     ['kept', { Name: 'kept' }],
   ]);
-  expect(reasonsFor({ secrets })).toEqual(['no value for secret kept in the sealed file']);
+  expect(reasonsFor({ secrets })).toEqual(['no value for secret kept in the encrypted secrets file']);
 });
 
 test('refuses labels without a host, unless the host was down at the export', () => {
@@ -80,7 +80,7 @@ test('refuses labels without a host, unless the host was down at the export', ()
   expect(reasonsFor({ nodes: new Map([['gone', host(false)]]) })).toEqual([]);
   expect(
     reasonsFor({ nodes: new Map([['w', host(true)]]) }, { nodes: new Map([['w', host(false)]]) }),
-  ).toEqual(['node w has labels in the export, but this swarm has no ready node with that name']);
+  ).toEqual(['node w has labels in the backup, but this swarm has no ready node with that name']);
 });
 
 describe('a network', () => {

@@ -146,12 +146,16 @@ test('restores the unchanged export', async () => {
 
 test('refuses a secret without a value', async () => {
   const secrets = sealed(new Map([['unmounted', Buffer.from('value')]]));
-  expect(await refusal(fresh, { secrets })).toMatch(/no value for secret token in the sealed file/);
+  expect(await refusal(fresh, { secrets })).toMatch(
+    /no value for secret token in the encrypted secrets file/,
+  );
 });
 
 test('refuses a secret with an empty value', async () => {
   const secrets = sealed(new Map([['token', Buffer.alloc(0)]]));
-  expect(await refusal(fresh, { secrets })).toMatch(/empty value for secret token in the sealed file/);
+  expect(await refusal(fresh, { secrets })).toMatch(
+    /empty value for secret token in the encrypted secrets file/,
+  );
 });
 
 test('gives the nodes the login of the manager for the registry of an image', async () => {
@@ -184,7 +188,7 @@ describe('what no service uses and can’t be created is left out, and said', ()
   test('a secret whose value nobody has', async () => {
     const secrets = sealed(new Map([['token', Buffer.from('value')]]));
     const { created, leftOut } = await restore(fresh, { secrets });
-    expect(leftOut).toEqual(['no value for secret unmounted in the sealed file']);
+    expect(leftOut).toEqual(['no value for secret unmounted in the encrypted secrets file']);
     expect(created).toContain('service web');
     expect(created).not.toContain('secret unmounted');
   });
@@ -215,7 +219,7 @@ describe('what no service uses and can’t be created is left out, and said', ()
   test('the labels of a node that is gone', async () => {
     const { leftOut } = await restore(singleNode, { leaveOut: ['pinned', 'by-hostname'] });
     expect(leftOut).toEqual([
-      'node worker-1 has labels in the export, but this swarm has no ready node with that name',
+      'node worker-1 has labels in the backup, but this swarm has no ready node with that name',
     ]);
   });
 });
@@ -329,7 +333,7 @@ test('refuses services and labels whose node is missing', async () => {
   expect(message).toMatch(/cannot create service pinned: no ready node is named worker-1/);
   expect(message).toMatch(/cannot create service by-hostname: no ready node has the host name worker-1/);
   expect(message).toMatch(
-    /node worker-1 has labels in the export, but this swarm has no ready node with that name/,
+    /node worker-1 has labels in the backup, but this swarm has no ready node with that name/,
   );
 });
 
