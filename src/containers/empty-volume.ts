@@ -113,7 +113,7 @@ export async function removeVolume({ node, name }: Volume, code = 'volume-in-use
       node: node.name,
       hint:
         code === 'volume-in-use'
-          ? `The restore has to remove this volume. In the drill's code, remove the services and containers that use the volume on ${node.name} before the restore.`
+          ? `The restore has to remove this volume. In the drill's code, first remove the containers on ${node.name} that use the volume: \`docker ps --all --quiet --filter volume=${name} | xargs -r docker rm --force\`.`
           : `This volume is the backup's temporary snapshot. Make sure that no container on ${node.name} uses the snapshot, so that \`docker volume rm ${name}\` succeeds.`,
       // The wait and the engine would only say the same again.
       cause: isInUse ? undefined : cause,

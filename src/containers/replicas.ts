@@ -59,7 +59,7 @@ export async function recordServices(
 function pauseObjection({ service, finished, failed }: ServiceProgress): Objection | undefined {
   const { Mode = {}, TaskTemplate } = service.Spec;
   const keepRunning =
-    'make the backup without stopping services (remove the backup option `whileStopped`, or the service label `docker-volume-backup.stop-during-backup`).';
+    'if this is a backup, make it without stopping services (remove the backup option `whileStopped`, or the service label `docker-volume-backup.stop-during-backup`).';
   const wait = `In the drill's code, wait until the service has finished before the step that stops it. Or ${keepRunning}`;
   if (isJob(service))
     return {
@@ -69,7 +69,7 @@ function pauseObjection({ service, finished, failed }: ServiceProgress): Objecti
   if (!Mode.Replicated)
     return {
       reason: `can't be stopped, because its mode is ${Object.keys(Mode).join()}, and only a replicated service can be scaled to 0`,
-      hint: `In the drill's code, ${keepRunning}`,
+      hint: `In the drill's code, stop the service yourself first. Or ${keepRunning}`,
     };
   if (TaskTemplate.RestartPolicy?.Condition === 'none')
     return {

@@ -123,7 +123,7 @@ function describeGood(
     `The last good backup of ${drill}:`,
     ...good.map(({ of, takenAt, name }) => `  ${of}: ${name}, ${takenAt.slice(0, 16).replace('T', ' ')} UTC`),
     good === newest
-      ? 'The newest backup that was tested is good, so you do not need an older one.'
+      ? 'It is the newest backup that was tested.'
       : `If you restore this backup, ${formatSeconds((latest(newest) - latest(good)) / 1000)} of changes would be lost${lost.length === 0 ? '.' : `: ${lost.join(', ')}.`}`,
     `Drill it again: ${runCommand()} ${drill} --at ${new Date(latest(good)).toISOString()}`,
   ].join('\n');

@@ -46,7 +46,7 @@ export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>
   const [has, hint] =
     dumps > 0
       ? [
-          `${count(dumps, 'dump')}, but a source of the kind `archives` reads only tar, zip and 7z files`,
+          `${count(dumps, 'dump')}, but \`from.archives\` reads only tar, zip and 7z files`,
           'In the drill file, set `from.fetch` to a command that copies the dumps to a local directory. Then set `from.directory` to that directory.',
         ]
       : unreadable === undefined

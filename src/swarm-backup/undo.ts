@@ -157,7 +157,7 @@ async function requireNotInUse({ engine, root, name }: Manager, operation: Opera
     `cannot make a backup: a restore on ${name} was interrupted (started ${operation.since}), so the running swarm may be incomplete`,
     {
       code: 'restore-in-use',
-      hint: `Run the restore again: it starts over, and replaces the running swarm. Or, to keep the running swarm and allow backups again, remove ${root.path}/${INTENT_LOG}. That file only records the interrupted restore. The swarm from before the restore is saved in ${root.path}/${operation.previous}.`,
+      hint: `Run the restore again: it starts over, and replaces the running swarm. Or, to keep the running swarm and allow backups again, remove ${root.path}/${INTENT_LOG}. That file holds no swarm state. The swarm from before the restore is saved in ${root.path}/${operation.previous}.`,
     },
   );
 }

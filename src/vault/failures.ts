@@ -24,7 +24,7 @@ export const FAILURES = {
   },
   noRecoveryPoint: {
     code: 'no-recovery-point',
-    reason: 'the backup is missing from the vault',
+    reason: 'the vault does not have this backup',
     hint: "Check whether the drill's code deletes or prunes backups in the vault before the restore.",
   },
   locked: {

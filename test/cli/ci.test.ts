@@ -36,13 +36,13 @@ describe('swarm-drill ci init', () => {
     const { exitCode, stdout } = await init('cron');
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(
-      /^wrote ci\/cron\/swarm-drill\.crontab\nwrote ci\/cron\/swarm-drill-night\.sh\n\nNext:\n1\. /,
+      /^wrote ci\/cron\/swarm-drill\.crontab\nwrote ci\/cron\/swarm-drill-night\.sh\nwrote evidence\.yml\n\nNext:\n1\. /,
     );
     expect((await stat(join(project, 'ci/cron/swarm-drill-night.sh'))).mode & 0o777).toBe(0o755);
   });
 
   test('says how often drills have to recover, unless the project does', async () => {
-    expect((await init('cron')).stdout).toContain('also created evidence.yml. In that file, review');
+    expect((await init('cron')).stdout).toMatch(/^wrote evidence\.yml\n[^]*In evidence\.yml, review/m);
     expect(parseFacts(await read('evidence.yml'), 'evidence.yml')).toEqual({
       frequency: [{ tag: 'nightly', every: '26h' }],
     });

@@ -299,14 +299,14 @@ const CONTROLS: readonly Control[] = [
     'damaged',
     'the job copies a folder that has got no file for a month',
     'unproven',
-    /none in the \d+ days/,
+    /has had no new files for \d+ days/,
   ],
   [
     'services-run',
     'damaged',
     'a service ends with the restored files, and runs without them',
     'unproven',
-    /worker runs on empty volumes/,
+    /worker does not run with the restored data, although it runs with empty volumes/,
   ],
   [
     'application-answers',

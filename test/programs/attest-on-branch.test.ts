@@ -122,7 +122,7 @@ test('leaves out a run that the ledger does not have, and a folder with another 
   await using mine = await SampleReports.create();
   await mine.addRun({ startedAt: '2026-11-26T02:00:00Z' });
   await expect(gatherReports([downloads], mine.path, where)).rejects.toThrow(
-    'lists runs that the ledger on the git branch',
+    'some of those runs are not recorded on the git branch',
   );
 });
 

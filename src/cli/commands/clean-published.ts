@@ -27,10 +27,10 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
   const showing = runs.filter((run) => placesIn(run).length > 0);
   for (const run of showing) {
     const done = run.cover
-      ? `the reports may contain passwords, but cannot be edited, because ${run.cover} protects this run against changes`
+      ? `the reports may contain passwords or database rows, but cannot be edited, because ${run.cover} protects this run against changes`
       : dryRun
-        ? 'possible passwords would be removed from the reports'
-        : 'possible passwords were removed from the reports';
+        ? 'possible passwords and database rows would be removed from the reports'
+        : 'possible passwords and database rows were removed from the reports';
     console.log(
       `${join(reports, run.directory)}: ${done}. Affected lines of the reports ("…" hides the sensitive text):`,
     );

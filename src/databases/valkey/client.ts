@@ -146,7 +146,7 @@ function parseReply(line: string, command: string | Buffer): unknown {
 
 function hintFor(refusal: string): string | undefined {
   if (/NOAUTH/.test(refusal))
-    return "The server requires a password. In the drill's code, add `passwordFile: '<path in the container>'` to the object that you pass to `vault.keep` for this server. If the default user is disabled, also add `user`.";
+    return "The server requires a password. In the drill's code, add `passwordFile: '<path in the container>'` next to `service`, in the object that you pass to `vault.keep` or `openKeyValueClient`. If the default user is disabled, also add `user`.";
   if (/unknown command/i.test(refusal))
     return 'The server configuration renames or disables this command (rename-command). Remove that setting, and use an ACL to keep the application from running the command. Or back up the volume while the service is stopped.';
   return undefined;

@@ -71,7 +71,9 @@ function buildPage(period: PeriodEvidence) {
     unproven: listUnproven(runs),
     compared: scope
       ? describeScope(scope)
-      : 'The table above is based on the ledger. The detailed reports of these runs are missing or have been changed, so this page cannot list what the drills checked.',
+      : runs.length === 0
+        ? 'The ledger has no runs in this period.'
+        : 'The table above is based on the ledger. The detailed reports of these runs are missing or have been changed, so this page cannot list what the drills checked.',
     runs: runs.map(buildRunRow),
     limits: EVIDENCE_LIMITS,
   };

@@ -39,7 +39,7 @@ export async function gatherReports(
   if ((await listUnshared(output, stored.directory)).some(({ event }) => event !== 'end'))
     throw usage(
       `the export would overwrite the list of runs in the output directory "${output}", and some of those runs are not recorded on the git branch "${where.branch}"`,
-      `Pass a new directory with --output, so that no run is lost.`,
+      'Pass a new directory with --output, and keep the old directory. The export will contain only the runs that are on the branch.',
     );
   for (const name of filesIn(stored.directory)) await cp(join(stored.directory, name), join(output, name));
   const { entries } = await readLedger(output);

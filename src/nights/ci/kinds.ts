@@ -57,7 +57,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     inCheckout: true,
     next: [
       'Create a pipeline job from this repository, with the script path Jenkinsfile.swarm-drill. After you have finished the steps below, run the job once to activate its schedule.',
-      'Set up a Jenkins agent with the label swarm-drill, on a machine that is used only for drills. The agent needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
+      'Set up a Jenkins agent with the label swarm-drill, on a disposable machine that is used only for drills. The agent needs two writable directories that persist between builds: /var/lib/swarm-drill and /var/cache/swarm-drill.',
       'For pull requests, add a multibranch pipeline that uses the same script path and discovers only pull requests. Also add an agent with the label swarm-drill-smoke and the writable directory /var/cache/swarm-drill.',
       `Store the private signing key as the secret file swarm-drill-signing-key. ${SIGNING}`,
       NOTIFY,

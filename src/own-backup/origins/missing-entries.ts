@@ -22,7 +22,7 @@ const OTHERS =
 export function requireEntries(missing: readonly MissingEntry[]): never {
   const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
   const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. ${OTHERS}.`;
+  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Check each suggested value, and replace any TODO. ${OTHERS}.`;
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',

@@ -82,7 +82,7 @@ export function checkTyped(runbook: PlannedRunbook): CheckedNeed[] {
 const SKIPPED: Readonly<Record<Exclude<Skipped['because'], 'another section'>, readonly [string, string]>> = {
   'no command': [
     'this block is skipped: swarm-drill recognises no command in it',
-    'If the block has commands that must run, open it with ```sh.',
+    'If the block has commands that must run, open it with ```sh. If the commands start with the prompt `# `, change it to `$ `.',
   ],
   'no language': ['this block is skipped: it has no language tag', 'To run the block, open it with ```sh.'],
   'another language': [

@@ -36,7 +36,11 @@ const IN_WORDS: readonly (readonly [RegExp, string, string])[] = [
     'The ids are different in a new swarm. Make the runbook look up the id at run time, with `docker node ls` or `docker service ls`.',
   ],
   [/(?<=\bnode\.hostname\s*==\s*)[\w.-]+/g, OLD_NODE, LOOK_UP],
-  [/(?<=\bs3:\/\/)[a-z\d][\w.-]*(?![\w.$-])/g, 'a bucket', OTHER.replace('user@host:', 's3://bucket')],
+  [
+    /(?<=\bs3:\/\/)[a-z\d][\w.-]*(?![\w.$-])/g,
+    'a bucket',
+    OTHER.replace('backup@nas:/srv/dumps', 's3://bucket/dumps'),
+  ],
   [
     /(?<=\b(?:https?|sftp|rest|ssh):\/\/(?:[^\s/@]*@)?)(?![\d.]+(?![\w-]))[\w-]+(?:\.[\w-]+)+/g,
     'another host',

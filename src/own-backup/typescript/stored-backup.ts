@@ -85,6 +85,6 @@ export function storedBackup(source: StoredBackupSource): StoredBackup {
 
 const misplaced = (part: string, place: string): Error =>
   usage(
-    `${part} cannot be restored on its own, only into a ${place} of a stack`,
-    'Restore the whole stack in one call, and say which part of the backup goes where. For a stack `shop` and a stored backup `backup`: `shop.restoreInto(swarm, { volumes: { uploads: backup.files(…) }, databases: { db: backup.dump(…) } })`.',
+    `${part} can be restored only into a ${place} of a stack`,
+    'Restore the whole stack in one call, with `files(…)` under `volumes` and `dump(…)` under `databases`. For a stack `shop` and a stored backup `backup`: `shop.restoreInto(swarm, { volumes: { uploads: backup.files(…) }, databases: { db: backup.dump(…) } })`.',
   );

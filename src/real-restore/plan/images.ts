@@ -71,7 +71,7 @@ const refusePinned = ({ local }: ImageName): Row =>
   stop(
     `image ${local}`,
     'is pinned by digest, so Docker cannot load it from the image archive that is listed under `images` in the drill file',
-    'Remove the digest (@sha256:…) from the image name in the compose file. Or push the image to its registry, and remove it from the image archive.',
+    'Remove the digest (@sha256:…) from the image name in the compose file. Or, if the registry has the image with this digest, remove the image from the image archive.',
   );
 
 const refuseUnbuildable = ({ local }: ImageName): Row =>

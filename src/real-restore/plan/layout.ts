@@ -63,14 +63,14 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
             `Add --only ${target.name}.`,
           );
     });
-  const withoutEntry = job.found.missingEntries.flatMap(({ name, stack }) => {
+  const withoutEntry = job.found.missingEntries.flatMap(({ name, stack, text }) => {
     const source = stack.volumes.find((one) => one.name === name)?.fullName ?? name;
     const place = filled.find((one) => [one.source, one.volume?.Name].includes(source));
     return place
       ? stop(
           describePlace(place),
           'holds the selected target and other data that has no restore target. The restore would replace both',
-          `In the drill file, add a restore target named "${name}" for the other data. Then select that target too with --only.`,
+          `In the drill file, add a restore target for ${text}. Then select that target too with --only.`,
         )
       : [];
   });

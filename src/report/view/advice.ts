@@ -9,7 +9,7 @@ import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.';
 
 const READ_LOG =
-  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. To skip the service in drills, add it to `leave-out` in the drill file. To tolerate this failure in future drills, run `swarm-drill accept`.';
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. To skip the service in drills, add it to `leave-out` in the drill file. If the failure is expected and an `accept` command is shown with it, run that command.';
 const ASK_PRODUCTION =
   'Run the same query against production. If production meets the expectation, the backup lacks this data: fix the backup job. Otherwise, change the expectation.';
 
@@ -114,7 +114,7 @@ export function adviseOn(report: Report): string {
     return 'The measured recovery time (RTA) is longer than the RTO. Speed up the longest step in the report, or agree on a longer RTO.';
   return stored
     ? BACKUP_JOB
-    : "The measured age of the restored data (RPA) exceeds the RPO. If the drill makes the backup itself, shorten the time between the backup and the disaster in the drill's code. Otherwise, back up more often. You can also set a longer `rpo`.";
+    : 'The measured age of the restored data (RPA) exceeds the RPO. If a TypeScript drill makes the backup itself, shorten the time between the backup and the disaster in its code. Otherwise, back up more often. You can also set a longer `rpo`.';
 }
 
 function adviseOnRestore(report: Report): string | undefined {

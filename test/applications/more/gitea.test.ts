@@ -32,7 +32,7 @@ test.each([
     staleFiles,
     /^not-recovered: the newest 46 of 75 files referenced by column attachment\.uuid are missing/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* of \.\/gitea have zeros instead of their contents/],
+  ['files of zeros', zeros, /^not-recovered: .* in \.\/gitea have zeros instead of their contents/],
   ['a cut pack of git', cutPack, /^not-recovered: 1 of 5 git repositories .* is refused by git fsck/],
   ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures .* are truncated/],
   ['the database of a newer version', newerDatabase, /^not-recovered: .*Your database .* is for a newer/],

@@ -11,7 +11,6 @@ import { waitUntil } from '../../../src/support/poll.ts';
 import type { DrillError } from '../../../src/support/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { Vault, type Kept } from '../../../src/vault/vault.ts';
-import { followAdvice } from '../../support/advice.ts';
 import {
   createTinyVolume,
   entryOf,
@@ -145,7 +144,9 @@ describe('a volume with a device', () => {
       await node.engine.volumes.create({ Name: 'bound' });
       const plain = await findingOf(kept.restoreInto(volume));
       expect(plain.code).toBe('other-volume');
-      await followAdvice(plain, (command) => node.exec(['sh', '-euc', command]));
+      const removal = ['docker', 'volume', 'rm', 'bound'];
+      expect(plain.hint).toContain(`swarm.node('${node.name}').exec(['${removal.join("', '")}'])`);
+      await node.exec(removal);
 
       await node.exec(['mkdir', DEVICE]);
       await kept.restoreInto(volume);

@@ -54,7 +54,7 @@ test('the last of two managers keeps the secret that was made after the backup',
   await shows(first, 'docker secret ls', /late/);
 
   const replaced = await stage.restore(first.volume, 'one.age', '--yes');
-  expect(replaced.json['replaced']).toContain('a restore removes what is not in the backup');
+  expect(replaced.json['replaced']).toContain('a restore would delete');
   expect(replaced.stderr).toMatch(/is newer than the backup[^]*stop the engine/);
   expect(await type(first, 'docker secret ls')).not.toContain('late');
 });

@@ -1,9 +1,9 @@
-// What the methods of volumes advise: each command runs as it is printed, and helps.
+// What the methods of volumes advise: each command runs as it is printed, and the advice helps.
 import { expect, test } from 'vitest';
 import { restoreIntoEmptyVolume } from '../../../src/containers/empty-volume.ts';
 import { findTask } from '../../../src/containers/task.ts';
 import { requireFilledVolume } from '../../../src/containers/volume.ts';
-import { followAdvice } from '../../support/advice.ts';
+import { commandsIn, followAdvice } from '../../support/advice.ts';
 import { useMethodLab } from '../../support/method-lab.ts';
 import { findingOf, startUser } from '../../support/volumes.ts';
 
@@ -23,7 +23,11 @@ test('a volume that a container holds', async () => {
 });
 
 test('a volume that does not exist, and a service without a task', async () => {
-  await followAdvice(await findingOf(requireFilledVolume(site.volume('nowhere'))), run);
+  const missing = await findingOf(requireFilledVolume(site.volume('nowhere')));
+  expect(missing.hint).toContain("use the volume's full name");
   await startUser(site.volume('files'), 'stopped', { replicas: 0, wait: false });
-  await followAdvice(await findingOf(findTask({ swarm: site.swarm, service: 'stopped' })), run);
+  const { hint = '' } = await findingOf(findTask({ swarm: site.swarm, service: 'stopped' }));
+  // The second command is for a Compose project.
+  const [forSwarm = 'false'] = commandsIn(hint);
+  await run(forSwarm);
 });

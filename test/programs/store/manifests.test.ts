@@ -231,7 +231,7 @@ test('finds the manifest beside the archive of a volume, and proposes that direc
   await mkdir(join(base, 'store'));
   await put('1.jpg', 99);
   for (const hours of [25, 1]) await tar(hours);
-  expect((await drill()).advice?.note).toContain('the directory that contains archive all-');
+  expect((await drill()).advice?.note).toContain('the directory in production that contains archive all-');
   await record(`../store/manifest-${stamp(26)}.json.gz`, 26);
   expect((await drill()).problems).toContain('older than the backup');
   await record(`../store/manifest-${stamp(2)}.json.gz`, 2);

@@ -116,7 +116,7 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
     expect((await machine.root.sh(`${RESTORE} --yes`)).said).toMatch(/refused: disk .*60 MB needed/);
     await machine.root.ok('mount -o remount,size=100m /srv/small');
     const { exitCode, said } = await meanwhile(
-      'grep -q "The plan" /tmp/said',
+      'grep -q "Restore plan for" /tmp/said',
       'fallocate -l 70M /srv/small/other',
     );
     expect(said).toContain('Not finished: the disk is full');
@@ -173,7 +173,7 @@ sed -i 's#uploads: {}#uploads: { driver_opts: { type: none, o: bind, device: /sr
         moments.push(moments.length < 5 ? (Math.random() * longest).toFixed(2) : '600');
         const ended =
           await shell.sh(`cd /srv/shop; : >~/said; swarm-drill restore shop --yes --set-aside >~/said 2>&1 & restore=$!
-until grep -q 'The plan' ~/said || ! kill -0 $restore; do sleep 0.05; done
+until grep -q 'Restore plan for' ~/said || ! kill -0 $restore; do sleep 0.05; done
 timeout ${moments.at(-1)} tail -s 0.1 --pid $restore -f /dev/null || grep -q '^Left to do' ~/said || kill -KILL $restore
 wait $restore || code=$?; cat ~/said; exit \${code:-0}`);
         ({ said } = ended);

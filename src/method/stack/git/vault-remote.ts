@@ -66,7 +66,7 @@ export async function pushToVault(
 const REWRITTEN: FailureKind = {
   code: 'history-rewritten',
   reason: "the branch in the vault's git repository has commits that are not in the local history",
-  hint: "This backup method pushes your git repository to the vault. The local history was probably rewritten after the previous push. To keep both histories, set the backup option `branch` to a new name in the drill's code.",
+  hint: "This backup method pushes your git repository to the vault. Either the local history was rewritten, or someone else pushed to the vault. Find out which. To keep both histories, set the backup option `branch` to a new name in the drill's code.",
 };
 
 /** What only git prints; the rest is common to all programs. */
@@ -79,7 +79,7 @@ const HUNG_UP = /hung up unexpectedly|unexpected disconnect|early EOF/;
 const FAILED: FailureKind = {
   code: 'push-failed',
   reason: 'git failed',
-  hint: "The drill's report has the full output of git, in the details of the error. If git reports a bad or missing object, run `git fsck` in the git repository that the stack is deployed from.",
+  hint: 'Read the output of git in the details of the error. If git reports a bad or missing object, run `git fsck` in the git repository that the stack is deployed from.',
 };
 
 export function classifyPushFailure(output: string): FailureKind {

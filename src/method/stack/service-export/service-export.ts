@@ -204,6 +204,6 @@ function refuse(reasons: readonly string[]): void {
   const all = [...new Set(reasons)].join('; ');
   throw finding(`cannot recreate the exported services in this swarm (nothing was created): ${all}`, {
     code: 'not-rebuildable',
-    hint: 'Fix each listed problem in the drill's code. If a secret has no value, add the value to the encrypted secrets file. If a node has a new host name, map the old name to the new one with the restore option `hosts`. To skip a service, list it in the restore option `leaveOut`.',
+    hint: "Fix each listed problem in the drill's code. If a secret has no value, add the value to the encrypted secrets file. If a node has a new host name, map the old name to the new one with the restore option `hosts`. To skip a service, list it in the restore option `leaveOut`.",
   });
 }
