@@ -4,7 +4,10 @@ import { DrillError, labFailure, reasonOf, wordsOf } from './errors.ts';
 const CANNOT_ASK = 'cannot-ask';
 
 const REPORT_IT =
-  'This error says nothing about the backup. Run the drill again. If the error repeats, report it to the swarm-drill maintainers. Until it is fixed, you can check the data with a `command` of your own, under `expect` in the drill file.';
+  'This error says nothing about the backup. Run the drill again. If the error repeats, report it to the swarm-drill maintainers.';
+
+export const COUNT_YOURSELF =
+  'This error says nothing about the backup. To check the data yourself, add a `command` that queries the database, under `expect` in the drill file. Please also report this error to the swarm-drill maintainers.';
 
 /** @param doing follows "cannot": `count the rows` */
 export const cannotAsk = (doing: string, error: DrillError, hint = REPORT_IT): DrillError =>
@@ -48,12 +51,12 @@ export const isAboutData = (error: DrillError): boolean =>
   NOT_RUNNING.test(error.code) || [DAMAGED, NOT_UP, ENDED].some((words) => says(error, words));
 
 /** Runs a question of the drill's own. @param doing as for `cannotAsk` @throws DrillError `cannot-ask` in place of a finding that is not about the data */
-export async function askOwn<T>(doing: string, ask: () => Promise<T>): Promise<T> {
+export async function askOwn<T>(doing: string, ask: () => Promise<T>, hint?: string): Promise<T> {
   try {
     return await ask();
   } catch (error) {
     const wouldBlame = error instanceof DrillError && (error.blame === 'finding' || error.refused);
-    throw wouldBlame && !isAboutData(error) ? cannotAsk(doing, error) : error;
+    throw wouldBlame && !isAboutData(error) ? cannotAsk(doing, error, hint) : error;
   }
 }
 

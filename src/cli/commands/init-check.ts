@@ -36,5 +36,7 @@ export async function checkWritten(
 }
 
 export function printManifestAdvice({ command, note }: ManifestAdvice): void {
-  console.log(`\nTo compare with production, run this line there before each backup:\n  ${command}\n${note}`);
+  console.log(
+    `\nTo compare with production, run this command on the production host before each backup:\n  ${command}\n${note}`,
+  );
 }

@@ -11,7 +11,7 @@ import { findMissingDefiners } from './load/definers.ts';
 import { loadSql, requireNone } from './load/load.ts';
 import { warnOfLostCharacters } from './lost-characters.ts';
 import { findServer, LOAD_OPTIONS, query, type MariadbService } from './server.ts';
-import { askOwn, cannotAsk, unasked } from '../../support/own-question.ts';
+import { askOwn, cannotAsk, unasked, COUNT_YOURSELF } from '../../support/own-question.ts';
 import { notCounted } from '../dumps.ts';
 import { HOW_TO_LET_IN } from './logins.ts';
 
@@ -55,8 +55,10 @@ export async function loadMariadbDump(
   const server = await findServer(service);
   const preferred = database ?? server.database;
   if (preferred !== undefined)
-    await askOwn('create the database', () =>
-      query(server, `CREATE DATABASE IF NOT EXISTS ${quoteName(preferred)}`),
+    await askOwn(
+      'create the database',
+      () => query(server, `CREATE DATABASE IF NOT EXISTS ${quoteName(preferred)}`),
+      `The drill needs a login that may create the database ${preferred}. In the environment of the service, set MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD (or a _FILE variant), so that the drill can log in as root.`,
     );
   const { notes, problems, warnings } = await step(
     'tables and rows',
@@ -69,18 +71,22 @@ export async function loadMariadbDump(
   const refused = problems.find((one) => one !== undefined);
   if (refused && server.user !== 'root' && NO_RIGHT.test(refused.message))
     throw cannotAsk(`load the dump as database user ${server.user}`, refused, HOW_TO_LET_IN);
-  const found = await askOwn('count the rows', async () => {
-    const all = await listDatabases(server);
-    const own = all.filter((name) => name === preferred || notes.databases.has(name));
-    // A dump may name the database with each table.
-    const databases = own.length > 0 ? own : all;
-    return {
-      databases,
-      counted: await countDatabases(server, databases, preferred),
-      definers: await findMissingDefiners(server, databases),
-      lost: await warnOfLostCharacters(server, databases, notes.characterSets),
-    };
-  }).catch(unasked);
+  const found = await askOwn(
+    'count the rows',
+    async () => {
+      const all = await listDatabases(server);
+      const own = all.filter((name) => name === preferred || notes.databases.has(name));
+      // A dump may name the database with each table.
+      const databases = own.length > 0 ? own : all;
+      return {
+        databases,
+        counted: await countDatabases(server, databases, preferred),
+        definers: await findMissingDefiners(server, databases),
+        lost: await warnOfLostCharacters(server, databases, notes.characterSets),
+      };
+    },
+    COUNT_YOURSELF,
+  ).catch(unasked);
   const { isKnownComplete } = notes;
   if (found instanceof DrillError) {
     requireNone(problems, 'not counted');

@@ -11,7 +11,7 @@ import { countDatabases, listDatabases } from './counted.ts';
 import { SELECT_WRITTEN } from './dump-contents.ts';
 import { Loading } from './load/loading.ts';
 import { findServer, type PostgresService, HOW_TO_LET_IN, type PostgresServer } from './server.ts';
-import { askOwn, cannotAsk, unasked } from '../../support/own-question.ts';
+import { askOwn, cannotAsk, unasked, COUNT_YOURSELF } from '../../support/own-question.ts';
 import { notCounted, type Loaded } from '../dumps.ts';
 
 /** How a dump is loaded. */
@@ -56,7 +56,9 @@ export async function loadPostgresDump(
     const databases = script.connects ? await listDatabases(server) : [service.database];
     return countDatabases(server, databases, SELECT_WRITTEN);
   };
-  const counted = await step('count the rows', () => askOwn('count the rows', count)).catch(unasked);
+  const counted = await step('count the rows', () => askOwn('count the rows', count, COUNT_YOURSELF)).catch(
+    unasked,
+  );
   const tables = counted instanceof DrillError ? {} : (counted.amounts.tables ?? {});
   try {
     loading.requireAll(counted instanceof DrillError ? 'not counted' : describeRows(tables), 'dump-failed');

@@ -72,7 +72,8 @@ const STORE: Readonly<Record<WithCheckout, (secret: SecretFile) => string>> = {
 };
 
 const VARIABLES: Readonly<Record<WithCheckout, string>> = {
-  github: 'Store the values that the drills read as secrets with these names',
-  gitlab: 'Store the values that the drills read as protected, masked variables',
+  github: 'For the scheduled runs, store the production values of these variables as GitHub Actions secrets',
+  gitlab:
+    'For the scheduled runs, store the production values of these variables as protected, masked variables',
   jenkins: 'Give the job the variables that the drills read, as credentials in `withCredentials`',
 };

@@ -43,8 +43,8 @@ export function listDumps(
   );
   if (unclear)
     throw usage(
-      `restore.${entry}: the database for the dump ${unclear[1]} cannot be derived from the start of its file name`,
-      'In this `restore` entry of the drill file, replace the list of dumps with a map from database name to dump, e.g. `{ shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }`.',
+      `restore.${entry}: cannot tell which database the dump ${unclear[1]} belongs to`,
+      'In the drill file, name the database of each dump: replace the list of dumps with a map, e.g. `{ shop: /dumps/*-shop.sql, wiki: /dumps/*-wiki.sql }`.',
     );
   const own = ownDatabaseOf(service);
   return named

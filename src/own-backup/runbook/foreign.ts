@@ -22,7 +22,7 @@ export interface Foreign {
 const PLACE =
   'If you would copy it there by hand before a real restore, add `place: { <path on the manager>: <local path> }` under `runbook` in the drill file. Otherwise, make the runbook create it or restore it from the backup.';
 const OTHER =
-  'The lab cannot reach that host, but it can simulate a server that holds your backup. If the runbook downloads the backup from that host, use the download address as a key under `restore` in the drill file, e.g. `"backup@nas:/srv/dumps": { files: /dumps }`. The lab then serves /dumps from your backup at that address.';
+  'The lab has no access to other machines. If this line downloads the backup, the drill can simulate the backup server: see "A runbook that fetches the backup" in docs/reference/drill-file.md.';
 
 const OLD_NODE = 'a node of the old swarm';
 const LOOK_UP =
@@ -36,11 +36,7 @@ const IN_WORDS: readonly (readonly [RegExp, string, string])[] = [
     'The ids are different in a new swarm. Make the runbook look up the id at run time, with `docker node ls` or `docker service ls`.',
   ],
   [/(?<=\bnode\.hostname\s*==\s*)[\w.-]+/g, OLD_NODE, LOOK_UP],
-  [
-    /(?<=\bs3:\/\/)[a-z\d][\w.-]*(?![\w.$-])/g,
-    'a bucket',
-    OTHER.replace('backup@nas:/srv/dumps', 's3://bucket/dumps'),
-  ],
+  [/(?<=\bs3:\/\/)[a-z\d][\w.-]*(?![\w.$-])/g, 'a bucket', OTHER],
   [
     /(?<=\b(?:https?|sftp|rest|ssh):\/\/(?:[^\s/@]*@)?)(?![\d.]+(?![\w-]))[\w-]+(?:\.[\w-]+)+/g,
     'another host',

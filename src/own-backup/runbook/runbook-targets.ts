@@ -44,12 +44,13 @@ const entryName = (name: string): string => fieldPath('restore', redactPasswords
 function requireAddress(name: string): Address {
   const address = parseAddress(name);
   if (address && !isLoopback(address)) return address;
-  const change = address
-    ? `Under \`restore\` in the drill file, replace ${hostOf(address)} with a made-up host name, such as \`backup-host\`.`
-    : 'Under `restore` in the drill file, replace this address with an absolute path, or with a made-up address such as `user@host:/path` or `s3://bucket/path`.';
+  const shown = redactPasswords(name);
+  const [before, after] = address
+    ? [shown, shown.replace(hostOf(address) ?? 'localhost', 'backup-host')]
+    : ['<the address in the runbook>', 'backup@backup-host:/backups'];
   throw usage(
-    `${entryName(name)}: the lab simulates the server that the runbook downloads the backup from, but ${address ? 'cannot do so for localhost' : 'can do so only for an SSH or S3 address without a password'}`,
-    `${change} Then add \`values: { <old address>: <new address> }\` under \`runbook\`, which replaces that text in the runbook during the drill. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
+    `${entryName(name)}: the lab cannot simulate a backup server at ${address ? 'localhost' : 'this address: only SSH and S3 addresses without a password work'}`,
+    `Use a made-up address in the drill. Under \`restore\` in the drill file, rename this entry to ${after}. Under \`runbook\`, add \`values: { "${before}": "${after}" }\`, so that the runbook uses the same address during the drill. If the runbook reads the address from a settings file, see "A runbook that fetches the backup" in docs/reference/drill-file.md.`,
   );
 }
 

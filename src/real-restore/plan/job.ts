@@ -77,7 +77,7 @@ export async function findJob(
   const only = names.length === 0 ? undefined : new Set(names.flatMap((one) => select(one, read)));
   const found = await findBackup(read, restorerOf(read), { at, only }).catch((error: unknown) => {
     if (!(error instanceof DrillError) || error.code !== 'not-in-store' || at !== undefined) throw error;
-    const useOlder = `To skip the backups that lack this path, pass today's date: --at ${new Date().toISOString().slice(0, 10)}. The restore then uses the newest backup that has the path, if there is one.`;
+    const useOlder = `By default, only the latest backup is restored. To allow any backup up to today, add --at ${new Date().toISOString().slice(0, 10)}: the restore then uses the newest one that has this path.`;
     const hint = [error.hint, useOlder].filter(Boolean).join(' ');
     throw new DrillError(error.message, { code: error.code, blame: error.blame, hint });
   });

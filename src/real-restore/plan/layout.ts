@@ -69,8 +69,8 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     return place
       ? stop(
           describePlace(place),
-          'holds the selected target and other data that has no restore target. The restore would replace both',
-          `In the drill file, add a restore target for ${text}. Then select that target too with --only.`,
+          'contains more than the selected target. The other data has no restore target, so it would not be restored',
+          `In the drill file, add a restore target for this mount: ${text}. Then select that target too with --only.`,
         )
       : [];
   });

@@ -18,7 +18,7 @@ export function explainArchive(archive: string, place: string, error: unknown): 
     return labFailure(reason, {
       code: 'machine-full',
       cause: error,
-      hint: 'Free disk space on this machine, and run the drill again.',
+      hint: 'The machine that runs the drill ran out of disk space or memory while it read the archive. Check its memory and its temporary directory, and run the drill again.',
     });
   return finding(reason, { code: 'archive-damaged', cause: error, hint });
 }

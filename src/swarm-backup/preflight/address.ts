@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}), and may be the old manager "${backedUp}"`,
     {
       code: 'address-taken',
-      hint: `While ${name} has this address, it cannot reach that machine to check whether the old manager is still running. Remove the address temporarily (\`${twin.release}\`), and run the command again. It then checks the other machine, and tells you the next step. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
+      hint: `Two managers must not share an address. From the console of ${name}, remove the address with \`${twin.release}\`. Then repeat the restore command, which can now contact the other machine and tell you whether it is the old manager. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
     },
   );
 }

@@ -136,7 +136,7 @@ test('refuses a service of which one task has finished, and stops no service', a
   expect(await failureOf(withVolumeUnused(lab.volume('files'), async () => {}))).toMatchObject({
     ...finding('not-pausable'),
     message:
-      "service workers can't be stopped safely, because 1 of its tasks exited and would run a second time when the service is started again",
+      "service workers can't be stopped safely, because 1 of its tasks exited for good, and scaling the service to 0 and back up would repeat their work",
   });
   expect(lab.startsOf('workers')).toBe(2);
   expect(await lab.stateOf('web')).toEqual(before);

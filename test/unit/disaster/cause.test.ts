@@ -80,7 +80,7 @@ test('refuses an undo without effect, and tries again', async () => {
   const outage = await causeFailure({ ...failing(lamp), reverse });
   await expect(outage.undo()).rejects.toMatchObject({
     code: 'not-undone',
-    message: expect.stringContaining('lamp has not returned to normal (now: off') as string,
+    message: expect.stringContaining('lamp has not returned to normal (state: off') as string,
   });
   works = true;
   await outage.undo();

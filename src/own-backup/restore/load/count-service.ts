@@ -13,7 +13,7 @@ import { commandFor } from './command.ts';
 import { isNotReady } from './explain.ts';
 import { runInService } from './in-service.ts';
 import { isSetUp, readLogin } from './server-state.ts';
-import { cannotAsk } from '../../../support/own-question.ts';
+import { cannotAsk, COUNT_YOURSELF } from '../../../support/own-question.ts';
 
 const SILENCE = minutes(10);
 const STARTING = 'still-starting';
@@ -40,7 +40,7 @@ export async function countService(session: Session, service: ServiceFacts): Pro
     // Nothing else of what it printed is kept.
     if (isNotReady(error, service)) throw new DrillError(error.message, { code: STARTING });
     const failed = new DrillError(error.message, { code: error.code });
-    throw error.code === 'not-loaded' ? cannotAsk(`count the ${count.unit}`, failed) : failed;
+    throw error.code === 'not-loaded' ? cannotAsk(`count the ${count.unit}`, failed, COUNT_YOURSELF) : failed;
   });
   const { kind, part, unit } = count;
   return {

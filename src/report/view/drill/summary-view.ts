@@ -96,7 +96,9 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
   const field = name === 'RTO' ? 'rtoSeconds' : 'rpoSeconds';
   const set = listObjectives(report).find(({ objective }) => objective === name);
   if (!set) return { notes: [`no objective (${name}) is set`] };
-  const state = set.measured === null ? '' : set.isMissed ? ': missed' : ': met';
+  const isPartial = name === 'RTO' && (report.stored?.parts ?? []).some(({ estimate }) => estimate);
+  const met = isPartial ? ': met by this partial restore' : ': met';
+  const state = set.measured === null ? '' : set.isMissed ? ': missed' : met;
   return {
     notes: [`objective (${name}) ${formatObjective(objectives[field], own[field])}${state}`],
     isMissed: set.isMissed,
@@ -106,9 +108,7 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const estimates = (report.stored?.parts ?? []).flatMap((part) =>
-    part.estimate
-      ? `only part of ${part.of} was restored: all of it would take ${describeEstimate(part)}`
-      : [],
+    part.estimate ? `restoring all files of ${part.of} would take ${describeEstimate(part)}` : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
   return { label: 'Recovery time', value, notes: [...notes, ...estimates], ...state };

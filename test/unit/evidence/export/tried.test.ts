@@ -31,7 +31,7 @@ test('does not repeat the faults that a released statement credits to its checks
   const { faults } = view.predicate.results;
   expect(faults.map(({ kind }) => kind)).toContain('expectation');
   for (const text of exportsOf(view)) {
-    expect(text.split('on damaged sample data, but that suite was not part of this run')).toHaveLength(2);
+    expect(text.split('but only on their own sample data')).toHaveLength(2);
     for (const { fault } of faults) expect(text).not.toContain(fault);
   }
   // Consumers still find the observation, without the untrue property.

@@ -40,7 +40,7 @@ test.for([
 test('only restic and borg have a repository', () => {
   const drill = { restore: { '/srv/restic': { repository: '/a' } }, from: { directory: '.' } };
   expect(() => findRunbookTargets(drill, [])).toThrow(
-    'restore["/srv/restic"]: the field `repository` needs a restic or borg backup',
+    'restore["/srv/restic"]: the field `repository` works only with a restic or borg backup',
   );
 });
 
