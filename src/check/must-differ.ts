@@ -43,6 +43,6 @@ function unknown(name: string, known: readonly string[]): Error {
   const meant = nearestName(name, known);
   return usage(
     `the drill calls \`checks.mustDiffer()\` with the name "${name}", but no check has that name`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.' : `The checks are called ${quoteNames(known)}.`}`,
+    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.' : `Use one of these names: ${quoteNames(known)}.`}`,
   );
 }

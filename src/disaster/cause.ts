@@ -96,7 +96,7 @@ async function requireOriginal(
   original: readonly Sighting[],
 ): Promise<void> {
   await waitUntil(
-    `the simulated failure to end (${name})`,
+    `the undo of the disaster "${name}"`,
     async () => {
       const now = await lookAtAll(witnesses);
       const first = now.findIndex(({ state }, at) => state !== original[at]?.state);

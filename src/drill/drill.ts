@@ -69,7 +69,7 @@ function validate(name: string, plan: Conditions): void {
   if (typeof topology !== 'object')
     throw usage(
       `drill ${name}: \`topology\` is missing`,
-      'Add the number of nodes to the object that you pass to `drill()`, e.g. `topology: { managers: 1, workers: 2 }`, and list the images of your services in `images`. If you have `const shop = await stack(…)` or `composeProject(…)`, add `topology: shop.topology, images: shop.images` instead.',
+      'In the options of `drill()`, set the number of nodes, e.g. `topology: { managers: 1, workers: 2 }`, and list the images of your services in `images`. If your code contains `const shop = await stack(…)` or `composeProject(…)`, add `topology: shop.topology, images: shop.images` instead.',
     );
   if (typeof objectives !== 'object')
     throw usage(

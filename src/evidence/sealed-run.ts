@@ -53,7 +53,7 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
     changed.push('its statement, which differs from the one in the ledger');
   if (changed.length === 0) return { ...run, statement, report, ends };
   throw new DrillError(
-    `parts of the run ${path} have changed since it was sealed: ${changed.sort().join(', ')}`,
+    `parts of the run ${path} have changed since its evidence was recorded: ${changed.sort().join(', ')}`,
     {
       code: 'run-changed',
       blame: 'finding',

@@ -49,7 +49,7 @@ export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition):
   if (parsed.data.backup) return declareJobDrill(file, parsed.data, { verify, ...(isFunction && { seed }) });
   if (verify)
     throw usage(
-      `${file}: \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
+      `${file}: the option \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
       'To use `verify`, add a backup job in `backup`. To test an existing backup instead, replace `verify` with `expect`, which lists queries, HTTP requests or commands and their expected results.',
     );
   return declareBackupDrill(file, parsed.data);

@@ -146,7 +146,7 @@ const NO_BACKUP: CheckedNeed = {
   subject: 'restore',
   state: 'missing',
   detail: 'no restore target reads from a backup',
-  fix: 'Under `restore` in the drill file, add a line like `<destination>: { files: <path in the backup> }`. The destination is a volume or bind mount. In a drill with a runbook, it is the directory from which the runbook reads the backup.',
+  fix: 'Under `restore` in the drill file, add a line like `<destination>: { files: <path in the backup> }`. The drill copies those files to the destination: a volume, a bind mount, or the directory where your runbook expects them.',
 };
 
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({

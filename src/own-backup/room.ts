@@ -74,7 +74,7 @@ export function checkRoom(
   const proposal =
     largest &&
     fitting >= 1e6 &&
-    `Restore only a subset of the files, a different one in each run: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`;
+    `Let each run restore only some of the files, in rotation: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`;
 
   const ofImages = IMAGES.lab + IMAGES.each * new Set(images.map(({ name }) => name)).size;
   const disk = {
@@ -99,7 +99,7 @@ export function checkRoom(
       : {
           ...time,
           state: 'unproven',
-          detail: `${time.detail}: the restore would take more than ${NIGHT / 3600} h, which is too long for a nightly run`,
+          detail: `${time.detail}: this is too long for a nightly run (limit: ${NIGHT / 3600} h)`,
           fix:
             (!largest?.item.isSlow && proposal) ||
             'Run this drill weekly, with a longer timeout (--drill-limit).',

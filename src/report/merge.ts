@@ -39,7 +39,7 @@ export async function mergeRuns(
   await recordMissing(target, [...planned, ...shards.flatMap(({ selection }) => selection)], {
     reason:
       shards.length > 0 ? `no report was found: ${describeShards(shards)}` : 'not run by the merged runs',
-    hint: 'Pass the reports of all parts to --merge. If a drill is in none of the parts, the machines split the drills differently: give every machine the same drill names and tags, and a copy of the same `reports` directory.',
+    hint: 'Pass the reports of all parts to --merge. If a drill is still missing then, the shards were started with different inputs. Start each shard with the same drill names and tags, and with a copy of the same `reports` directory, which --shard uses to balance the drills.',
   });
   return writeRunReport(target, approval);
 }

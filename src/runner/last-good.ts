@@ -123,7 +123,7 @@ function describeGood(
     `The last good backup of ${drill}:`,
     ...good.map(({ of, takenAt, name }) => `  ${of}: ${name}, ${takenAt.slice(0, 16).replace('T', ' ')} UTC`),
     good === newest
-      ? 'It is the newest backup that was tested.'
+      ? 'No newer backup was tried in this search.'
       : `If you restore this backup, ${formatSeconds((latest(newest) - latest(good)) / 1000)} of changes would be lost${lost.length === 0 ? '.' : `: ${lost.join(', ')}.`}`,
     `Drill it again: ${runCommand()} ${drill} --at ${new Date(latest(good)).toISOString()}`,
   ].join('\n');

@@ -104,7 +104,7 @@ export async function requireUnsealed(directory: string): Promise<void> {
   if (![BUNDLE_FILE, STATEMENT_FILE].some((file) => existsSync(join(directory, file)))) return;
   throw usage(
     `${directory}: the reports of this run cannot be regenerated in place, because changing any file would invalidate the run's evidence`,
-    `To regenerate the reports in a new directory, run \`swarm-drill report --merge ${directory}\`.`,
+    `Run \`swarm-drill report --merge ${directory}\` instead. --merge also accepts a single run, and writes the reports to a new directory.`,
   );
 }
 

@@ -81,7 +81,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
     throw new DrillError(`${name} has no backup that contains ${pattern} and matches --at ${at}`, {
       code: 'no-backup-then',
       blame: 'usage',
-      hint: 'Pass another day, or the name of a snapshot, with --at.',
+      hint: '--at selects the newest backup up to the given day, or a snapshot by its name. Pass another day, or the name of a snapshot.',
     });
   if (!first) {
     const link = await findLinkAbove(of[0], outer);

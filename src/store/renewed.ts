@@ -41,7 +41,7 @@ export async function findUnchanged(
   const weekBefore = own.find((one) => Math.abs(timeOf(last) - 7 * DAY - timeOf(one)) < interval / 2);
   if (weekBefore && !(await hadNew(weekBefore))) return undefined;
   return {
-    reason: `${match.file.path}: the file is stale: ${describePoint(last)} has the same version as ${describePoint(before)}`,
+    reason: `${match.file.path}: the file is stale: it did not change between ${describePoint(before)} and ${describePoint(last)}`,
     isCertain: rpo < 2 * interval && (weekBefore !== undefined || !mayBeWeekend(timeOf(last))),
   };
 }

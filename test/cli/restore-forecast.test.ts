@@ -103,7 +103,9 @@ describe('validate', () => {
 
   test('refuses a variable only if the services get it and .env has another value', () => {
     for (const name of ['conflict', 'backed-up'] as const)
-      expect(linesOf(name, 'refusals')).toEqual([expect.stringContaining('would override PW with')]);
+      expect(linesOf(name, 'refusals')).toEqual([
+        expect.stringContaining('has a different value for PW than'),
+      ]);
     expect(linesOf('same', 'refusals')).toEqual([]);
     expect(linesOf('same', 'warnings')).toEqual([expect.stringContaining('get PW from')]);
   });

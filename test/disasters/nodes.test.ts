@@ -226,7 +226,7 @@ test.for([
   [
     'a loss of everything',
     () => disasters.slowNetwork(lab.swarm, 'worker-1', { loss: 1 }),
-    /expected a loss from 0.05 to below 1, got 1/,
+    /expected a `loss` of at least 0.05 and less than 1 .*, got 1/,
   ],
   [
     'a file outside of the data root',

@@ -125,7 +125,9 @@ test('a night on GitLab has the program and the files that open the backup', asy
 
 test('Jenkins is given the files as credentials, and its agent the program', async () => {
   const { next, text } = await init('jenkins', 'Jenkinsfile.swarm-drill');
-  expect(next).toContain('Store ops/backup.env as the secret file SWARM_DRILL_FILE_OPS_BACKUP_ENV.');
+  expect(next).toContain(
+    'Store ops/backup.env as a Jenkins credential of the kind "Secret file", with the ID SWARM_DRILL_FILE_OPS_BACKUP_ENV.',
+  );
   expect(next).toContain('On the agent, install the programs that read the backups: apt-get install restic');
   expect(text).toContain("['SWARM_DRILL_FILE_OPS_BACKUP_ENV', 'SWARM_DRILL_FILE_OPS_BACKUP_ENV'],\n");
 });
@@ -217,11 +219,11 @@ test('a secret, an env file and a config of a stack that git ignores are named, 
 });
 
 test('a file that only waits for its first commit is named as that', async () => {
-  expect((await init('gitlab', '.gitlab/swarm-drill.yml')).next).not.toContain('neither committed');
+  expect((await init('gitlab', '.gitlab/swarm-drill.yml')).next).not.toContain('untracked files');
   await write('new.env', 'VERSION=17\n');
   await write('drills/shop.drill.yml', DRILL.replace('../ops/backup.env', '../new.env'));
   const { next } = await init('github', '.github/workflows/swarm-drill.yml');
-  expect(next).toContain('neither committed nor ignored by Git: new.env.');
+  expect(next).toContain('Add these untracked files to .gitignore: new.env.');
 });
 
 test('a job writes files whose names look like YAML or like an option', async () => {

@@ -48,7 +48,7 @@ export async function readManifest(
       node: node.name,
       output: isHidden ? undefined : printed,
       ...(changed && {
-        hint: "Stop the service that writes to the volume. Or, in the drill's code, pass the paths to skip to the call that reads the files. For example, `app.contents({ uploads: ['tmp'] })` and `baselines.files(volume, ['tmp'])` both skip the directory tmp.",
+        hint: "Stop the service that writes to the volume. Or, in the drill's code, exclude the changing path. For example, `app.contents({ uploads: ['tmp'] })` and `baselines.files(volume, ['tmp'])` both skip the directory tmp.",
       }),
     });
   });

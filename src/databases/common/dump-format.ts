@@ -56,7 +56,7 @@ const REFUSED: readonly (readonly [start: RegExp, what: string, hint: string])[]
   [
     /^(?:PK\x03\x04|7z\xbc\xaf|Rar!)/,
     'is a zip, 7z or rar archive, not a dump',
-    'Under `restore` in the drill file, give the path of the dump inside the archive, e.g. `/dumps/shop.zip/shop.sql`. This works for zip and 7z only: if the backup job uses rar, change the job.',
+    'For zip and 7z, give the path of the dump inside the archive, under `restore` in the drill file: `/dumps/shop.zip/shop.sql`. swarm-drill cannot read rar: make the backup job use gzip or zip instead.',
   ],
   [
     /^[^]*\0/,

@@ -68,7 +68,10 @@ function requireValid({ delay, loss, rate }: SlowOptions, others: number): void 
   if (delay !== undefined && delay < LEAST_DELAY)
     throw usage(`slowNetwork: expected a delay of at least ${LEAST_DELAY} s, got ${delay}`, hint);
   if (loss !== undefined && !(loss >= LEAST_LOSS && loss < 1))
-    throw usage(`slowNetwork: expected a loss from ${LEAST_LOSS} to below 1, got ${loss}`, hint);
+    throw usage(
+      `slowNetwork: expected a \`loss\` of at least ${LEAST_LOSS} and less than 1 (0.2 means 20% of the packets), got ${loss}`,
+      hint,
+    );
   if (rate !== undefined && !(rate >= LEAST_RATE && rate <= MOST_RATE))
     throw usage(`slowNetwork: expected ${LEAST_RATE} to ${MOST_RATE} bytes a second, got ${rate}`, hint);
   if (others === 0)

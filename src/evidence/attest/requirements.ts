@@ -39,7 +39,7 @@ export function requireAllowed(request: AttestRequest, sealed: SealedRun): void 
     throw usage(
       `attest --as ${role}: missing ${missing.join(', ')}`,
       role === 'exception'
-        ? 'An exception needs --finding (the drill that failed), --cause (why it failed), --owner (who will fix it) and --due (the date for the fix, e.g. 2027-01-31). Nothing was signed.'
+        ? 'An exception is a signed acknowledgement that a drill failed. It needs --finding (the drill that failed), --cause (why it failed), --owner (who will fix it) and --due (the date for the fix, e.g. 2027-01-31). Nothing was signed.'
         : 'To close a finding, pass --finding (the drill that failed) and --retest (the directory of a later run in which the drill recovered). Nothing was signed.',
     );
   if (role === 'reviewer') requireIndependence(request, sealed);
@@ -110,7 +110,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
           ? 'it restored an older backup instead of the newest one'
           : less
             ? listFailed(finding?.checks).includes(less.finding)
-              ? `it did not pass the check "${less.finding}" of the failed run`
+              ? `it did not repeat the failed check "${less.finding}"`
               : `it was less strict (${less.retest}) than the failed run (${less.finding})`
             : null;
   if (got === null) return retest.statement.digest;

@@ -90,7 +90,9 @@ function describeScope({ objects }: EvidencePredicate['scope']): string {
   const covered = new Set(
     objects.filter(({ checkedBy }) => checkedBy.length > 0).map(({ object }) => object),
   );
-  return `The last run that reached its checks compared ${covered.size} of ${pluralize(kinds.size, 'kind')} of objects: ${[...covered].sort().join(', ') || 'none'}.`;
+  const others = [...kinds].filter((kind) => !covered.has(kind)).sort();
+  const checked = `The last run with check results verified these kinds of restored objects: ${[...covered].sort().join(', ') || 'none'}.`;
+  return others.length === 0 ? checked : `${checked} It did not verify: ${others.join(', ')}.`;
 }
 
 /** What no check of the newest run compared, and what people have accepted. */

@@ -107,9 +107,7 @@ export function howToGet(
         `\`docker save --output images.tar ${loadable.join(' ')}\`. Then load the file here with \`docker load --input images.tar\`.`,
         ...(references.every((reference) => loadable.includes(reference))
           ? []
-          : [
-              'The `docker save` command names the images that swarm-drill builds, instead of their base images. This is intended.',
-            ]),
+          : ['The swarm-drill/* images in that command contain the missing base images.']),
       ].join(' ');
   }
 }

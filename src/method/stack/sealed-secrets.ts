@@ -85,5 +85,5 @@ async function decrypt(decrypter: Decrypter, sealed: Uint8Array): Promise<string
 const damaged = (reason: string, where: readonly string[] = []) =>
   finding(`the secrets file ${reason}${where.length > 0 ? ` (invalid: ${where.join(', ')})` : ''}`, {
     code: 'sealed-damaged',
-    hint: "In the drill's code, `restoreInto` gets this file from the function `secrets.sealed`. Make that function return the contents of an intact copy, still encrypted. No Docker secret was created from the invalid file.",
+    hint: "The drill's code supplies this file through the restore option `secrets.sealed`. Supply an intact, encrypted copy there. No Docker secret was created from the invalid file.",
   });

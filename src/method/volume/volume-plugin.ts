@@ -56,7 +56,7 @@ export const volumePlugin = ({ whileStopped = false, driver }: VolumePluginOptio
         pluginDriver,
         inspection.Driver === 'local'
           ? "In the drill's code, create the volume with a plugin that takes snapshots as its driver. Or choose another backup method, such as `methods.volumeArchive()`."
-          : `If "${inspection.Driver}" takes snapshots, remove the option \`driver\` from \`methods.volumePlugin()\` in the drill's code. Otherwise, choose another backup method.`,
+          : `The drill's code asks for that driver, with the option \`driver\` of \`methods.volumePlugin()\`. If "${inspection.Driver}" also takes snapshots, remove the option. Otherwise, choose another backup method.`,
       );
       const take = async (): Promise<void> => {
         // Here, because no server uses the snapshot: it would be accepted, although a plugin may copy file by file.

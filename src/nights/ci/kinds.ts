@@ -23,7 +23,7 @@ const NOTIFY =
   'Set up notifications under `notify:` in the settings file evidence.yml, and test them with `swarm-drill notify test`.';
 /** @param owner who has to be able to read them */
 const secretsFile = (owner: string): string =>
-  `If your notifications use \`url-env\` or \`token-env\`, write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
+  `If a notification reads a URL or token from an environment variable (\`url-env\`, \`token-env\`), write those variables to /etc/swarm-drill/notify.env (owner ${owner}, mode 600), one NAME=value per line.`;
 const INSTALL = isStartedByPath ? `${programFrom(FILES)} doctor` : 'npm ci';
 
 export const CI: Readonly<Record<CiKind, CiTemplates>> = {

@@ -111,7 +111,7 @@ function howToRepair({ code, blame }: DrillError): string {
   if (code !== 'ledger-changed')
     return code === 'damaged-file'
       ? 'The file ledger.sigstore.json on the branch is damaged. Find the commit that damaged the file with `git log`, revert that commit, push the branch, and try again.'
-      : 'One of the two ledgers may be damaged. A file in a temporary directory comes from the branch. Save a copy of both ledgers. Then replace ledger.jsonl and ledger.sigstore.json of the damaged ledger with the intact files, and try again.';
+      : 'One of the two ledgers may be damaged. Save a copy of both ledgers. Then replace ledger.jsonl and ledger.sigstore.json of the damaged ledger with the intact files, and try again.';
   return blame === 'finding'
     ? 'The ledger on the branch was modified or damaged. Find the commit that did this with `git log`, revert it, and try again.'
     : 'The local ledger is damaged. Copy it to a safe place, to investigate later. Then replace ledger.jsonl and ledger.sigstore.json with the files from the branch, and try again.';
@@ -121,7 +121,7 @@ const mergeEntries = ({ reports, branch, key }: LedgerBranch, directory: string)
   mergeLedger(reports, directory, key).catch((error: unknown) => {
     if (!(error instanceof DrillError)) throw error;
     throw labFailure(
-      `the local ledger in ${reports} and the ledger on the branch ${branch} can't be merged: ${reasonOf(error)}`,
+      `the local ledger in ${reports} and the ledger on the branch ${branch} can't be merged: ${reasonOf(error).replaceAll(`${directory}/`, `${branch}:`)}`,
       {
         code: 'ledger-fork',
         cause: error,

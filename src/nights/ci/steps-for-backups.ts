@@ -32,7 +32,7 @@ function withCheckout(kind: WithCheckout, needs: JobNeeds): string[] {
   return [
     ...(needs.uncommitted.length > 0
       ? [
-          `The drills read files that are neither committed nor ignored by Git: ${needs.uncommitted.join(', ')}. The steps below treat these files as secrets, so add them to .gitignore. If a file is not secret, commit it instead, and regenerate the CI jobs by repeating this command with --force.`,
+          `Add these untracked files to .gitignore: ${needs.uncommitted.join(', ')}. The drills read them, and the steps below treat them as secrets. If a file is not secret, commit it instead, and regenerate the CI jobs by repeating this command with --force.`,
         ]
       : []),
     ...secretsOf(kind, needs).map(STORE[kind]),
@@ -68,7 +68,7 @@ const STORE: Readonly<Record<WithCheckout, (secret: SecretFile) => string>> = {
   gitlab: ({ name, file, path }) =>
     `Store ${file} as the protected variable ${name} of the type File. The nightly job copies it to ${path}.`,
   jenkins: ({ name, file, path }) =>
-    `Store ${file} as the secret file ${name}. The job copies it to ${path}.`,
+    `Store ${file} as a Jenkins credential of the kind "Secret file", with the ID ${name}. The job recreates the file ${path} from this credential.`,
 };
 
 const VARIABLES: Readonly<Record<WithCheckout, string>> = {

@@ -16,7 +16,7 @@ export async function stepsForPullRequests(drills: readonly Drill[], directory: 
     `On pull requests, CI runs the drills that have the tag \`smoke\` (currently ${smoke.map(({ name }) => name).join(', ')}). If these drills use an image that you build yourself, add the build command to the generated file, at the comment "Build your own images here".`,
     ...(missing.length > 0
       ? [
-          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. In those drills only, use test values instead, either written under \`env\` in the drill file or read from a committed file.`,
+          `Pull requests get no secrets, but the drills with the tag smoke read ${missing.join(', ')}. Give those drills test values instead, under \`env\` in the drill file or in a committed file. The steps below store the real secrets for the scheduled drills.`,
         ]
       : []),
   ];

@@ -25,7 +25,7 @@ export async function findFile(pattern: string, { from, base, at, open }: Backup
     );
   if (from.fetch !== undefined)
     throw usage(
-      `swarm-drill cannot read ${pattern} from a backup that is downloaded with \`from.fetch\``,
+      `the drill file takes ${pattern} from the backup, which does not work together with a download command (\`from.fetch\`)`,
       'This file is needed to plan the drill, which happens before the download. Remove `from.fetch` from the drill file, and download the backup yourself before each run.',
     );
   const item = await findItem(from, pattern, {

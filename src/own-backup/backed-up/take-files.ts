@@ -125,7 +125,7 @@ export async function takeFiles(
     if (posix.basename(path) === '.env' && textAt(path).includes('COMPOSE_ENV_FILES'))
       throw usage(
         `${path} in the backup has COMPOSE_ENV_FILES, which is not supported in a backed-up .env`,
-        'In the drill file, list the files from COMPOSE_ENV_FILES under `env`, e.g. `env: [backup:/srv/shop/prod.env]`. In production, remove COMPOSE_ENV_FILES from the .env file, and make a new backup.',
+        'In the drill file, list the files from COMPOSE_ENV_FILES under `env`, e.g. `env: [backup:/srv/shop/prod.env]`. Then, in production, remove COMPOSE_ENV_FILES from the .env file, and make a new backup.',
       );
   return { root, composeFiles, files: [...taken.values()].map(({ file }) => file) };
 }

@@ -7,7 +7,7 @@ import { isAbout } from './is-about.ts';
 import type { Target } from './targets.ts';
 
 export const WHOLE_DATABASE =
-  'The field `part` restores only a sample of the files, but a database needs all of its files. Remove `part` from this restore target. You can still use `part` in a separate target for a subdirectory without database files.';
+  'The field `part` restores only a sample of the files, but a database needs all of its files. Remove `part` from this restore target. Other directories can still use `part`, each in a restore target of its own.';
 
 /** Returns the database that keeps its files in this place. */
 export const databaseIn = (target: Target, stacks: readonly StackFacts[]): string | undefined =>

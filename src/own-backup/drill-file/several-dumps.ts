@@ -33,7 +33,7 @@ export function listDumps(
       `restore.${entry}: \`database\` can't be used with several dumps`,
       Array.isArray(patterns)
         ? 'Remove `database` from this restore target. Each database is named after its dump file: for example, wiki-*.sql is loaded into the database "wiki".'
-        : 'Remove `database` from this restore target. The key in front of each dump is already the name of its database.',
+        : 'Remove `database` from this restore target. The target already names the database of each dump, as in `{ shop: /dumps/shop.sql }`.',
     );
   const named = Array.isArray(patterns)
     ? patterns.map((path: string) => [calledLike(path), path] as const)

@@ -16,13 +16,13 @@ export interface MissingEntry extends PlaceWithoutEntry {
 }
 
 const OTHERS =
-  'To restore the data, give its path in the backup: { files: <path> }. If the data needs no backup, give the reason instead: { empty: <reason> } starts without data, and { project: <reason> } uses the files in your project directory';
+  'Use { files: <path in the backup> } to restore the data, { empty: <reason> } to start without data, or { project: <reason> } to use the files in your project directory';
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
   const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
   const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Check each suggested value, and replace any TODO. ${OTHERS}.`;
+  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Check the suggestion, and replace any TODO. ${OTHERS}.`;
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',

@@ -54,7 +54,7 @@ export function findRecordStorage(
   const services = servicesOf(session);
   if (write ?? read)
     throw usage(
-      `test records need both options, \`write\` and \`read\`, but the drill sets only \`${write ? 'write' : 'read'}\``,
+      `the options \`write\` and \`read\` must be set together, but the drill sets only \`${write ? 'write' : 'read'}\``,
       'In the options of `stack()` or `composeProject()`, set `write` to a command that stores a test record with the id "$ID", and `read` to a command that prints the ids of all stored records.',
     );
   const server = services.find(runsSql);

@@ -27,7 +27,7 @@ export const isFinished = ({ result }: Outcome): boolean => result === 'restored
 
 export const adviseRetry = ({ remaining }: Plan['job']): string =>
   remaining
-    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options, but without --all. This command continues with drill ${remaining[0]}, and skips the drills that have finished.`
+    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options, but without --all. This resumes the restore of ${remaining[0]}, and leaves out the projects that are already restored.`
     : 'Run the same restore command again to resume the restore.';
 
 export function judgeChecks(

@@ -69,8 +69,8 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     return place
       ? stop(
           describePlace(place),
-          'contains more than the selected target. The other data has no restore target, so it would not be restored',
-          `In the drill file, add a restore target for this mount: ${text}. Then select that target too with --only.`,
+          'would be replaced as a whole, but only some of its files have a restore target',
+          `In the drill file, add a restore target for the whole mount, which is called ${text}. Then select that target too with --only.`,
         )
       : [];
   });
@@ -79,7 +79,7 @@ function judgeSelection(job: Job, places: readonly Place[]): Row[] {
     .map((one) =>
       stop(
         '--only',
-        `the selected target would lose data, because the drill file does not restore ${describeUnused(one)}`,
+        `the restore would replace existing data without restoring ${describeUnused(one)}`,
         `In the drill file, ${adviseOnUnused(one)}.`,
       ),
     );

@@ -32,7 +32,7 @@ export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap
       stop(
         copied.map(describePlace).join(', '),
         `a mount point is set aside as a copy, which needs ${formatRoughly(bytesOf(copied))}, and the disk of Docker has ${formatRoughly(ofEngine?.free ?? 0)} free`,
-        `Free disk space there. ${adviseRemoval(seen, copied)}`,
+        `Make more space available on that disk. ${adviseRemoval(seen, copied)}`,
       ),
     ];
   return [...groupBy(open, ({ source }) => disks.get(source)?.device).values()].map((same, _, all) => {
@@ -57,9 +57,9 @@ export function judgeDisks({ found }: Job, seen: SeenMachine, disks: ReadonlyMap
       occupied.length > 0 ? ` Data that is set aside keeps its space. ${adviseRemoval(seen, occupied)}` : '';
     const subject = all.length === 1 ? 'disk' : `disk of ${describePlace(first)}`;
     const detail = `about ${formatRoughly(likely)} needed (excluding images), ${formatRoughly(free)} free`;
-    if (free < least) return stop(subject, detail, `Free disk space there.${removal}`);
+    if (free < least) return stop(subject, detail, `Make more space available on that disk.${removal}`);
     return free < likely
-      ? note(subject, detail, 'Free disk space there, or the restore may stop halfway.')
+      ? note(subject, detail, 'Make more space available on that disk, or the restore may stop halfway.')
       : ok(subject, detail);
   });
 }

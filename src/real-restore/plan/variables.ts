@@ -82,11 +82,11 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
   if (names === '') return [];
   const remedy = project
     ? `Remove ${names} from \`env:\` in the drill file, so that the drill and the real restore both take the values from .env. If CI has no .env, create one there with test values.`
-    : `To use the value from ${file}, list that file last under \`env:\` in the drill file, e.g. \`env: [{ NAME: value }, ../.env]\`.`;
+    : `To use the value from ${file}, add that file at the end of \`env:\` in the drill file, because the last entry wins: \`env: [<existing entries>, ../.env]\`.`;
   return [
     stop(
       subject,
-      `a real restore would override ${names} with a different value, taken from \`env:\` in the drill file`,
+      `has a different value for ${names} than \`env:\` in the drill file`,
       `${remedy} If the value in the drill file is the right one for production, correct .env instead.`,
     ),
   ];

@@ -30,8 +30,8 @@ export async function requireConsent(
     throw finding(`${manager.name} already has a swarm, and that swarm ${own.standing}`, {
       code: 'swarm-exists',
       hint: own.mayBeNewer
-        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes. The current swarm directory is kept under another name.`
-        : 'Pass --yes to replace the existing swarm with the one in the backup. The current swarm directory is kept under another name.',
+        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes. With --yes, the current swarm directory is kept under another name.`
+        : 'Pass --yes to replace the existing swarm with the one in the backup. With --yes, the current swarm directory is kept under another name.',
     });
   const replaced = `the swarm on ${manager.name} ${own.standing}`;
   await step(`${replaced}: --yes replaces it`, () => undefined);
@@ -84,7 +84,7 @@ async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manif
   if (state === 'worker')
     return 'First check whether a manager of the existing swarm is running (`docker info` lists the manager addresses). If a manager is running, the swarm needs no restore.';
   if (state === 'locked')
-    return 'First unlock the existing swarm (`docker swarm unlock`), and check whether it works.';
+    return 'The existing swarm is locked. First unlock it (`docker swarm unlock`), and check whether it works.';
   if (state === 'silent')
     return `The existing swarm was found on disk, but Docker is not running. First start Docker (\`${manager.startCommand}\`), and check whether the existing swarm works.`;
   const advice = await adviseOnQuorum(manager, init);

@@ -82,7 +82,7 @@ export function requireKeeper(
       'the restored swarm gets a new unlock key, but there is no terminal to show it on, and no file to write it to',
       {
         code: 'unlock-key-unkept',
-        hint: 'Pass --new-unlock-key-file with the name of a new file, or run the command in a terminal without --json.',
+        hint: 'Pass --new-unlock-key-file with the name of a new file, or run the command in a terminal, without --json and without redirecting its output.',
       },
     );
 }

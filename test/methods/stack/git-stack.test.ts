@@ -389,7 +389,7 @@ describe('a backup', () => {
   test('refuses a service that was removed by hand', async () => {
     onTestFinished(() => deploy(old));
     await docker(old, 'service rm shop_batch');
-    expect(await backupError()).toMatch(/service shop_batch does not run/);
+    expect(await backupError()).toMatch(/service shop_batch is not deployed/);
   });
 
   test('refuses a commit whose config differs in one byte from the deployed one', async () => {

@@ -120,7 +120,7 @@ test.each([
   await writeFile(join(directory, file), 'changed');
   await expect(attest(review(directory))).rejects.toMatchObject({
     blame: 'finding',
-    message: expect.stringContaining(`changed since it was sealed: ${file}`) as string,
+    message: expect.stringContaining(`changed since its evidence was recorded: ${file}`) as string,
   });
 });
 

@@ -227,7 +227,7 @@ describe('a nightly backup has a dump', () => {
       written: written[index] ?? 0,
     }));
   const reason =
-    '/dumps/shop.sql: the file is stale: nightly of 1 h ago of 2026-12-22 04:00 UTC has the same version as nightly of 25 h ago of 2026-12-21 04:00 UTC';
+    '/dumps/shop.sql: the file is stale: it did not change between nightly of 25 h ago of 2026-12-21 04:00 UTC and nightly of 1 h ago of 2026-12-22 04:00 UTC';
 
   test('of the night before, though each backup before had a new one', async () => {
     expect((await pick(nights([26, 26, 50]))).missing).toBe(`${reason} (the store)`);

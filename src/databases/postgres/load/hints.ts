@@ -19,7 +19,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
   [
     /violates .* constraint|^could not create unique index/,
-    'The dump contains rows that violate this constraint. The load skipped the failed statement and continued. Correct the rows in the source database, and make a new dump.',
+    'The dump contains rows that violate this constraint. Correct the rows in the source database, and make a new dump.',
   ],
   [
     // With its schema: the dump itself names it, and has not created it.

@@ -30,7 +30,7 @@ export async function readWalCoverage(
       {
         code: 'no-volume',
         node: archive.node.name,
-        hint: `In the drill's code, restore the WAL backups together with the base backup, using \`combineWithWal\`. That call creates the volume. The restore needs this volume even if there is no WAL to replay: in that case, create it empty.`,
+        hint: `In the drill's code, restore the WAL backups together with the base backup, using \`combineWithWal\`. If the drill has no WAL backups, create an empty volume with this name before the restore instead.`,
       },
     );
   const chain = chainSegments(lastSegment, await listArchive(archive, path, segmentBytes), segmentBytes);

@@ -43,7 +43,7 @@ export function findChanges(running: StackObjects, desired: StackObjects, from: 
   return [
     ...desired.services.flatMap((spec) => {
       const found = services.get(spec.Name);
-      if (!found) return [`service ${spec.Name} does not run`];
+      if (!found) return [`service ${spec.Name} is not deployed`];
       const now = withoutRegistryAnswer(found, spec);
       return differencesOf(spec.Name, toComparableSpec(spec), toComparableSpec(now));
     }),

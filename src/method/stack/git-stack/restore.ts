@@ -171,7 +171,7 @@ async function deployAfterSecrets(
     throw finding(cause.message, {
       code: cause.code,
       output: `${created}${cause.output ?? ''}`,
-      hint: `The stack may be partly deployed: the output lists what was created. To remove the whole stack, run this in the swarm that you restored to: \`docker stack rm ${stack}\`${removal}.`,
+      hint: `Fix the cause of this error, and run the drill again. The stack may be partly deployed, so if the drill's code retries in the same swarm, it must first run \`docker stack rm ${stack}\`${removal}.`,
       cause,
     });
   });

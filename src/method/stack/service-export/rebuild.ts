@@ -31,14 +31,14 @@ export function swarmBuilder(
   const readyNodes = [...desired.nodes].filter(([host]) => current.nodes.get(host)?.ready);
 
   const stopped = (reason: string, cause?: unknown): Error =>
-    finding(`stopped restoring the services from the backup: ${reason}`, {
+    finding(`could not recreate the services from the backup: ${reason}`, {
       code: 'rebuild-stopped',
       output: `created before the error: ${created.join(', ') || 'nothing'}`,
       isOwnOutput: true,
       hint:
         created.length === 0
           ? "Nothing was created in the swarm. Fix the cause, and run the drill again. If a subnet, port or name is already in use, make the drill's code restore to a fresh swarm."
-          : 'Fix the problem that the error describes, then restore to a fresh swarm. To retry on this swarm instead, first remove the objects that this restore has already created. The error output lists these objects after "created before the error".',
+          : "Fix the cause of this error, and restore to a fresh swarm. If the drill's code retries in the same swarm, it must first remove the objects that were already created. The drill's report lists them.",
       cause,
     });
   const refuseDifferences = (what: string, found: readonly string[]): void => {

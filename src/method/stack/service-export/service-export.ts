@@ -77,7 +77,7 @@ export function serviceExport(): Method<Swarm, RebuildTarget, RebuiltServices> {
       if (objects.services.length === 0)
         throw finding('the swarm has no service to back up', {
           code: 'nothing-to-export',
-          hint: "In the drill's code, deploy the services before the backup, and check that the `vault.keep` call gets the right swarm.",
+          hint: "In the drill's code, deploy the services before the backup, and check that the backup is made from the right swarm.",
         });
       for (const kind of KINDS)
         await artifact.put(`${kind}.json`, Readable.from([JSON.stringify(objects[kind], null, 2)]));

@@ -154,7 +154,7 @@ test('shows on the page of a period the population, findings with remediation, a
   ])
     expect(open).toContain(expected);
   // Of the last run that got to its checks.
-  expect(open).toMatch(/compared \d+ of \d+ kinds of objects: [^]*registry logins [^.]* Ada 2027-06-01/);
+  expect(open).toMatch(/verified these kinds of restored objects: [^]*registry logins [^.]* Ada 2027-06-01/);
   expect(open).not.toContain('2026-12-01T02-15-07Z');
   await addAttestation(reports, failed.directory, {
     role: 'closed-by',
@@ -181,7 +181,9 @@ test('says of a finding whose run was changed that it was, and not that its file
   const { directory } = await reports.addRun({ drills: [notRecoveredSample()] });
   await appendFile(join(directory, 'run.json'), '\n');
   const page = textOf(renderPeriodPage(await readPeriod(reports.path, '2026-11-23', '2026-11-30')));
-  expect(page).toMatch(/ open; parts of the run \S+ have changed since it was sealed: run\.json /);
+  expect(page).toMatch(
+    / open; parts of the run \S+ have changed since its evidence was recorded: run\.json /,
+  );
   expect(page).not.toContain('are not here');
 });
 

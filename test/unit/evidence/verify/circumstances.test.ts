@@ -255,7 +255,7 @@ test('nothing is exported of a run whose result was edited', async () => {
   const { directory } = await reports.addRun({ drills: [notRecoveredSample()] });
   const file = path.join(directory, 'run.json');
   await writeFile(file, (await readFile(file, 'utf8')).replaceAll('not-recovered', 'recovered'));
-  await expect(readRunView(directory)).rejects.toThrow('changed since it was sealed: run.json');
+  await expect(readRunView(directory)).rejects.toThrow('changed since its evidence was recorded: run.json');
 });
 
 const MONDAY = '2026-11-23T02:00:00.000Z';
