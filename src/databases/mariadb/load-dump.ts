@@ -58,7 +58,9 @@ export async function loadMariadbDump(
     await askOwn(
       'create the database',
       () => query(server, `CREATE DATABASE IF NOT EXISTS ${quoteName(preferred)}`),
-      `The drill needs a login that may create the database ${preferred}. In the environment of the service, set MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD (or a _FILE variant), so that the drill can log in as root.`,
+      server.user === 'root'
+        ? undefined
+        : `The drill needs a login that may create the database ${preferred}. In the environment of the service, set MARIADB_ROOT_PASSWORD or MYSQL_ROOT_PASSWORD (or a _FILE variant), so that the drill can log in as root.`,
     );
   const { notes, problems, warnings } = await step(
     'tables and rows',

@@ -110,7 +110,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
           ? 'it restored an older backup instead of the newest one'
           : less
             ? listFailed(finding?.checks).includes(less.finding)
-              ? `it did not repeat the failed check "${less.finding}"`
+              ? `it did not pass the check "${less.finding}" of the failed run`
               : `it was less strict (${less.retest}) than the failed run (${less.finding})`
             : null;
   if (got === null) return retest.statement.digest;

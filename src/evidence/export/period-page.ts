@@ -85,14 +85,13 @@ function listLast(runs: readonly PeriodRun[]) {
   return [...new Map(all.map((one) => [one.drill, one])).values()];
 }
 
-function describeScope({ objects }: EvidencePredicate['scope']): string {
-  const kinds = new Set(objects.map(({ object }) => object));
+function describeScope({ objects, uncovered }: EvidencePredicate['scope']): string {
   const covered = new Set(
     objects.filter(({ checkedBy }) => checkedBy.length > 0).map(({ object }) => object),
   );
-  const others = [...kinds].filter((kind) => !covered.has(kind)).sort();
-  const checked = `The last run with check results verified these kinds of restored objects: ${[...covered].sort().join(', ') || 'none'}.`;
-  return others.length === 0 ? checked : `${checked} It did not verify: ${others.join(', ')}.`;
+  const others = uncovered.map(({ object }) => object).sort();
+  const checked = `The last run with check results compared these kinds of restored objects: ${[...covered].sort().join(', ') || 'none'}.`;
+  return others.length === 0 ? checked : `${checked} It did not compare: ${others.join(', ')}.`;
 }
 
 /** What no check of the newest run compared, and what people have accepted. */

@@ -28,7 +28,7 @@ export function buildTrust({ runs, damaged, to }: PeriodEvidence) {
         : `The ledger was changed or damaged in ${pluralize(damaged, 'line')}, so this page may be wrong or incomplete. The command below shows where the ledger is damaged.`,
       stamped.length === 0
         ? 'No time-stamp authority confirms when the runs took place.'
-        : `A time-stamp authority confirms the start time of ${pluralize(stamped.length, 'run')}.`,
+        : `For ${pluralize(stamped.length, 'run')}, a time-stamp authority stamped the plan before the run started.`,
     ],
     command: `swarm-drill verify reports ${signing.map(({ id }) => `--key <public key file for ID ${id?.slice(0, 12)}> `).join('')}--people evidence.yml --at ${after}T00:00:00Z`,
   };

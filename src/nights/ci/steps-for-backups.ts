@@ -72,8 +72,9 @@ const STORE: Readonly<Record<WithCheckout, (secret: SecretFile) => string>> = {
 };
 
 const VARIABLES: Readonly<Record<WithCheckout, string>> = {
-  github: 'For the scheduled runs, store the production values of these variables as GitHub Actions secrets',
+  github:
+    'For the scheduled runs, store the values that the drills need in these variables as GitHub Actions secrets',
   gitlab:
-    'For the scheduled runs, store the production values of these variables as protected, masked variables',
+    'For the scheduled runs, store the values that the drills need in these variables as protected, masked variables',
   jenkins: 'Give the job the variables that the drills read, as credentials in `withCredentials`',
 };

@@ -16,7 +16,7 @@ export interface MissingEntry extends PlaceWithoutEntry {
 }
 
 const OTHERS =
-  'Use { files: <path in the backup> } to restore the data, { empty: <reason> } to start without data, or { project: <reason> } to use the files in your project directory';
+  'Use { files: <path in the backup> } to restore the data. If the data needs no backup, use { empty: <reason> } to start without data, or { project: <reason> } to use the files in your project directory';
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {

@@ -86,7 +86,7 @@ async function compareWithDotenv(job: Job, stack: StackFacts, used: readonly str
   return [
     stop(
       subject,
-      `has a different value for ${names} than \`env:\` in the drill file`,
+      `has a different value for ${names} than \`env:\` in the drill file, and a real restore would use the value from the drill file`,
       `${remedy} If the value in the drill file is the right one for production, correct .env instead.`,
     ),
   ];

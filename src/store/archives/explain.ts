@@ -18,7 +18,7 @@ export function explainArchive(archive: string, place: string, error: unknown): 
     return labFailure(reason, {
       code: 'machine-full',
       cause: error,
-      hint: 'The machine that runs the drill ran out of disk space or memory while it read the archive. Check its memory and its temporary directory, and run the drill again.',
+      hint: 'This machine ran out of disk space, memory or file handles while it read the archive. Check the resource that the error names (for disk space, the temporary directory), and try again.',
     });
   return finding(reason, { code: 'archive-damaged', cause: error, hint });
 }

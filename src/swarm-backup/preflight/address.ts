@@ -38,7 +38,7 @@ async function requireOnlyHere({ network, name }: Manager, address: string, back
     `another machine (MAC ${twin.hardware}) has the same IP address as ${name} (${address}), and may be the old manager "${backedUp}"`,
     {
       code: 'address-taken',
-      hint: `Two managers must not share an address. From the console of ${name}, remove the address with \`${twin.release}\`. Then repeat the restore command, which can now contact the other machine and tell you whether it is the old manager. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
+      hint: `Two managers must not share an address. From the console of ${name}, remove the address temporarily with \`${twin.release}\`. Then repeat the restore command, which can now contact the other machine and tell you whether it is the old manager. If the MAC belongs to a router (proxy ARP) and no other machine uses ${address}, pass --address-is-free instead.`,
     },
   );
 }

@@ -86,7 +86,7 @@ async function adviseToKeep(manager: Manager, probe: SwarmProbe, { init }: Manif
   if (state === 'locked')
     return 'The existing swarm is locked. First unlock it (`docker swarm unlock`), and check whether it works.';
   if (state === 'silent')
-    return `The existing swarm was found on disk, but Docker is not running. First start Docker (\`${manager.startCommand}\`), and check whether the existing swarm works.`;
+    return `The existing swarm was found on disk, but Docker does not respond. First start Docker (\`${manager.startCommand}\`), and check whether the existing swarm works.`;
   const advice = await adviseOnQuorum(manager, init);
   return advice === undefined
     ? 'First check with `docker node ls` whether the existing swarm works: it may still be starting.'

@@ -26,7 +26,7 @@ async function readOwnValues(file: string, names?: readonly string[]): Promise<V
   if (inherited !== undefined)
     throw usage(
       `${file}: ${inherited} takes its value from this machine's environment, but the job in the lab must not get real credentials`,
-      'In the env file of this drill, set the variable to a made-up value. The simulated backup storage in the lab accepts any key.',
+      'In that file, set the variable to a made-up value. The simulated backup storage in the lab accepts any key.',
     );
   knowSecrets(secretsIn(own));
   return own;

@@ -67,7 +67,7 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
     return cannotAsk(
       `sign in to the service ${name}`,
       new DrillError(message, { code }),
-      'In the compose file, give the service its credentials in the environment variables that its image documents. Or, in the drill file, add `with` to the `restore` entry of the service, and set it to your own restore command, including the credentials.',
+      'In the compose file, give the service its credentials in the environment variables that its image documents. Or, in the drill file, add `with` to the `restore` entry of the service, and set it to your own restore command that logs in. Do not write a production password into the drill file.',
     );
   return blame === 'finding'
     ? finding(`${message} (service ${name})`, { code, hint })

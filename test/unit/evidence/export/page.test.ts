@@ -154,7 +154,7 @@ test('shows on the page of a period the population, findings with remediation, a
   ])
     expect(open).toContain(expected);
   // Of the last run that got to its checks.
-  expect(open).toMatch(/verified these kinds of restored objects: [^]*registry logins [^.]* Ada 2027-06-01/);
+  expect(open).toMatch(/compared these kinds of restored objects: [^]*registry logins [^.]* Ada 2027-06-01/);
   expect(open).not.toContain('2026-12-01T02-15-07Z');
   await addAttestation(reports, failed.directory, {
     role: 'closed-by',

@@ -112,7 +112,7 @@ test('a finding closes when its check passes, and not when it can no longer be m
   const retest = async ({ directory }: typeof red) =>
     requireRetest(await readUnchangedRun(directory), 'shop', await readUnchangedRun(red.directory));
   await expect(retest(blind)).rejects.toThrow(
-    'did not repeat the failed check "uploads: nothing is missing compared with earlier backups"',
+    'did not pass the check "uploads: nothing is missing compared with earlier backups"',
   );
   await expect(retest(good)).resolves.toBe(good.sealed.digest);
   const close = async ({ directory }: typeof red) => {

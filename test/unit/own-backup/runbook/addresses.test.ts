@@ -33,7 +33,7 @@ test.for([
 ])('the lab says that it has no server for %s, without its password', (name) => {
   const drill = { restore: { [name]: { files: '/a' } }, from: { directory: '.' } };
   expect(() => findRunbookTargets(drill, [])).toThrow(
-    /^(?!.*tulip).*the lab simulates the server .*, but (?:cannot do so for localhost|can do so only for an SSH or S3 address)/,
+    /^(?!.*tulip).*the lab cannot simulate a backup server at (?:localhost|this address: only SSH and S3)/,
   );
 });
 

@@ -65,7 +65,7 @@ test('names what is only in the compose files, and what is only in the swarm', (
     secrets: [{ Name: 'token' }],
   });
   expect(changes(stackOf({ ...web('old'), Name: 'old' }), desired)).toEqual([
-    'service web does not run',
+    'service web is not deployed',
     'service old is in the swarm, but not in the compose files',
     'no network front',
     'no config settings',
