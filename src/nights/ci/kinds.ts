@@ -32,7 +32,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     sign: '.github',
     inCheckout: true,
     next: [
-      'Commit the file. Scheduled jobs start once the file is on the default branch.',
+      'Commit the workflow and evidence.yml. Scheduled jobs start once the workflow is on the default branch.',
       `Store the private signing key as the secret SWARM_DRILL_SIGNING_KEY. ${SIGNING}`,
       'Protect the branch swarm-drill-ledger against force pushes and deletion as soon as it exists. It holds the ledger (the list of all runs).',
       `${NOTIFY} If a notification needs a secret, such as a webhook URL, pass the secret in \`env:\` of the workflow step "Drill".`,
@@ -43,7 +43,7 @@ export const CI: Readonly<Record<CiKind, CiTemplates>> = {
     sign: '.gitlab-ci.yml',
     inCheckout: true,
     next: [
-      'Include the file in .gitlab-ci.yml (`include: [{ local: .gitlab/swarm-drill.yml }]`), and commit both.',
+      'Add `include: [{ local: .gitlab/swarm-drill.yml }]` to .gitlab-ci.yml. Commit these two files and evidence.yml.',
       'Create two pipeline schedules: one at `17 1 * * *` with the variable SWARM_DRILL_TAG=nightly, and one at `47 3 * * 0` with SWARM_DRILL_TAG=weekly.',
       `Store the private signing key as the protected variable SWARM_DRILL_SIGNING_KEY_FILE of type File. ${SIGNING}`,
       'Store a project access token with write_repository as the protected, masked variable SWARM_DRILL_LEDGER_TOKEN.',

@@ -124,7 +124,6 @@ const mergeEntries = ({ reports, branch, key }: LedgerBranch, directory: string)
       `the local ledger in ${reports} and the ledger on the branch ${branch} can't be merged: ${reasonOf(error).replaceAll(`${directory}/`, `${branch}:`)}`,
       {
         code: 'ledger-fork',
-        cause: error,
         hint: howToRepair(error),
       },
     );
