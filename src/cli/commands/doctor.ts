@@ -21,7 +21,7 @@ export const doctorSubcommand = new Command('doctor')
     console.log(
       json ? JSON.stringify({ observed, lab }, undefined, 2) : observed.map(formatFinding).join('\n'),
     );
-    if (!json) console.log(`\n${conclude(observed, Boolean(lab))}`);
+    if (!json) console.log(`\n${conclude(observed, lab)}`);
     if (!lab) process.exitCode = EXIT.inconclusive;
   });
 
