@@ -47,7 +47,7 @@ test('shows on the page of a run what an auditor asks for, and what is not there
     role: 'exception',
     key: reports.key,
     finding: 'bad',
-    dueDate: '2026-12-31',
+    dueDate: '2099-12-31',
   });
   const page = textOf(renderRunPage(await readRunView(directory)));
   for (const expected of [
@@ -57,7 +57,7 @@ test('shows on the page of a run what an auditor asks for, and what is not there
     'Reviewer Rita',
     'Not approved',
     'registry logins: none in use. Accepted by Ada until 2027-06-01',
-    'due 2026-12-31',
+    'due 2099-12-31',
     'This run recorded no negative test',
     'one machine instead of five',
     'none from a timestamp authority',
