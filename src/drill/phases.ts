@@ -34,6 +34,7 @@ import type { Writer } from './writes/writer.ts';
 import { noteServiceLogs } from './service-logs.ts';
 import { commandLine } from '../support/program/shell.ts';
 import { programFrom } from '../support/project.ts';
+import { NO_DISASTER } from './verdict/verdict.ts';
 
 /** Acknowledged writes before the backup, in addition to the sentinel. */
 const EARLY_WRITES = 10;
@@ -198,8 +199,11 @@ export function recordDisaster(run: RunContext, { proof }: Aftermath<unknown>): 
   run.journal.write({ event: 'proof', rows: proof });
   const untouched = proof.filter((row) => row.after === row.before).map(({ what }) => what);
   if (proof.length === 0 || untouched.length > 0) {
-    const reason = untouched.join(', ') || 'there is no proof of it';
-    throw new DrillError(`the disaster did not take hold: ${reason}`, { code: 'no-disaster' });
+    const reason =
+      untouched.length > 0
+        ? `it did not change ${untouched.join(', ')}`
+        : 'the disaster returned an empty `proof`';
+    throw new DrillError(`${NO_DISASTER}: ${reason}`, { code: 'no-disaster' });
   }
   run.journal.write({ event: 'mark', mark: 'disaster', at: utcNow() });
 }

@@ -103,11 +103,12 @@ function resultOf(observation: Observation): Outcome {
   const { compared, differences, detail } = observation;
   const mismatched = Math.max(differences.length, observation.mismatched ?? 0);
   const counts = { compared, mismatched, differences: differences.slice(0, SHOWN_DIFFERENCES) };
+  const only = compared === 1 && mismatched === 1 ? differences[0] : undefined;
   if (mismatched > 0)
     return {
       ...counts,
       result: 'fail',
-      detail: detail ?? `${mismatched} of ${compared} compared differ; first: ${differences[0]}`,
+      detail: detail ?? only ?? `${mismatched} of ${compared} compared differ; first: ${differences[0]}`,
     };
   if (compared === 0)
     return { ...counts, result: 'unproven', notChecked: true, detail: 'there was nothing to compare' };

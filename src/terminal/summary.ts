@@ -4,7 +4,7 @@ import type { CheckResult } from '../model/check.ts';
 import { countStatus, countSuffix, formatPassed, isNotApplicable, statusOf } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
-import { adviseOn } from '../report/view/advice.ts';
+import { adviseOn, adviseOnRemovedNodes } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { listFindings } from '../report/view/drill/findings-view.ts';
 import { listData } from '../report/view/drill/data-view.ts';
@@ -52,6 +52,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const { name, verdict, reason } = report;
   const result = formatResult(report, colours);
   const forecast = report.stored?.restoreForecast;
+  const removed = adviseOnRemovedNodes(report);
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -59,7 +60,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...result.map((line) => audience.show(line, name)),
     ...printed,
     ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
-    ...formatRemoved(report),
+    ...(removed === undefined ? [] : [`    ${removed}`]),
     ...(verdict !== 'recovered' && reason.includes('…') && audience === EVERYBODY
       ? [
           '  the character "…" above replaces text that may be a name, a row or a password: to see that text, run in a terminal outside of CI, or pass --in-full <file>',
@@ -151,18 +152,6 @@ function formatCheck(check: CheckResult, colours: Palette): string {
   const word = colourOfCheck(check, colours)(status === 'fail' ? 'failed' : status);
   if (status === 'unproven' && !required) return `    ${word} (not required): check "${name}": ${detail}`;
   return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: check "${name}": ${detail}`;
-}
-
-/** The advice for a failed TypeScript drill names nodes that no longer exist when it is read. */
-function formatRemoved({ failure, stored, job, cleanup }: Report): string[] {
-  if (!failure || stored || job || !cleanup) return [];
-  const wasRemoved = cleanup.shellCommand === undefined && cleanup.leaked.length === 0;
-  const hadNodes = Object.values(cleanup.before).some((number) => number > 0);
-  return wasRemoved && hadNodes
-    ? [
-        "  the nodes and the vault of this drill have been removed: to inspect them, run the drill again with --keep; to change what happens on them, edit the drill's code",
-      ]
-    : [];
 }
 
 function formatKept({ cleanup }: Report): string[] {

@@ -19,7 +19,7 @@ export interface Actual extends DataLoss {
 export interface VerdictFacts {
   /** Whether the drill restored a user's own backup: its reasons name things as the user does, and stand for themselves. */
   readonly stored?: boolean;
-  /** Undefined for a journal of 0.2.0 or earlier. Its reason keeps the wording that was signed, because `verify` derives it again. */
+  /** Undefined for a journal of 0.2.0 or earlier. */
   readonly basis?: Basis | undefined;
   readonly objectives: RecordedObjectives;
   readonly actual: Actual;
@@ -44,6 +44,9 @@ interface Objection {
 }
 const red = (reason: string, things = 1): Objection => ({ verdict: 'not-recovered', reason, things });
 const unclear = (reason: string): Objection => ({ verdict: 'inconclusive', reason, things: 1 });
+
+/** The reason for a journal of 0.2.0 or earlier keeps the wording that was signed, because `verify` derives it again. */
+const keepsOldWording = (basis: Basis | undefined): boolean => basis === undefined;
 
 /** Returns `recovered` if there is no objection. Of several objections the worst decides, then the first. */
 export function judge(facts: VerdictFacts): { verdict: Verdict; reason: string } {
@@ -78,7 +81,9 @@ const ofFailures = ({ failures, basis, stored = false }: VerdictFacts): Objectio
     if (blame === 'finding') return red(stored ? reason : `${phase} failed: ${reason}`);
     // A drill in this phase has done nothing yet: its reason says all.
     if (phase === 'plan' || stored) return unclear(reason);
-    const what = basis ? `the drill could not finish its ${phase} phase` : `the harness stopped in ${phase}`;
+    const what = keepsOldWording(basis)
+      ? `the harness stopped in ${phase}`
+      : `the drill could not finish its ${phase} phase`;
     return unclear(`${what}: ${reason}`);
   });
 
@@ -101,14 +106,15 @@ const countFindings = ({ kind, differences, mismatched }: CheckResult): number =
 
 type Format = typeof formatSeconds;
 
-/** Only the journals of 0.2.0 and earlier have no basis. */
-const formatOf = ({ basis }: VerdictFacts): Format => (basis ? formatSeconds : formatAsReleased);
+const formatOf = ({ basis }: VerdictFacts): Format =>
+  keepsOldWording(basis) ? formatAsReleased : formatSeconds;
 
 function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
   const format = formatOf(facts);
   // An old backup fails its check and misses the RPO, which is one problem.
   const isTooOld =
-    facts.basis && facts.checks.some(({ kind, result }) => kind === 'backup-recent' && result === 'fail');
+    !keepsOldWording(facts.basis) &&
+    facts.checks.some(({ kind, result }) => kind === 'backup-recent' && result === 'fail');
   for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts, format))
     if (measured === null)
       yield unclear(`${objective} of ${plain(asked, format)} is open: ${name} was ${words}`);
@@ -152,13 +158,16 @@ function* ofJournal({ cutOff, damagedLines }: VerdictFacts): Generator<Objection
   if (damagedLines > 0) yield unclear(`${count(damagedLines, 'line')} of the journal can't be read`);
 }
 
-function* ofDisaster({ disaster, proof }: VerdictFacts): Generator<Objection> {
+export const NO_DISASTER = 'the simulated failure did not take effect';
+
+function* ofDisaster({ disaster, proof, basis }: VerdictFacts): Generator<Objection> {
+  const problem = keepsOldWording(basis) ? 'the disaster did not take hold' : NO_DISASTER;
   const unharmed = proof.filter((row) => row.after === row.before);
-  if (!disaster) yield unclear('the disaster did not take hold: it was never reached');
-  else if (proof.length === 0) yield unclear('the disaster did not take hold: there is no proof of it');
+  if (!disaster) yield unclear(`${problem}: it was never reached`);
+  else if (proof.length === 0) yield unclear(`${problem}: there is no proof of it`);
   else if (unharmed[0])
     yield unclear(
-      `the disaster did not take hold: ${unharmed.length} of ${proof.length} objects are unchanged, first ${unharmed[0].what}`,
+      `${problem}: ${unharmed.length} of ${proof.length} objects are unchanged, first ${unharmed[0].what}`,
     );
 }
 
@@ -167,21 +176,27 @@ function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generato
   for (const { name, required, result, detail } of checks)
     if (required && result === 'unproven')
       yield unclear(
-        stored && !basis
+        stored && keepsOldWording(basis)
           ? `not proven that ${name}: ${detail}`
           : `required check "${name}" is unproven: ${detail}`,
       );
 }
 
 function describeLeaked(leaked: readonly string[], basis: Basis | undefined): string {
-  if (!basis) return `clean-up left ${count(leaked.length, 'object')}, first ${leaked[0]}`;
+  if (keepsOldWording(basis)) return `clean-up left ${count(leaked.length, 'object')}, first ${leaked[0]}`;
   return `the clean-up could not remove ${leaked[0]}${leaked.length > 1 ? ` and ${count(leaked.length - 1, 'other Docker object')}` : ''} from the lab`;
 }
 
-const ofCleanup = ({ cleanup, basis }: VerdictFacts): Objection[] =>
+type CleanupFacts = Pick<VerdictFacts, 'cleanup' | 'basis'>;
+
+const ofCleanup = ({ cleanup, basis }: CleanupFacts): Objection[] =>
   cleanup && cleanup.leaked.length > 0 && cleanup.shellCommand === undefined
     ? [unclear(describeLeaked(cleanup.leaked, basis))]
     : [];
+
+/** Whether `judge` gave the leftovers of the clean-up as its reason. It does so only if nothing else is wrong. */
+export const isDecidedByCleanup = (judged: CleanupFacts & { readonly reason: string }): boolean =>
+  ofCleanup(judged).some(({ reason }) => reason === judged.reason);
 
 function recoveredReason(facts: VerdictFacts): string {
   const {

@@ -1,5 +1,5 @@
 // What to do about the result of a drill, for its page and the terminal.
-import { listObjectives } from '../../drill/verdict/verdict.ts';
+import { isDecidedByCleanup, listObjectives } from '../../drill/verdict/verdict.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import { isUnresolved } from '../check-status.ts';
@@ -90,8 +90,7 @@ export function adviseOn(report: Report): string {
   if (!isRed && doubted && isOfKind(doubted, 'no-new-database')) return NEW_DATABASE;
   if (!isRed && doubted)
     return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
-  const isProven = complete && checks.every(({ required, result }) => !required || result !== 'unproven');
-  if (!isRed && isProven && (report.cleanup?.leaked.length ?? 0) > 0)
+  if (isDecidedByCleanup(report))
     return 'The drill could not remove all of its containers, volumes and networks from the lab. Remove them with `swarm-drill clean`, and run the drill again.';
   if (!isRed)
     return complete && stored
@@ -115,6 +114,16 @@ export function adviseOn(report: Report): string {
   return stored
     ? BACKUP_JOB
     : 'The measured age of the restored data (RPA) exceeds the RPO. If a TypeScript drill makes the backup itself, shorten the time between the backup and the disaster in its code. Otherwise, back up more often. You can also set a longer `rpo`.';
+}
+
+/** The advice for a failed TypeScript drill may name nodes that no longer exist when it is read. */
+export function adviseOnRemovedNodes({ failure, stored, job, cleanup }: Report): string | undefined {
+  if (!failure || stored || job || !cleanup) return undefined;
+  const wasRemoved = cleanup.shellCommand === undefined && cleanup.leaked.length === 0;
+  const hadNodes = Object.values(cleanup.before).some((number) => number > 0);
+  return wasRemoved && hadNodes
+    ? "The nodes and the vault of this drill have been removed. To inspect them, run the drill again with `--keep`. To change what happens on them, edit the drill's code."
+    : undefined;
 }
 
 function adviseOnRestore(report: Report): string | undefined {

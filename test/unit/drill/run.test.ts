@@ -174,7 +174,7 @@ test.concurrent('is inconclusive when the disaster did nothing', async () => {
   });
   expect(report).toMatchObject({
     verdict: 'inconclusive',
-    reason: expect.stringContaining('the disaster did not take hold') as string,
+    reason: expect.stringContaining('the simulated failure did not take effect') as string,
   });
 });
 
@@ -218,7 +218,7 @@ test.concurrent(
     });
     expect(report).toMatchObject({
       verdict: 'not-recovered',
-      reason: expect.stringContaining('leaderless') as string,
+      reason: expect.stringContaining('check "leaderless" failed: no leader') as string,
     });
   },
 );

@@ -41,9 +41,19 @@ test('says that the nodes of a failed drill are gone, unless they were kept', ()
   const removed = { before: { containers: 2 }, after: { containers: 0 }, leaked: [], errors: [] };
   const endWith = (cleanup: typeof removed & { shellCommand?: string }): string =>
     summaryOf([...lastIs(failed), { t: 99, event: 'cleanup', cleanup }]).join('\n');
-  expect(endWith(removed)).toContain('have been removed: to inspect them, run the drill again with --keep');
+  expect(endWith(removed)).toContain('have been removed. To inspect them, run the drill again with `--keep`');
   expect(endWith({ ...removed, shellCommand: 'sh' })).not.toContain('have been removed');
   expect(summaryOf(recoveredSample()).join('\n')).not.toContain('have been removed');
+});
+
+test('advises `clean` only if the leftovers are the reason for the verdict', () => {
+  const cleanup = { before: { volumes: 2 }, after: { volumes: 1 }, leaked: ['volume x'], errors: [] };
+  const events = lastIs({ t: 99, event: 'cleanup', cleanup });
+  const advice = 'what to do: The drill could not remove';
+  expect(summaryOf(events).join('\n')).toContain(advice);
+  const withoutProof = summaryOf(events.filter(({ event }) => event !== 'proof')).join('\n');
+  expect(withoutProof).toContain('there is no proof of it');
+  expect(withoutProof).not.toContain(advice);
 });
 
 test('says that no check ran, and then nothing about a comparison', () => {

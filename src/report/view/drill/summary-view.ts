@@ -3,7 +3,7 @@ import { describeEstimate } from '../../../drill/describe-part.ts';
 import { listObjectives } from '../../../drill/verdict/verdict.ts';
 import { formatRpa } from '../../../drill/writes/data-loss.ts';
 import type { Report } from '../../schema.ts';
-import { adviseOn } from '../advice.ts';
+import { adviseOn, adviseOnRemovedNodes } from '../advice.ts';
 import {
   capitalize,
   formatInteger,
@@ -43,7 +43,7 @@ export function buildSummary(report: Report, level = 2) {
   ];
   return {
     level,
-    next: adviseOn(report),
+    next: [adviseOn(report), adviseOnRemovedNodes(report)].filter(Boolean).join(' '),
     facts: listFacts(report),
     data: first.length > 0 && { ...columns, rows: first, label: 'Restored data' },
     moreData: rest.length > 0 && {

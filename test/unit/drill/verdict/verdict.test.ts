@@ -222,6 +222,11 @@ test.for<[Partial<VerdictFacts>, string, string]>([
     'required check "mail" is unproven: no mail server here',
     'not proven that mail: no mail server here',
   ],
+  [
+    { proof: [] },
+    'the simulated failure did not take effect: there is no proof of it',
+    'the disaster did not take hold: there is no proof of it',
+  ],
 ])(
   'keeps the signed wording of a reason only for journals of older releases: %#',
   ([facts, today, signed]) => {
@@ -230,3 +235,10 @@ test.for<[Partial<VerdictFacts>, string, string]>([
     expect(judge({ ...good, ...facts }).reason).toBe(signed);
   },
 );
+
+test('counts an old backup as one problem, although it fails a check and misses the RPO', () => {
+  const basis = { comparedWith: 'nothing', isPartial: false } as const;
+  const tooOld = { ...good, basis, actual: { ...actual, rpaSeconds: 99 } };
+  expect(judge({ ...tooOld, checks: [{ ...failed, kind: 'backup-recent' }] }).reason).not.toContain('more');
+  expect(judge({ ...tooOld, checks: [failed] }).reason).toContain('(and 1 more)');
+});
