@@ -91,44 +91,48 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
     report.drills.find(({ name }) => name === called);
   const { drills: planned } = retest.statement.predicate.plan;
   const later = planned.find(({ formerly }) => formerly === drill)?.name ?? drill;
-  const [result, finding] = [resultIn(retest, later), resultIn(sealed, drill)];
-  const less =
-    result &&
-    finding &&
-    findLess(
-      { ...taskOf(result), expected: listPassed(result.checks) },
-      { ...taskOf(finding), expected: listFailed(finding.checks) },
-    );
-  const onNewest = result?.stored?.earlier !== undefined && finding?.stored?.earlier === undefined;
-  const got = !result
-    ? 'the drill was not part of that run'
-    : result.verdict !== 'recovered'
-      ? `the drill has the verdict "${result.verdict}" in that run`
-      : result.startedAt <= sealed.report.endedAt
-        ? `it started at ${result.startedAt}, before the finding`
-        : less && onNewest
-          ? 'it restored an older backup instead of the newest one'
-          : less
-            ? listFailed(finding?.checks).includes(less.finding)
-              ? `it did not pass the check "${less.finding}" of the failed run`
-              : `it was less strict (${less.retest}) than the failed run (${less.finding})`
-            : null;
-  if (got === null) return retest.statement.digest;
+  const refusal = findRefusal(resultIn(retest, later), resultIn(sealed, drill), sealed.report.endedAt);
+  if (!refusal) return retest.statement.digest;
   throw new DrillError(
-    `the retest ${retest.path} can't close the finding about the drill "${drill}": ${got}`,
-    {
-      code: 'no-retest',
-      blame: 'finding',
-      hint:
-        result?.verdict === 'recovered' && less
-          ? onNewest
-            ? 'Run the drill again on the newest backup (without --at), and pass that run with --retest.'
-            : listFailed(finding?.checks).includes(less.finding)
-              ? 'Run the drill again with this check unchanged, and pass the new run with --retest. If the check no longer applies, see "Attestations" in docs/reference/evidence-files.md.'
-              : 'Run the drill again with the settings of the failed run, and pass the new run with --retest.'
-          : 'Fix what made the drill fail. Then run the drill again with the settings of the failed run, and pass the new run with --retest.',
-    },
+    `the retest ${retest.path} can't close the finding about the drill "${drill}": ${refusal.reason}`,
+    { code: 'no-retest', blame: 'finding', hint: refusal.hint },
   );
+}
+
+/** Returns why the result of a retest does not close a finding. @param foundAt when the failed run ended */
+function findRefusal(
+  result: Report | undefined,
+  finding: Report | undefined,
+  foundAt: string,
+): { readonly reason: string; readonly hint: string } | undefined {
+  const hint =
+    'Fix what made the drill fail. Then run the drill again with the settings of the failed run, and pass the new run with --retest.';
+  if (!result) return { reason: 'the drill was not part of that run', hint };
+  if (result.verdict !== 'recovered')
+    return { reason: `the drill has the verdict "${result.verdict}" in that run`, hint };
+  if (result.startedAt <= foundAt)
+    return { reason: `it started at ${result.startedAt}, before the finding`, hint };
+  if (!finding) return undefined;
+  const failed = listFailed(finding.checks);
+  const less = findLess(
+    { ...taskOf(result), expected: listPassed(result.checks) },
+    { ...taskOf(finding), expected: failed },
+  );
+  if (!less) return undefined;
+  if (result.stored?.earlier !== undefined && finding.stored?.earlier === undefined)
+    return {
+      reason: 'it restored an older backup instead of the newest one',
+      hint: 'Run the drill again on the newest backup (without --at), and pass that run with --retest.',
+    };
+  if (failed.includes(less.finding))
+    return {
+      reason: `it did not pass the check "${less.finding}" of the failed run`,
+      hint: 'Run the drill again with this check unchanged, and pass the new run with --retest. If the check no longer applies, see "Attestations" in docs/reference/evidence-files.md.',
+    };
+  return {
+    reason: `it was less strict (${less.retest}) than the failed run (${less.finding})`,
+    hint: 'Run the drill again with the settings of the failed run, and pass the new run with --retest.',
+  };
 }
 
 const taskOf = ({ objectives, size, stored }: Report) => ({
