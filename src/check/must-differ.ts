@@ -3,8 +3,7 @@ import type { Check } from '../model/check.ts';
 import { MUST_DIFFER } from '../model/must-differ.ts';
 import { nameInLedger } from '../model/released-words.ts';
 import { usage } from '../support/errors.ts';
-import { nearestName } from '../support/nearest-name.ts';
-import { quoteNames } from '../support/quote-names.ts';
+import { suggestNames } from '../support/nearest-name.ts';
 
 /**
  * Returns the checks, of which the named ones now have to find differences: such a check passes if it finds some, and fails if all is
@@ -40,9 +39,10 @@ const turnRound = (check: Check): Check => ({
 });
 
 function unknown(name: string, known: readonly string[]): Error {
-  const meant = nearestName(name, known);
   return usage(
     `the drill calls \`checks.mustDiffer()\` with the name "${name}", but no check has that name`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.' : `Use one of these names: ${quoteNames(known)}.`}`,
+    known.length === 0
+      ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.'
+      : suggestNames(name, known),
   );
 }

@@ -34,7 +34,9 @@ export async function findTask({ swarm, service }: ServiceRef): Promise<ServiceT
     if (cause instanceof DrillError && cause.code === 'no-task')
       throw finding(reasonOf(cause), {
         code: 'not-running',
-        hint: `To see why, run \`docker service ps ${service}\` on a manager node, or \`docker compose ps --all\` for a Compose project.`,
+        hint:
+          cause.hint ??
+          `To see why, run \`docker service ps ${service}\` on a manager node, or \`docker compose ps --all\` for a Compose project.`,
         cause,
       });
     throw cause;

@@ -1,6 +1,5 @@
 // A drill of a user's own backup, as a plan for the runner: what happens, in this order, and which file does it.
 import { dirname } from 'node:path';
-import { z } from 'zod';
 import { callingFile, declare } from '../drill/drill.ts';
 import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
 import { STORED_BACKUP } from '../drill/failure-class.ts';
@@ -32,6 +31,7 @@ import { readFields } from './drill-file/read-fields.ts';
 import { sourcesOf, storesOf } from './locate/find-stored.ts';
 import { findManifests } from './locate/find-manifests.ts';
 import { reportProduction } from './production/report-production.ts';
+import { describeOptionsError } from '../support/schema-issues.ts';
 
 /** The fields of a `<name>.drill.yml`. With `backup`, `seed` may be a function, and `verify` adds checks. */
 export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
@@ -44,8 +44,15 @@ export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
 export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition): Promise<Drill> => {
   const file = callingFile();
   const isFunction = typeof seed === 'function';
-  const parsed = BackupDrill.safeParse({ ...fields, ...(seed && { seed: isFunction ? [] : seed }) });
-  if (!parsed.success) throw usage(`${file}: ${z.prettifyError(parsed.error)}`, 'Correct the drill.');
+  const parsed = BackupDrill.safeParse(
+    { ...fields, ...(seed && { seed: isFunction ? [] : seed }) },
+    { reportInput: true },
+  );
+  if (!parsed.success)
+    throw usage(
+      `${file}: ${describeOptionsError(parsed.error)}`,
+      'Correct the options of `backupDrill()`. docs/reference/drill-file.md describes all fields.',
+    );
   if (parsed.data.backup) return declareJobDrill(file, parsed.data, { verify, ...(isFunction && { seed }) });
   if (verify)
     throw usage(

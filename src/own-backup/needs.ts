@@ -20,7 +20,7 @@ import { addedVolumes, isFromBackup, type Target } from './drill-file/targets.ts
 import { requireHeaders } from './expect/header-values.ts';
 import { toQuestion } from './expect/questions.ts';
 import { findOrigins } from './origins/find-origins.ts';
-import { describeEntry } from './origins/missing-entries.ts';
+import { describeEntry, describeMissing } from './origins/missing-entries.ts';
 import { findNamed } from './places/lookup.ts';
 import { findSwarmFile, namedIn, type SwarmFile } from './restore/swarm/file.ts';
 import type { FoundBackup } from './restorer.ts';
@@ -87,13 +87,7 @@ export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
   });
   return [
     ...ofStacks,
-    ...origins.missingEntries.map((one) =>
-      unproven(
-        'restore',
-        `${one.mend === undefined ? 'no restore target for' : 'this machine has no usable copy of'} ${one.text}`,
-        describeEntry(one),
-      ),
-    ),
+    ...origins.missingEntries.map((one) => unproven('restore', describeMissing([one]), describeEntry(one))),
     // A manifest decides whether a directory may be empty.
     ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
     ...(drill.expect.length === 0 && !manifests?.usable[0]

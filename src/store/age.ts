@@ -53,7 +53,7 @@ export const says = (by: string, date: WrittenDate | Date | undefined): Evidence
   date === undefined ? [] : [{ by, ...(date instanceof Date ? { at: Number(date), within: 0 } : date) }];
 
 /** The last evidence: copying a file may change it. */
-export const FILE_TIME = 'the time of its file';
+export const FILE_TIME = 'its modification time';
 
 const headers = new WeakMap<StoredFile, Promise<DumpHeader | undefined>>();
 

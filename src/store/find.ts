@@ -62,7 +62,7 @@ export function matches(pattern: string, name: string): boolean {
 }
 
 /**
- * Names the path most like the pattern, or the part of it that exists and what is there: `/backup with dump, files`.
+ * Names the path most like the pattern, or the part of it that exists and what is there: `only these entries in /backup: dump, files`.
  * @param above the path of the archive that `point` is the inside of
  */
 export async function describeNearest(point: RecoveryPoint, pattern: string, above = ''): Promise<string> {
@@ -79,8 +79,11 @@ export async function describeNearest(point: RecoveryPoint, pattern: string, abo
       .map(({ path }) => posix.basename(path));
     const name = names.find((each) => matches(part, each)) ?? nearestName(part, names);
     if (name === undefined) {
-      const some = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
-      return `${above}${at} with ${some || 'nothing in it'}`;
+      const some = [...names.slice(0, 5), ...(names.length > 5 ? [`and ${names.length - 5} more`] : [])].join(
+        ', ',
+      );
+      const directory = above === '' && at === '/' ? 'its top directory' : `${above}${at}`;
+      return some === '' ? `nothing in ${directory}` : `only these entries in ${directory}: ${some}`;
     }
     at = posix.join(at, name);
   }

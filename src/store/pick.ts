@@ -56,7 +56,9 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (points.length === 0) throw ignored[0] === undefined ? noBackupIn(store) : missing(ignored[0]);
   const of = points.filter((point) => host === undefined || point.host?.toLowerCase() === host.toLowerCase());
   if (!of[0])
-    throw missing(`no backup of host ${host} in ${name}; it has ${describeHosts(machinesOf(points))}`);
+    throw missing(
+      `no backup of host ${host} in ${name}; it has backups of ${describeHosts(machinesOf(points))}`,
+    );
   const until = at === undefined ? undefined : parseMoment(at);
   const isNamed = ({ id, name: own }: RecoveryPoint): boolean =>
     at === undefined || until !== undefined || own === at || (at.length >= 4 && id.startsWith(at));
@@ -116,12 +118,12 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   if (type === 'symlink' && options.mayBeLink) return item;
   if (type === 'symlink') throw missing(`${path} in ${place} ${ONLY_A_LINK}`, remedyForLink(match.point));
   if (type !== 'file' && type !== 'directory')
-    throw missing(`${path}: neither a file nor a directory in ${place}`);
+    throw missing(`${path} is neither a file nor a directory in ${place}`);
   const isEmpty =
     type === 'file' ? bytes === 0 : iterate(item.entries).every((entry) => entry.type === 'directory');
   if (isEmpty && !(type === 'directory' && (await options.mayBeEmpty?.(item))))
     throw missing(
-      `${path}: empty in ${place}`,
+      `${path} is empty in ${place}`,
       'Check the log of the backup job, or correct the path in the drill file. If the path is also empty in production, set its entry under `restore` to { empty: <why> }.',
     );
   return { ...item, doubts: [...ignored, ...item.doubts, ...(unchanged ? [unchanged.reason] : [])] };

@@ -9,8 +9,8 @@ export const engineStopped = (): DrillError =>
   });
 
 const MAKE_ROOM =
-  '`swarm-drill validate` shows how much disk space a drill needs: its data, and 2 GB or more for images. `swarm-drill clean --all` removes the images and volumes of ' +
-  'swarm-drill, and `swarm-drill clean --old-runs` removes old reports. This says nothing about the backup.';
+  'Free some disk space, and run the drill again. `swarm-drill validate` shows how much disk space a drill needs: its data, and 2 GB or more for images. `swarm-drill clean --all` removes the images and volumes of ' +
+  'swarm-drill, and `swarm-drill clean --old-runs` removes old reports. This error says nothing about the backup.';
 
 export const diskIsFull = (reason: string): DrillError =>
   labFailure(`the disk is full: ${reason}`, { code: 'disk-full', hint: MAKE_ROOM });

@@ -116,9 +116,12 @@ export const wordsOf = (error: unknown): string =>
 export function reasonOf(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
   if (!(error instanceof Error)) return String(error);
-  // The reason of a failed command has its last line: its cause repeats the command and everything that it printed.
+  // The reason of a failed or missing command is complete: its cause repeats the command and everything that it printed.
   const { code } = error as Partial<DrillError>;
-  const isComplete = error.cause === undefined || code === 'command-failed' || code === 'command-missing';
+  const isOfCommand = code === 'command-failed' || code === 'command-missing';
+  // A request without an answer names its timeout itself.
+  const hasTimedOut = code === 'no-answer' && error.cause instanceof DOMException;
+  const isComplete = error.cause === undefined || isOfCommand || hasTimedOut;
   const cause = isComplete ? '' : reasonOf(error.cause);
   const text = messageOf(error) || error.name;
   return (cause && !text.includes(cause) ? `${text}: ${cause}` : text).replaceAll(/\s+/g, ' ');

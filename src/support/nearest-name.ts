@@ -1,5 +1,6 @@
 // Finds the name that was probably meant, for "Did you mean".
 import leven from 'leven';
+import { quoteNames } from './quote-names.ts';
 
 /** Returns the first known name that starts with `word`, else the nearest one; undefined when none is similar. */
 export function nearestName(word: string, known: readonly string[]): string | undefined {
@@ -10,6 +11,15 @@ export function nearestName(word: string, known: readonly string[]): string | un
   return known
     .filter((candidate) => editsTo(candidate) <= Math.max(word.length, candidate.length) / 2)
     .sort((a, b) => editsTo(a) - editsTo(b))[0];
+}
+
+/** Returns the hint for an unknown name: the name that was probably meant, then the others. @param known not empty */
+export function suggestNames(word: string, known: readonly string[]): string {
+  const meant = nearestName(word, known);
+  const others = [...new Set(known)].filter((name) => name !== meant);
+  if (meant === undefined)
+    return `Use ${others.length === 1 ? 'the name' : 'one of these names:'} ${quoteNames(others)}.`;
+  return `Did you mean "${meant}"?${others.length === 0 ? '' : ` Other valid names: ${quoteNames(others)}.`}`;
 }
 
 /** `wbe` for `web`. */

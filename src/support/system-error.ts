@@ -1,7 +1,6 @@
 // Errors of the operating system, such as a full disk, in words and with what to do instead of a stack trace.
 import { DrillError, reasonOf } from './errors.ts';
 
-const OTHER_PATH = 'Correct the path.';
 const HINTS: Readonly<Record<string, string>> = {
   EACCES: 'Give the user who runs swarm-drill access to the path, or use another path.',
   EPERM: 'Give the user who runs swarm-drill access to the path, or use another path.',
@@ -9,8 +8,8 @@ const HINTS: Readonly<Record<string, string>> = {
   ENOSPC: 'Free some disk space.',
   EDQUOT: 'Free some disk space, or raise the quota of this account.',
   ENOENT: 'Check the path. If it is an output file, create its parent directory first.',
-  EEXIST: OTHER_PATH,
-  ENOTDIR: OTHER_PATH,
+  EEXIST: 'Use another path, or move the existing file away.',
+  ENOTDIR: 'A part of this path is a file, but must be a directory. Correct the path.',
   EISDIR: 'This path is a directory. Specify a file instead.',
   EMFILE: 'Raise the limit of open files (`ulimit -n`).',
 };

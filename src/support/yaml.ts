@@ -13,7 +13,7 @@ import {
 } from 'yaml';
 import type { z } from 'zod';
 import { usage } from './errors.ts';
-import { isSecret } from './redaction/passwords.ts';
+import { describeIssue, type Issue, listIssues } from './schema-issues.ts';
 import { requireFewAliases, requireWithinLimits } from './yaml-limits.ts';
 
 interface YamlSource {
@@ -84,7 +84,7 @@ export function readYaml(text: string, { name, hint, texts = [] }: YamlSource) {
       for (const { at, text: number } of unclear)
         refuse(
           at,
-          `${number} may be ${number.replace('.', '')} or a fraction: write it without the dot, or with a fourth digit after it`,
+          `${number} is ambiguous: write ${number.replace('.', '')} if the dot separates thousands, or ${number}0 if it is a decimal point`,
         );
     },
     /** Returns the position of what is at `path`, or of the nearest that it should be in. */
@@ -168,17 +168,15 @@ export function parseYaml<T>(schema: z.ZodType<T>, text: string, source: YamlSou
   if (!hideValues) tree.requireClearNumbers();
   const { success, data, error: mistakes } = schema.safeParse(tree.value, { reportInput: true });
   if (success) return data;
-  const reasons = mistakes.issues.flatMap(innermost).map((issue) => {
-    return `${name}, ${describe(findPosition(tree, issue))}: ${issue.path.length > 0 ? `${issue.path.join('.')}: ` : ''}${describeIssue(issue, hideValues)}`;
-  });
+  const reasons = listIssues(mistakes).map(
+    (issue) => `${name}, ${describe(findPosition(tree, issue))}: ${describeIssue(issue, { hideValues })}`,
+  );
   throw usage(reasons.join('; '), hint);
 }
 
 /** Of several documents the library says which of its functions to call. */
 const describeSyntaxError = ({ code, message }: YAMLParseError): string =>
   code === 'MULTIPLE_DOCS' ? 'expected one document, got a second one after `---`' : message;
-
-type Issue = z.core.$ZodIssue;
 
 /** Returns what can be understood of a text with mistakes; undefined for none of it. */
 export function salvageYaml(text: string): unknown {
@@ -188,45 +186,6 @@ export function salvageYaml(text: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-/** A value that fits none of several shapes has one list of issues for each: the shortest is about the shape that was meant. */
-export function innermost(issue: Issue): Issue[] {
-  if (issue.code !== 'invalid_union') return [issue];
-  const [closest = []] = issue.errors.toSorted((a, b) => a.length - b.length);
-  if (closest.length === 0) return [issue];
-  // None of the shapes has the field: what the first of them needs besides says nothing.
-  const unknown = closest.filter(({ code }) => code === 'unrecognized_keys');
-  return (unknown.length > 0 ? unknown : closest).map((inner) => ({
-    ...inner,
-    path: [...issue.path, ...inner.path],
-  }));
-}
-
-function describeIssue(issue: Issue, hideValues: boolean): string {
-  if (issue.code === 'unrecognized_keys')
-    // In braces a comma begins a new field: `{ seconds: 1,5 }`.
-    return `unknown field \`${issue.keys.join('`, `')}\`${issue.keys.every((key) => /^\d+\w*$/.test(key)) ? ': a comma ends the number here: write 1.5 or 2000' : ''}`;
-  if (
-    issue.code === 'invalid_type' &&
-    issue.expected === 'object' &&
-    issue.input === undefined &&
-    issue.path.length > 0
-  )
-    return 'this field is missing';
-  const isNumber = issue.code === 'invalid_type' && issue.expected === 'number';
-  const expected = isNumber
-    ? 'expected a number like 1.5'
-    : issue.code === 'invalid_type' && issue.expected === 'record' && issue.path.length === 0
-      ? 'expected a YAML mapping'
-      : issue.message.replace(/, received .*$/, '').replace(/^Invalid/, 'invalid');
-  if (hideValues || issue.path.some(isSecret)) return expected;
-  const { input } = issue;
-  // A rule about several fields has all of them as its input, and says itself which value is wrong.
-  if (issue.code === 'custom' && typeof input === 'object') return expected;
-  if (typeof input === 'object' && input !== null)
-    return `${expected}, got ${Array.isArray(input) ? 'a list' : 'a mapping'}`;
-  return `${expected}, got ${input === undefined ? 'nothing' : JSON.stringify(input)}`;
 }
 
 /** Returns the place of the value that is wrong, or of what it should be in; of an unknown field that of its name. */

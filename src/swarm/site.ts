@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { connect } from '../lab/engine/connect.ts';
 import type { ContainerSpec, Labels } from '../lab/engine/api.ts';
 import type { Engine } from '../lab/engine/engine.ts';
-import { ignoreNotFound } from '../lab/engine/errors.ts';
+import { CHECK_ENGINE_LOG, ignoreNotFound } from '../lab/engine/errors.ts';
 import { dialThrough, execInContainer } from '../lab/engine/process.ts';
 import type { ExecOptions } from '../lab/engine/start-process.ts';
 import {
@@ -259,9 +259,7 @@ async function blameLab<T>({ name }: NodeIdentity, work: () => Promise<T>): Prom
       node: name,
       cause,
       output,
-      hint:
-        hint ??
-        'Check the log of the Docker engine that runs the drill. If swarm-drill started its own engine, the log is reports/<run>/<drill>/logs/lab-engine.log.',
+      hint: hint ?? CHECK_ENGINE_LOG,
     });
   }
 }

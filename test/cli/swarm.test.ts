@@ -79,14 +79,18 @@ test.each<[string, () => string[], string[]]>([
   [
     'a passphrase file that does not exist',
     () => backup('--passphrase-file', at('gone')),
-    ["can't be read: ENOENT"],
+    ["can't be read: no such file or directory"],
   ],
   [
     'a descriptor that is not a number',
     () => backup('--passphrase-fd', 'nine'),
     ['number of a file descriptor to read from, got "nine"'],
   ],
-  ['a closed descriptor', () => backup('--passphrase-fd', '99'), ["--passphrase-fd 99 can't be read: EBADF"]],
+  [
+    'a closed descriptor',
+    () => backup('--passphrase-fd', '99'),
+    ["--passphrase-fd 99 can't be read: bad file descriptor"],
+  ],
   [
     'an unlock key file without a key',
     () => restore('--identity-file', at('identity'), '--unlock-key-file', at('phrase')),
@@ -95,7 +99,7 @@ test.each<[string, () => string[], string[]]>([
   [
     'an input that does not exist',
     () => ['swarm', 'restore', '--input', at('gone'), '--identity-file', at('identity')],
-    ["can't be read: ENOENT", 'start.mjs swarm backup'],
+    ["can't be read: no such file or directory", 'start.mjs swarm backup'],
   ],
   [
     '--node together with a stop command',
@@ -129,7 +133,9 @@ test('reports a missing data root with exit code 2, as JSON with --json', async 
     error: {
       code: 'data-root',
       blame: 'harness',
-      reason: expect.stringContaining(`cannot access the engine's data root ${at('no-such')}: ENOENT`),
+      reason: expect.stringContaining(
+        `cannot access the engine's data root ${at('no-such')}: no such file or directory`,
+      ),
       hint: expect.stringContaining('--data-root'),
     },
   });

@@ -130,7 +130,7 @@ describe('an entry', () => {
   test('for a SQLite database does not stand for its volume', async () => {
     await compose({ db: web });
     expect(await validate({ db: sqlite })).toMatch(
-      /^unproven: no restore target for uploads .*only db\.sqlite3/,
+      /^unproven: there is no restore target for uploads .*only db\.sqlite3/,
     );
     expect(await validate({ db: sqlite, uploads: { empty: 'there is nothing else' } })).toBe('');
   });

@@ -11,10 +11,9 @@ import type { Accepted } from '../../model/contents.ts';
 import { fetchContents } from '../../nights/ci/ledger-branch.ts';
 import { utcNow } from '../../support/clock.ts';
 import { reasonOf, usage } from '../../support/errors.ts';
-import { nearestName } from '../../support/nearest-name.ts';
+import { suggestNames } from '../../support/nearest-name.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
-import { quoteNames } from '../../support/quote-names.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
 
 interface Options {
@@ -59,17 +58,16 @@ export const acceptSubcommand = new Command('accept')
         `${name}: there is nothing to accept, because no missing data or other problem is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
           ? 'Use `accept` only after a drill has reported a finding, e.g. to confirm that a missing table was deleted on purpose. A failed expectation cannot be accepted: edit the expectation under `expect` in the drill file.'
-          : `Run the drill first, so that its findings are recorded. If the drill ran in CI, pass --ledger-branch with the Git branch on which CI records its runs${failure === undefined ? '' : ` (${failure})`}.`,
+          : `Run the drill first, so that its findings are recorded. If the drill ran in CI, pass --ledger-branch with the Git branch on which CI records its runs.${failure === undefined ? '' : `\nnote: ${failure}`}`,
       );
     const by = options.by ?? (await ownName());
     const accepted = things.flatMap((thing) => {
       const meant = found.filter((one) => one.name === thing || `${one.of}/${one.name}` === thing);
       if (meant.length > 0) return meant;
-      const names = [...new Set(found.map((one) => one.name))];
-      const nearest = nearestName(thing, names);
+      const names = found.map((one) => one.name);
       throw usage(
         `${name}: no loss of "${thing}" is recorded, so there is nothing to accept`,
-        `${nearest === undefined ? '' : `Did you mean "${nearest}"? `}You can accept the loss of ${quoteNames(names)}.`,
+        suggestNames(thing, names),
       );
     });
     const added = accepted.map((one) => ({ ...one, because: options.because, by, at: utcNow() }));

@@ -1,5 +1,8 @@
 // Errors of the Engine API.
 
+export const CHECK_ENGINE_LOG =
+  "Check the log of the Docker engine. If swarm-drill started its own engine for a drill, the log is <drill name>/logs/lab-engine.log in the run's report directory.";
+
 /** A refused call, with the message of the engine. */
 export class EngineError extends Error {
   /** HTTP status. */

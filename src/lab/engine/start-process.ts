@@ -8,7 +8,7 @@ import { commandName } from '../../support/program/command-reason.ts';
 import { labFailure } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { currentSignal } from '../../support/trace.ts';
-import { NOT_STARTED } from './errors.ts';
+import { CHECK_ENGINE_LOG, NOT_STARTED } from './errors.ts';
 import { FrameStream } from './frames.ts';
 import { sendRequest } from './request.ts';
 
@@ -131,7 +131,7 @@ export async function startProcess(
             code: NOT_STARTED,
             command: argv.join(' ').slice(0, 500),
             node: container,
-            hint: "Check the log of the Docker engine. If swarm-drill started its own engine for a drill, the log is <drill name>/logs/lab-engine.log in the run's report directory.",
+            hint: CHECK_ENGINE_LOG,
           },
         );
       return ExitCode;

@@ -19,11 +19,11 @@ export function requireImages(
   const missing = missingImages.filter(({ name }) => names.has(name));
   if (missing.length === 0) return;
   const decides = BLAMES.find((blame) => missing.some((one) => one.blame === blame)) ?? 'lab';
-  const first = decides === 'usage' ? missing.filter(({ blame }) => blame === decides) : missing;
+  const toFixFirst = decides === 'usage' ? missing.filter(({ blame }) => blame === decides) : missing;
   throw new DrillError(missing.map(describe).join('; '), {
     code: 'no-image',
     blame: decides,
-    hint: first.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET,
+    hint: toFixFirst.find(({ hint }) => hint !== undefined)?.hint ?? HOW_TO_GET,
   });
 }
 

@@ -100,7 +100,10 @@ export async function takeFiles(
   for (const { path, base } of queue.values()) {
     await takeAll([{ path, kind: 'compose' }]);
     const text = textAt(path);
-    const source = { name: `${path} of the backup`, hint: 'Correct the file in production.' };
+    const source = {
+      name: `${path} in the backup`,
+      hint: 'Correct the file in production, and make a new backup.',
+    };
     const { value } = readYaml(text, source);
     requirePlainYaml(text, source);
     const hasVariables = writtenReferences(value).some((written) => /\$|^~/.test(written));

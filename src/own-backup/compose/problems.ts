@@ -114,9 +114,9 @@ export function checkReferences(service: ServiceFacts, objects: Objects, notes: 
     const defined = objects[section as keyof Objects].map(({ name }) => name);
     for (const name of names as readonly string[]) {
       if (defined.includes(name)) continue;
-      const known = defined.length > 0 ? `there is only ${defined.join(', ')}` : 'define it there';
+      const known = defined.length > 0 ? ` (defined there: ${defined.join(', ')})` : '';
       notes.refused(
-        `service ${service.name}: ${name} is not among the top-level ${section}: ${known}`,
+        `service ${service.name}: "${name}" is not defined in the top-level section \`${section}\`${known}`,
         service.position,
       );
     }

@@ -9,6 +9,7 @@ import { command, Duration, Packages, Placed, text, texts, typed, ValueOrLiteral
 import { BackupJob, OwnTests, SeedStep } from './job-fields.ts';
 import { Headers } from './headers.ts';
 import { composeFilesOf, isInBackup } from './in-backup.ts';
+import { describeOptionsError } from '../../support/schema-issues.ts';
 
 /** Swarm allows no other characters in the names of services, which begin with that of their stack. */
 export const isStackName = (name: string): boolean => /^[a-z0-9][a-z0-9_-]*$/i.test(name);
@@ -183,9 +184,12 @@ const RunbookEntry = z.strictObject({
 
 /** For a drill in TypeScript. @throws DrillError `usage` */
 export function parseRunbook(fields: z.input<typeof RunbookEntry>): z.infer<typeof RunbookEntry> {
-  const { data, error } = RunbookEntry.safeParse(fields);
+  const { data, error } = RunbookEntry.safeParse(fields, { reportInput: true });
   if (data) return data;
-  throw usage(`runbook: ${z.prettifyError(error)}`, 'Correct the drill.');
+  throw usage(
+    `runbook: ${describeOptionsError(error)}`,
+    'Correct the options of the runbook. docs/reference/drill-file.md describes all fields.',
+  );
 }
 
 const ManifestSetting = z

@@ -182,8 +182,8 @@ function findTarget(
   const found = service.database;
   if (found !== undefined && !isWithoutServer(database) && DUMPS[database].family !== familyOf(found))
     throw usage(
-      `restore.${name}: the restore target says ${database}, but ${name} is ${found}`,
-      `Write ${found}: …`,
+      `restore.${name}: the restore target names a ${database} dump, but the service ${name} runs ${found}`,
+      `In this restore target, replace \`${database}:\` with \`${found}:\`. If the dump belongs to another service, correct the service name instead.`,
     );
   const patterns = (entry as Readonly<Record<DumpField, DumpPatterns>>)[database];
   const dumps = listDumps(name, patterns, {

@@ -201,12 +201,14 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
   const [onHost, ...more] = services.filter(({ inProject }) => inProject?.networkMode === 'host');
   if (onHost && more.length === 0)
     return { endpoint: { service: onHost, port: number, isPublished: true }, scheme, path };
-  const published = services.flatMap(({ ports }) => ports.flatMap((one) => one.published ?? []));
+  const published = services.flatMap(({ ports }) =>
+    ports.flatMap((one) => (one.protocol === 'tcp' ? (one.published ?? []) : [])),
+  );
   throw usage(
-    `${where}: no service publishes port ${port}`,
+    `${where}: no service publishes port ${port} over TCP`,
     published.length > 0
-      ? `Use one of the published ports: ${published.join(', ')}.`
-      : 'Write `service:port/path`.',
+      ? `Use one of the published TCP ports: ${published.join(', ')}.`
+      : 'Put the name of the service before the port that it listens on, as in `web:80`.',
   );
 }
 

@@ -21,7 +21,10 @@ export async function requireFinished(file: string): Promise<void> {
     const known = fieldsAt(path);
     const meant = known.includes(field) ? undefined : nearestName(field, known);
     if (meant !== undefined && meant.toLowerCase() === field.toLowerCase().replaceAll('_', '-'))
-      throw usage(`${name}, line ${lineOf(path)}: unknown field ${field}`, `Write \`${meant}\`.`);
+      throw usage(
+        `${name}, line ${lineOf(path)}: unknown field ${field}`,
+        `Rename the field to \`${meant}\`.`,
+      );
     const words = isOptionalField(path[0]) ? [] : (`${field} ${text ?? ''}`.match(PLACEHOLDER) ?? []);
     for (const word of words)
       unfilled.push({

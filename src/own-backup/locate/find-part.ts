@@ -142,7 +142,7 @@ function checkListing(name: string, files: Iterable<StoredFile>, always: readonl
   const [first] = absent.keys();
   if (first !== undefined)
     throw missing(
-      `the backup has no ${first}, which is listed in \`always\``,
+      `the backup does not contain the path "${first}", which is listed in \`always\``,
       'In the drill file, `always` lists the paths that every run must restore. Correct the path there (it is relative to the restored directory), or add the missing files to the backup.',
     );
   return folders;

@@ -11,12 +11,25 @@ import { FIRST_START } from '../places/kept.ts';
 export interface MissingEntry extends PlaceWithoutEntry {
   /** `./conf (used by service web, but the path does not exist on this machine)`. */
   readonly text: string;
-  /** A line for `restore`, with the most likely value; undefined where no entry helps. */
+  /** The most likely value of its restore target. */
+  readonly proposal: Proposal;
+  /** The proposal as a line for `restore`; undefined where no entry helps. */
   readonly line: string | undefined;
 }
 
-const OTHERS =
-  'Use { files: <path in the backup> } to restore the data. If the data needs no backup, use { empty: <reason> } to start without data, or { project: <reason> } to use the files in your project directory';
+/** The kinds of restore target that swarm-drill proposes. */
+const CHOICES = {
+  files: '{ files: <path in the backup> } to restore the data',
+  project: '{ project: <reason> } to use the files in your project directory',
+  empty: '{ empty: <reason> } to start without data',
+};
+
+type Proposal = Readonly<Partial<Record<keyof typeof CHOICES, string>>>;
+
+/** What the user has to write in place of each placeholder. */
+const PLACEHOLDERS = { 'TODO-path': 'the path in the backup', 'TODO-why': 'a reason' };
+
+const OTHERS = `Use ${CHOICES.files}. If the data needs no backup, use ${CHOICES.empty}, or ${CHOICES.project}`;
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
@@ -36,16 +49,16 @@ export const describeMissing = (missing: readonly MissingEntry[]): string =>
   `${missing.some(({ mend }) => mend === undefined) ? 'there is no restore target for' : 'this machine has no usable copy of'} ${missing.map(({ text }) => text).join(', ')}`;
 
 /** For a list of what a drill needs. */
-export function describeEntry({ line, mend = '', place }: MissingEntry): string {
+export function describeEntry({ line, mend = '', place, proposal }: MissingEntry): string {
   if (line === undefined) return mend;
   const isPath = place === undefined || place.kind === 'bind';
-  const all = [
-    '{ files: <path in the backup> } to restore the data',
-    ...(isPath ? ['{ project: <reason> } to use the files in your project directory'] : []),
-    '{ empty: <reason> } to start without data',
-  ];
-  const others = all.filter((one) => !line.includes(one.split(' <')[0] ?? ''));
-  return `Add \`${line}\` under \`restore\` in the drill file${line.includes('TODO-path') ? ', and replace TODO-path with the path in the backup' : line.includes('TODO-why') ? ', and replace TODO-why with a reason' : ''}. Or set the value to ${others.join(', or to ')}.`;
+  const others = Object.entries(CHOICES)
+    .filter(([kind]) => !(kind in proposal) && (isPath || kind !== 'project'))
+    .map(([, text]) => text);
+  const steps = Object.entries(PLACEHOLDERS)
+    .filter(([placeholder]) => Object.values(proposal).includes(placeholder))
+    .map(([placeholder, value]) => `, and replace ${placeholder} with ${value}`);
+  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}. Or set the value to ${others.join(', or to ')}.`;
 }
 
 /** @param stored paths in the newest backup, by the names of the places @param taken the keys that `restore` has */
@@ -70,15 +83,20 @@ export const proposeEntries = (
         ? []
         : [`used by ${users.length === 1 ? 'service' : 'services'} ${users.join(' and ')}`];
     const known = [...who, ...(why === undefined ? [] : [why])].join(', but ');
+    const proposal = likelyEntry(one, stored.get(one.name));
     return {
       ...one,
+      proposal,
       text: known === '' ? name : `${name} (${known})`,
-      line: mend === undefined ? yamlLine({ [name]: likelyEntry(one, stored.get(one.name)) }) : undefined,
+      line: mend === undefined ? yamlLine({ [name]: proposal }) : undefined,
     };
   });
 
 /** What begins with `TODO-` has to be filled in: a drill does not start with it. */
-export function likelyEntry({ place, isCommitted, isOfProject }: PlaceWithoutEntry, stored?: string): object {
+export function likelyEntry(
+  { place, isCommitted, isOfProject }: PlaceWithoutEntry,
+  stored?: string,
+): Proposal {
   if (stored !== undefined) return { files: stored };
   // They may create accounts, which no dump has.
   if (place?.guess !== undefined && FIRST_START.test(place.path) && isOfProject)

@@ -1,7 +1,7 @@
 // What a name in a drill file means: a service, a volume, or the path of a folder.
 import { posix } from 'node:path';
 import { usage } from '../../support/errors.ts';
-import { nearestName } from '../../support/nearest-name.ts';
+import { suggestNames } from '../../support/nearest-name.ts';
 import { allNamed } from '../compose/by-name.ts';
 import type { ServiceFacts, StackFacts } from '../compose/facts.ts';
 import { isWithin } from './project.ts';
@@ -95,9 +95,10 @@ function findUsers(
 }
 
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
-  const meant = nearestName(name, known);
   return usage(
     `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} named "${name}"`,
-    `${meant === undefined ? '' : `Did you mean "${meant}"? `}${known.length === 0 ? `The compose files have no ${what} at all. Add the ${what} to a compose file, or remove "${name}" from the drill.` : `Use one of these: ${[...new Set(known)].join(', ')}.`}`,
+    known.length === 0
+      ? `The compose files have no ${what} at all. Add the ${what} to a compose file, or remove "${name}" from the drill.`
+      : suggestNames(name, known),
   );
 }

@@ -1,11 +1,11 @@
 // A backup that exists already, for drills in TypeScript: production's data comes back into their swarm after any failure.
 import { dirname } from 'node:path';
-import { z } from 'zod';
+import type { z } from 'zod';
 import { callingFile } from '../../drill/drill.ts';
 import type { Volume } from '../../containers/volume.ts';
 import { StoreSource } from '../../store/kinds.ts';
 import { usage } from '../../support/errors.ts';
-import { innermost } from '../../support/yaml.ts';
+import { describeOptionsError } from '../../support/schema-issues.ts';
 import { declareStore } from './declared-stores.ts';
 import type { StoredKind } from '../drill-file/targets.ts';
 import { findStored, storesOf, type StoredTarget } from '../locate/find-stored.ts';
@@ -44,10 +44,10 @@ export interface StoredBackup {
  */
 export function storedBackup(source: StoredBackupSource): StoredBackup {
   const file = callingFile();
-  const { data: from, error } = StoreSource.safeParse(source);
+  const { data: from, error } = StoreSource.safeParse(source, { reportInput: true });
   if (!from)
     throw usage(
-      `storedBackup: the backup source is not valid: ${z.prettifyError({ issues: error.issues.flatMap(innermost) })}`,
+      `storedBackup: the backup source is not valid: ${describeOptionsError(error)}`,
       'Pass the same fields as for `from` in a drill file, e.g. `{ restic: "/srv/restic" }`. See docs/reference/drill-file.md.',
     );
   declareStore({ file, from });

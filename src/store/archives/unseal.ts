@@ -39,10 +39,8 @@ export async function unseal(bytes: Readable, keys: Keys, stored = bytes): Promi
   return GPG.test(start) ? unseal(await decryptGpg(all, keys), keys) : all;
 }
 
-const NAME_GPG_KEY =
-  'Set `key` under `from` in the drill file to the path of the private key file. If the backup was encrypted with a passphrase instead, set GPG_PASSPHRASE in the env file that `from.env` names.';
-const NAME_AGE_KEY =
-  'Set `key` under `from` in the drill file to the path of the private key file. If the backup was encrypted with a passphrase instead, set AGE_PASSPHRASE in the env file that `from.env` names.';
+const adviseOnKey = (passphraseVariable: string): string =>
+  `Set \`key\` under \`from\` in the drill file to the path of the private key file. If the backup was encrypted with a passphrase instead, set ${passphraseVariable} in the env file that \`from.env\` names.`;
 
 /** By itself: the options of `base64` differ between machines. Each line but the last has whole groups of four characters. */
 async function* withoutArmor(input: Readable): AsyncGenerator<Buffer> {
@@ -67,7 +65,7 @@ async function decryptAge(
           'is encrypted with age for an SSH key, but the drill file does not name the private key',
           'In the drill file, add `key: <path of the private SSH key>` under `from`.',
         )
-      : usage('is encrypted with age', NAME_AGE_KEY);
+      : usage('is encrypted with age', adviseOnKey('AGE_PASSPHRASE'));
   }
   const decrypter = new Decrypter();
   if (passphrase !== undefined) decrypter.addPassphrase(passphrase);
@@ -109,7 +107,7 @@ async function decryptGpg(input: Readable, { key, passphrase }: Keys): Promise<R
   if (key === undefined && passphrase === undefined)
     return streamProgram('gpg', ['--batch', '--quiet', '--no-tty', '--decrypt'], {
       input,
-      hint: NAME_GPG_KEY,
+      hint: adviseOnKey('GPG_PASSPHRASE'),
     });
   await using unused = new AsyncDisposableStack();
   const home = unused.use(await createPrivateFolder());

@@ -43,7 +43,8 @@ const keepOrRefuse =
     // A password may contain two backticks.
     const isInPassword = part.text.startsWith('`') && ![part.text, `"${part.text}"`].includes(whole);
     if (part.type === 'SimpleExpansion' || isInPassword) return part.text;
-    if (part.type !== 'ParameterExpansion') throw usage(`${subject} is the output of a command`, hint);
+    if (part.type !== 'ParameterExpansion')
+      throw usage(`${subject} gets its value from a shell command`, hint);
     if (!part.operation) return part.text;
     throw usage(`${subject} has a \${…} that only a shell can expand`, hint);
   };

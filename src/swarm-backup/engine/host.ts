@@ -16,6 +16,7 @@ import { waitUntilAnswering, ANSWER_LIMIT, ENGINE_LIMIT, type Manager, STOP_ENGI
 import { findEngineUnit, findOpenFileHolders } from './open-files.ts';
 import { rememberDependants, startDependants } from './systemd-dependants.ts';
 import { GREETING_LIMIT } from '../../swarm/peers.ts';
+import { systemReason } from '../../support/system-error.ts';
 
 interface HostOptions {
   /** Its engine, e.g. `unix:///var/run/docker.sock`. */
@@ -149,9 +150,8 @@ async function dataRootOf({ engine, dataRoot }: HostOptions): Promise<string> {
     return await realpath(path);
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    throw new DrillError(`swarm-drill cannot access the engine's data root ${path}`, {
+    throw new DrillError(`cannot access the engine's data root ${path}: ${systemReason(cause)}`, {
       code: 'data-root',
-      cause,
       hint:
         code === 'EACCES' || code === 'EPERM'
           ? 'Run this as root.'

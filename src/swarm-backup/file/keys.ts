@@ -1,9 +1,10 @@
 // Reads keys from files and descriptors, never from an argument or the environment. No error contains what was read.
 import { readFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { usage, reasonOf } from '../../support/errors.ts';
+import { usage } from '../../support/errors.ts';
 import type { Locked } from '../autolock/key-file.ts';
 import { checkIdentity, checkRecipient, type OpeningKey, type SealingKey } from './seal.ts';
+import { systemReason } from '../../support/system-error.ts';
 
 interface PassphraseOptions {
   readonly passphraseFile?: string;
@@ -108,6 +109,6 @@ function readText(source: string | number, where: string): string {
   try {
     return readFileSync(source, 'utf8');
   } catch (cause) {
-    throw usage(`${where} can't be read: ${reasonOf(cause)}`, 'Check the path and its permissions.');
+    throw usage(`${where} can't be read: ${systemReason(cause)}`, 'Check the path and its permissions.');
   }
 }

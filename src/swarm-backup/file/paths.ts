@@ -2,9 +2,10 @@
 import { existsSync } from 'node:fs';
 import { access, readlink, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import { reasonOf, usage } from '../../support/errors.ts';
+import { usage } from '../../support/errors.ts';
 import type { DataRoot } from '../engine/manager.ts';
 import { SWARM } from './node-key.ts';
+import { systemReason } from '../../support/system-error.ts';
 
 /** Returns the absolute path of the file. @throws DrillError of usage when it can't be written there */
 export async function resolveOutput(
@@ -14,7 +15,7 @@ export async function resolveOutput(
   const path = resolve(output);
   const directory = await realpath(dirname(path)).catch((cause: unknown) => {
     throw usage(
-      `the directory ${dirname(path)} can't be reached (${reasonOf(cause)})`,
+      `the directory ${dirname(path)} can't be reached (${systemReason(cause)})`,
       'Create or mount that directory, then run the command again.',
     );
   });
@@ -54,7 +55,7 @@ export async function resolveOutput(
 export async function requireReadableFile(input: string): Promise<string> {
   const hint = 'Pass the file that `swarm-drill swarm backup` wrote.';
   await access(input).catch((cause: unknown) => {
-    throw usage(`${input} can't be read: ${reasonOf(cause)}`, hint);
+    throw usage(`${input} can't be read: ${systemReason(cause)}`, hint);
   });
   if (!(await stat(input)).isFile()) throw usage(`${input} is not a file`, hint);
   return input;

@@ -30,8 +30,8 @@ export async function requireConsent(
     throw finding(`${manager.name} already has a swarm, and that swarm ${own.standing}`, {
       code: 'swarm-exists',
       hint: own.mayBeNewer
-        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes. With --yes, the current swarm directory is kept under another name.`
-        : 'Pass --yes to replace the existing swarm with the one in the backup. With --yes, the current swarm directory is kept under another name.',
+        ? `${await adviseToKeep(manager, probe, manifest)} To roll back to the backup and lose all later changes, pass --yes. The current swarm directory is then kept under another name.`
+        : 'Pass --yes to replace the existing swarm with the one in the backup. The current swarm directory is then kept under another name.',
     });
   const replaced = `the swarm on ${manager.name} ${own.standing}`;
   await step(`${replaced}: --yes replaces it`, () => undefined);

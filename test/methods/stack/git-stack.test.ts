@@ -219,7 +219,7 @@ describe('a backup', () => {
     await repository.write({ 'shop/web.env': 'FROM_FILE=no\n', 'shop/more.yml': '' });
     await rm(`${repository.directory}/shop/settings.json`);
     expect(await backupError()).toMatch(
-      /the work tree differs from its commit \w+: D shop\/settings.json, M shop\/web.env, \?\? shop\/more.yml/,
+      /the work tree differs from its commit \w+; `git status --short` shows: D shop\/settings.json, M shop\/web.env, \?\? shop\/more.yml/,
     );
     await git('checkout --quiet -- shop/web.env shop/settings.json');
     await git('clean --quiet --force');

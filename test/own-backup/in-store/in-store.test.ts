@@ -74,7 +74,7 @@ describe('the store shows that', needs('restic'), () => {
     await shop.write('srv/volumes/shop_uploads/_data/photo.jpg', 'photo');
     const from = { restic: '../not-mounted', env: '../ops/backup.env' };
     expect(await runWithoutNodes(await shop.writeDrill('mounted', { from }))).toMatchObject(
-      red(/^uploads: \S+\/shop_uploads\/_data: empty in snapshot /),
+      red(/^uploads: \S+\/shop_uploads\/_data is empty in snapshot /),
     );
   });
 
@@ -149,7 +149,7 @@ describe('the store shows that', needs('restic'), () => {
     const drill = await shop.writeDrill('no-bytes', {
       from: { restic: '../no-bytes', env: '../ops/backup.env' },
     });
-    expect(await runWithoutNodes(drill)).toMatchObject(red(/^db: \S+\/shop-3\.sql: empty in snapshot /));
+    expect(await runWithoutNodes(drill)).toMatchObject(red(/^db: \S+\/shop-3\.sql is empty in snapshot /));
   });
 
   test('the dump is encrypted, and the drill names no key: `validate` says what to do', async () => {

@@ -100,7 +100,7 @@ test('gives a directory with every file, also one whose name is no text, and cha
 
 test.for([
   ['a misspelt directory', '/2026-12-19/dbs/shop.dump', /has the similar path \/2026-12-19\/db\/shop\.dump$/],
-  ['nothing like it', '/latest/db/crm.sql.gz', /has \/latest\/db with shop\.dump$/],
+  ['nothing like it', '/latest/db/crm.sql.gz', /has only these entries in \/latest\/db: shop\.dump$/],
 ] as const)('names the nearest path: %s', async ([, pattern, message]) => {
   await expect(pick(pattern)).rejects.toMatchObject({
     blame: 'finding',
@@ -114,7 +114,7 @@ test('does not take an empty dump for a backup, nor an older one in its place', 
   await truncate(join(stage.path, 'nas/2026-12-19/db/crm.dump'));
   await expect(pick('/*/db/crm.dump')).rejects.toMatchObject({
     blame: 'finding',
-    message: expect.stringMatching(/^\/2026-12-19\/db\/crm\.dump: empty in /) as string,
+    message: expect.stringMatching(/^\/2026-12-19\/db\/crm\.dump is empty in /) as string,
   });
 });
 
@@ -130,7 +130,7 @@ test('does not take folders without a file for a backup', async () => {
   await stage.run({}, 'mkdir', '-p', 'nas/wiped/2026/12');
   await expect(pick('/wiped')).rejects.toMatchObject({
     blame: 'finding',
-    message: expect.stringMatching(/^\/wiped: empty in /) as string,
+    message: expect.stringMatching(/^\/wiped is empty in /) as string,
   });
 });
 

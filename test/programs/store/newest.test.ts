@@ -31,12 +31,12 @@ const mysqldump = (date: string): string =>
 beforeEach(() => rm(nas, { recursive: true, force: true }));
 afterAll(() => stage[Symbol.asyncDispose]());
 
-test('a copied dump is as old as its last line says, and the time of its file is said to differ', async () => {
+test('a copied dump is as old as its last line says, and its modification time is said to differ', async () => {
   await write('shop.sql.gz', gzipSync(mysqldump('2026-11-21  3:00:01')));
   const item = await pick('/shop.sql.gz');
   expect(item).toMatchObject({ changedAt: new Date('2026-11-21T03:00:01Z'), datedBy: 'the dump itself' });
   expect(item.doubts).toEqual([
-    'the dump itself says 2026-11-21 03:00 UTC, and the time of its file 2026-12-21 06:00 UTC',
+    'the dump itself says 2026-11-21 03:00 UTC, and its modification time 2026-12-21 06:00 UTC',
   ]);
 });
 
@@ -77,7 +77,7 @@ describe('pg_dump', needs({ "Debian's Postgres": existsSync('/usr/lib/postgresql
       const store = await openStore({ directory: 'nas' }, { base: stage.path });
       const item = await pickItem(store, `/${name}`, { now: new Date() });
       expect(Math.abs(Number(item.changedAt) - Number(created))).toBeLessThan(5000);
-      expect(item.doubts).toEqual([expect.stringMatching(/^the time of its file says .* in the future$/)]);
+      expect(item.doubts).toEqual([expect.stringMatching(/^its modification time says .* in the future$/)]);
     }
   });
 });
@@ -104,7 +104,7 @@ test('the time of a file tells the hour that a name leaves open, or has in local
   await write('crm-2026-12-20_22-00-00.tgz', 'x', new Date('2026-12-21T03:00:00Z'));
   expect(await pick('/shop-*')).toMatchObject({
     changedAt: new Date('2026-12-20T23:30:00Z'),
-    datedBy: 'its name and the time of its file',
+    datedBy: 'its name and its modification time',
     doubts: [],
   });
   expect(await pick('/crm-*')).toMatchObject({ changedAt: new Date('2026-12-21T03:00:00Z'), doubts: [] });

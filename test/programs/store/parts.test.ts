@@ -147,7 +147,7 @@ describe('parts', needs('restic', 'borg', 'rclone', 'GNU tar'), () => {
       'z/app.sqlite3-wal',
     ]);
     await expect(find('/app', ['config'])).rejects.toThrow(
-      'the backup has no config, which is listed in `always`',
+      'the backup does not contain the path "config", which is listed in `always`',
     );
   });
 

@@ -175,7 +175,7 @@ describe('a restic repository', { ...needs('restic'), timeout: 240_000 }, () => 
     await expect(pickItem(store, pattern, { now, host: 'node-9' })).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(
-        /^no backup of host node-9 in .*; it has node-2 \(.*\), node-1 \(/,
+        /^no backup of host node-9 in .*; it has backups of node-2 \(.*\), node-1 \(/,
       ) as string,
     });
   });

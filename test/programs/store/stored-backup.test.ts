@@ -59,8 +59,8 @@ describe('a repository', needs('restic'), () => {
   });
 
   test.for([
-    ['gone', /^uploads: no \/srv\/gone in restic repository .* has \/srv with /],
-    ['empty', /^uploads: \/srv\/empty: empty in snapshot /],
+    ['gone', /^uploads: no \/srv\/gone in restic repository .* has only these entries in \/srv: /],
+    ['empty', /^uploads: \/srv\/empty is empty in snapshot /],
   ] as const)('without the files is a finding that names the volume: %s', async ([folder, reason]) => {
     const files = night.files(`/srv/${folder}`);
     await expect(files.findFor('shop_uploads', stacks)).rejects.toMatchObject({
@@ -134,7 +134,7 @@ test('a field that no store has is refused', () => {
 
 test('a field with a value of the wrong type is named', () => {
   expect(() => storedBackup({ restic: 7 } as never)).toThrow(
-    /expected string, received number\s+→ at restic/,
+    /is not valid: restic: invalid input: expected string$/,
   );
 });
 

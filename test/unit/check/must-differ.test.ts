@@ -70,7 +70,7 @@ test('names the check that was probably meant', () => {
     expect.objectContaining({
       message:
         'the drill calls `checks.mustDiffer()` with the name "upload: files match", but no check has that name',
-      hint: 'Did you mean "uploads: files match"? Use one of these names: "uploads: files match".',
+      hint: 'Did you mean "uploads: files match"?',
     }),
   );
 });

@@ -22,6 +22,7 @@ test.for(METHODS)('refuses to back up a service that does not run: $name', async
   expect(await failureOf(method.backup({ swarm, ...SERVICE }, artifact.writer))).toMatchObject({
     ...finding('not-running'),
     message: expect.stringContaining('server'),
+    hint: expect.stringContaining('has 0 replicas'),
   });
   expect([...artifact.files]).toEqual([]);
 });

@@ -71,7 +71,7 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
       state === 'ok' ? [] : `${subject}: ${detail}`,
     );
   expect(await open({})).toEqual([
-    'restore: no restore target for uploads (used by service web): the drill would be inconclusive',
+    'restore: there is no restore target for uploads (used by service web): the drill would be inconclusive',
     'expect: no expectations and no usable manifest: the drill would be inconclusive',
   ]);
   expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([
@@ -111,7 +111,7 @@ test('a backup that is older than the RPO is found before a drill fails because 
     expect(await check(fields, directory)).toContainEqual({
       subject: 'restore.db',
       state: 'missing',
-      detail: '/shop.dump, 1 kB, is 31 d old according to the time of its file, 26 h allowed',
+      detail: '/shop.dump, 1 kB, is 31 d old according to its modification time, 26 h allowed',
       fix: 'Check the log of the backup job.',
     });
   });

@@ -38,7 +38,7 @@ test.for([
 
 test('a number that may have a thousands separator is a question', () => {
   const counting = (number: string) => drillWith(`expect: [{ in: db, sql: select 1, at-least: ${number} }]`);
-  expect(() => counting('20.000')).toThrow(/line 3.*20\.000 may be 20000 or a fraction/);
+  expect(() => counting('20.000')).toThrow(/line 3.*20\.000 is ambiguous: write 20000 .* or 20\.0000 /);
   expect(counting('20.5').expect).toHaveLength(1);
 });
 

@@ -18,7 +18,7 @@ test.for([
 
 test.for([
   ['a line that is none', 'A=1\nsource other.env', 'backup.env, line 2: expected NAME=value'],
-  ['a command', 'A="$(pass show x)"', 'backup.env, line 1: A is the output of a command'],
+  ['a command', 'A="$(pass show x)"', 'backup.env, line 1: A gets its value from a shell command'],
 ] as const)('refuses what it can not read, without the value: %s', ([, text, message]) => {
   expect(() => parseEnvFile(text, 'backup.env')).toThrow(
     expect.objectContaining({ blame: 'usage', message }) as Error,

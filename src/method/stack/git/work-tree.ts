@@ -79,7 +79,7 @@ export function requireCommitted({ commit, changes }: WorkTreeState, used: reado
   );
   if (found.length > 0)
     throw finding(
-      `the work tree differs from its commit ${commit.slice(0, 12)}: ${found.map(({ status, path }) => `${status} ${path}`).join(', ')}`,
+      `the work tree differs from its commit ${commit.slice(0, 12)}; \`git status --short\` shows: ${found.map(({ status, path }) => `${status} ${path}`).join(', ')}`,
       {
         code: 'dirty-tree',
         hint: 'Commit and push these changes, or undo them. Then back up again. Uncommitted changes are not backed up.',

@@ -17,8 +17,8 @@ secrets:
   expect(reasonsOf(shop)).toEqual([
     expect.stringMatching(/^env_file: \/.*\/gone\.env: no such file or directory$/),
     expect.stringMatching(/^secret db_pw: \/.*\/gone\.txt is missing$/),
-    'service db: pw is not among the top-level secrets: there is only db_pw',
-    'service db: data is not among the top-level volumes: define it there',
+    'service db: "pw" is not defined in the top-level section `secrets` (defined there: db_pw)',
+    'service db: "data" is not defined in the top-level section `volumes`',
   ]);
   expect(shop.problems.map(({ isFatal, position }) => [isFatal, position.line])).toEqual([
     [true, 5],

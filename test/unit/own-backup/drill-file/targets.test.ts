@@ -75,7 +75,7 @@ test('a wrong name is answered with the nearest, and one that two stacks have wi
   expect(find('uplods', { files: '/x' })).toThrow('restore.uplods: no stack has a volume named "uplods"');
   expect(find('db', { postgres: 'x' })).toThrow('restore.db: several stacks have a service named "db"');
   expect(find('blog_db', { postgres: 'x' })).toThrow(
-    'the restore target says postgres, but blog_db is mariadb',
+    'the restore target names a postgres dump, but the service blog_db runs mariadb',
   );
   expect(() => findTargets({ from: undefined, restore: { uploads: { files: '/x' } } }, [shop])).toThrow(
     'restore.uploads: no backup source is set',

@@ -65,6 +65,12 @@ test.for<[Parameters<typeof ask>[0], string]>([
   expect(() => ask(expectation)).toThrow(reason);
 });
 
+test('does not suggest a UDP port, which an expectation cannot use', () => {
+  expect(() => ask({ tcp: ':53' })).toThrow(
+    expect.objectContaining({ hint: 'Use one of the published TCP ports: 8080, 25.' }) as Error,
+  );
+});
+
 test('a service whose image tells nothing may be a database', () => {
   expect(ask({ sql: 'select 1', in: 'web' }).name).toBe('web: select 1');
 });
