@@ -50,8 +50,8 @@ export function renderVerification(verification: Verification): string {
 
 const CONCLUSIONS: Readonly<Record<Verification['exitCode'], string>> = {
   0: 'what to conclude: These are the results as they were signed, including drills that did not recover.',
-  1: 'what to conclude: Something contradicts the evidence, or is due. Ask about each problem before you rely on the run that it names.',
-  2: 'what to conclude: Nothing contradicts the evidence, but what you have does not prove it. See the points that are "not shown".',
+  1: 'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
+  2: 'what to conclude: No inconsistency was found, but the files and keys that you passed are not enough to verify the evidence. See the points that are "not shown".',
 };
 
 /** Names each run with its date and its key, the newest first. */

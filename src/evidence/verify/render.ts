@@ -115,7 +115,7 @@ function comparePage(run: StoredRun, file: string, verdict: Report['verdict']): 
     .filter((got) => got !== word)
     .map((got) => ({
       where: file,
-      what: 'the page shows another verdict than the journals give',
+      what: 'the verdict on the page does not match the journals',
       expected: word,
       got,
     }));
@@ -132,12 +132,12 @@ function describeOtherVersion(
   const foreign = drills.find(({ otherVersion }) => otherVersion !== null);
   const reason = foreign
     ? `it reads journals of version ${JOURNAL_VERSION}, but ${foreign.directory} has one of version ${foreign.otherVersion}`
-    : `it builds other reports from the same journals (${difference.where}: ${difference.got ?? difference.what})`;
+    : `it builds different reports from the same journals (${difference.where}: ${difference.got ?? difference.what})`;
   const commit = /commit ([0-9a-f]{7,40})$/.exec(writer)?.[1];
   return (
     `the run was written by ${writer}\n` +
     `this is ${program}: ${reason}, so it can't decide\n` +
     'That is expected of an old run. Only the version that wrote it can show that its reports were not changed.\n' +
-    `what to do: Verify it with that version${commit === undefined ? '' : `: git checkout ${commit}`}, then the same command.`
+    `what to do: Run the same command with that version of swarm-drill${commit === undefined ? '' : ` (in a clone: git checkout ${commit})`}.`
   );
 }

@@ -29,14 +29,14 @@ export const POINTS = {
   8: 'drills ran as often as required',
   9: 'every kind of object compared or excluded',
   10: 'findings closed by a later, verified run, or explained and not overdue',
-  11: 'reviewer is another person than the operator',
-  12: 'artifacts equal a file of the auditor',
+  11: 'reviewer and operator are different people',
+  12: 'backup files match the copies given with --artifact',
 } as const;
 export type PointNumber = keyof typeof POINTS;
 
 export const NO_STATEMENT = 'the statement of the run is missing or unreadable: see point 1';
 
-const OTHER_VERSION = 'another version wrote the run, perhaps with other rules: see point 5';
+const OTHER_VERSION = 'another version wrote the run, possibly under different rules: see point 5';
 
 type Comparable = string | number | null | undefined;
 

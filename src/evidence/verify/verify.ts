@@ -94,7 +94,7 @@ function checkRun(run: StoredRun, { ledger }: Reports, pinned: Pinned, program: 
   const check = judgeAbout(name);
   const isSealed = files.includes(BUNDLE_FILE) || files.includes(STATEMENT_FILE);
   if (!isSealed && mayBeRunning(ledger, name, pinned.now))
-    return [check(1, (findings) => findings.cannotShow('the run may still be going on: see point 7'))];
+    return [check(1, (findings) => findings.cannotShow('the run may still be in progress: see point 7'))];
   const rendered = render(run, program);
   const { drills, differences, undecided } = rendered;
   const end = endOf(ledger, name);

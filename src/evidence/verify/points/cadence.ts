@@ -75,7 +75,7 @@ function checkClock(ledger: Ledger, findings: Findings): void {
   const back = findClockSteps(ledger.entries).find(({ directory }) => !signed.has(directory));
   if (back)
     findings.cannotShow(
-      `${LEDGER_FILE}:${back.entry}: the clock went back to ${back.at}, so nobody can tell when runs took place. Somebody who knows can sign ${back.directory} with \`attest\``,
+      `${LEDGER_FILE}:${back.entry}: the clock went back to ${back.at}, so nobody can tell when runs took place. A person who knows the real time can sign ${back.directory} with \`attest\``,
     );
 }
 
@@ -125,11 +125,11 @@ function checkDrill(
   const times = [before ?? first, ...counted.map(({ at }) => at).filter((at) => at > since), until];
   // Who looks at an archive may not know that time went on for it.
   const hint =
-    Math.abs(Date.now() - until) < MINUTE_MS ? ' (--at names the end of a period that is over)' : '';
+    Math.abs(Date.now() - until) < MINUTE_MS ? ' (to verify a past period, pass its end with --at)' : '';
   for (const { from, to, due } of findGaps(rule, times, (time) => countedTime(pauses, drill, time))) {
     if (to === until && isLeftOut(drill, rule, from, ledger)) {
       findings.cannotShow(
-        `${where}: not started since ${format(from)}, although others were. If it was retired, say so in evidence.yml, under \`pauses\``,
+        `${where}: not started since ${format(from)}, although other drills ran. If the drill was retired, record that in evidence.yml, under \`pauses\``,
       );
       continue;
     }

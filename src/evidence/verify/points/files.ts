@@ -20,7 +20,8 @@ export function checkFiles(run: StoredRun, pinned: Pinned, findings: Findings): 
   for (const file of files.filter((name) => !isStatement(name)))
     if (expected.has(file))
       findings.compare(file, 'was changed', expected.get(file), sha256(readFileSync(join(path, file))));
-    else findings.fail({ where: file, what: 'in no statement: it was added later' });
+    else
+      findings.fail({ where: file, what: 'not listed in the statement: the file was added after the run' });
   for (const [file, digest] of expected)
     if (!files.includes(file))
       findings.fail({ where: file, what: 'is missing', expected: digest, got: 'no file' });

@@ -54,7 +54,7 @@ function judgeFinding(
   findings.fail({
     where,
     what: due
-      ? `the finding is overdue since ${due}`
+      ? `the finding has been overdue since ${due}`
       : 'the finding is open: no one linked a run that closes it',
     expected: later ? `\`attest --as closed-by\` that names ${later.directory}` : 'a later run that recovers',
     got: exception ? 'an exception' : 'no attestation',
@@ -107,6 +107,6 @@ function judgeClosing(
   if (startedAt !== undefined && Date.parse(startedAt) < Date.parse(end.endedAt))
     return fail('the run that closes the finding is not later', `${name}: started at ${startedAt}`);
   if (retested.statement?.digest !== digest || !isSound(retested))
-    return fail('the run that closes the finding does not pass its own points', name);
+    return fail('the run that closes the finding fails verification itself', name);
   findings.see(`${end.directory}/${drill}: closed by ${name}`);
 }

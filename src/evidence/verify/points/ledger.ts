@@ -22,14 +22,15 @@ export function checkLedger(reports: Scene, findings: Findings): void {
   const { ledger, whole, pinned } = reports;
   if (!ledger) {
     if (whole || reports.head) findings.fail({ where: LEDGER_FILE, what: 'is missing' });
-    else
-      findings.cannotShow(`no ${LEDGER_FILE} next to the run: whether another run was hidden can't be seen`);
+    else findings.cannotShow(`no ${LEDGER_FILE} next to the run: hidden runs cannot be detected`);
     return;
   }
   findings.fail(...ledger.problems);
   for (const { torn, entry } of ledger.entries)
     if (torn !== undefined)
-      findings.see(`${LEDGER_FILE}:${entry}: after a crash, half a line before it was cut off`);
+      findings.see(
+        `${LEDGER_FILE}:${entry}: the line before this entry was left incomplete by a crash, and was removed`,
+      );
   checkHead(reports, ledger, findings);
   checkEarlierHead(ledger, pinned, findings);
   for (const own of groupBy(ledger.entries, ({ run }) => run).values()) {
@@ -42,7 +43,7 @@ export function checkLedger(reports: Scene, findings: Findings): void {
   const unpushed = ledger.entries.filter(isFromArtifact);
   for (const { directory } of unpushed)
     findings.see(`${directory}: its end was not pushed, and is taken from its statement`);
-  findings.see(`${ledger.entries.length - unpushed.length} entries follow each other`);
+  findings.see(`${ledger.entries.length - unpushed.length} entries form an unbroken chain`);
 }
 
 function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
@@ -51,7 +52,9 @@ function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
   const file = reports.head;
   if (!file) {
     if (keys.length === 0)
-      return findings.cannotShow('the ledger is unsigned: its last entries can be cut off or replaced');
+      return findings.cannotShow(
+        'the ledger is unsigned: its last entries could have been removed or replaced',
+      );
     return findings.fail({ where, what: 'the signed head of the ledger is missing' });
   }
   const head = attempt(where, () => parseHead(file));
@@ -157,11 +160,11 @@ function checkEntries(
   const end = ends.at(-1);
   if (!end || own.some(({ event, entry }) => event === 'removed' && entry > end.entry)) return;
   if (end.event === 'end' && !(start && start.entry < end.entry))
-    fail(end, `the run ${end.directory} ended and never started`);
+    fail(end, `the run ${end.directory} has an end entry but no start entry`);
   if (isAbsent(end.directory, 'hidden'))
     fail(
       end,
-      `the run ${end.directory} is hidden: the ledger has it, and its files are gone`,
+      `the run ${end.directory} is hidden: the ledger lists it, but its files are missing`,
       `${end.directory} with the statement ${end.statement}, or an entry that says why it was removed`,
     );
 }
@@ -188,8 +191,8 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
   }
   if (unsigned.length > 0)
     findings.cannotShow(
-      `${count(unsigned.length, 'run')} removed without the key of the runs: ${unsigned.join(', ')}\n` +
-        'what to do: See below what they found. Whoever has the key can sign the removals with `clean --old-runs --signing-key`.',
+      `${count(unsigned.length, 'run')} removed without a signature: ${unsigned.join(', ')}\n` +
+        'what to do: Check the verdicts of the removed runs, which are listed below. To sign the removals, run `clean --old-runs --signing-key` with the key that signs the runs.',
     );
 }
 
@@ -214,7 +217,7 @@ function checkRun(
   if (plan)
     findings.compare(
       planFile,
-      'fork: the run began on another ledger than this one',
+      'fork: the run began on a different ledger',
       plan.ledger.head,
       ledger.hashes[plan.ledger.entries],
     );
@@ -227,7 +230,7 @@ function checkRun(
     statement.digest,
   );
   const key = statement.bundle?.keyId ?? null;
-  findings.compare(name, 'signed with another key than the ledger recorded', end.key, key);
+  findings.compare(name, 'not signed with the key that the ledger recorded', end.key, key);
   const recorded = own.flatMap((entry) => (entry.event === 'attest' ? entry.statement : []));
   for (const digest of recorded)
     if (!attestations.some((one) => one.digest === digest))

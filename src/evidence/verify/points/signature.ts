@@ -40,7 +40,7 @@ export function checkSignatures(
   if (statement && testResult && !isDeepStrictEqual(subjectsOf(testResult), subjectsOf(statement)))
     findings.fail({
       where: TEST_RESULT_FILE,
-      what: 'is about other files than the statement: it is the result of another run',
+      what: 'lists different files than the statement: it is the result of another run',
     });
   for (const { bundle, file } of attestations) {
     // The list may have only the id of a person's key, not the key.
@@ -93,7 +93,7 @@ export function describeOtherKey(id: string, { keys, people }: Pick<Pinned, 'key
     ? undefined
     : people?.operators?.find(({ key }) => key === id);
   return listed
-    ? `${shortId(id)}, which your evidence.yml lists for ${listed.name}\nwhat to do: Pass each key of the runs with a --key of its own.`
+    ? `${shortId(id)}, which your evidence.yml lists for ${listed.name}\nwhat to do: Pass --key once for each public key that signed runs.`
     : shortId(id);
 }
 

@@ -31,11 +31,11 @@ export function checkTimeStamps(run: StoredRun, pinned: Pinned, findings: Findin
     return findings.cannotShow(
       hasTokens
         ? 'has time-stamps; pass the certificates of their authority with --tsa-chain'
-        : 'no outside time: the run has no time-stamps, only the times of the machine that ran it',
+        : 'the run has no time-stamps from an authority, so its times rely on the clock of the machine that ran it',
     );
   const { plan, end } = readTimes(run, pinned);
   const check = (name: string, file: string, time: Read<TokenTime> | null): void => {
-    if (!time) findings.cannotShow(`${file}: no outside time for the ${name}: it has no time-stamp`);
+    if (!time) findings.cannotShow(`${file}: the ${name} has no time-stamp from an authority`);
     else if (!time.ok) findings.fail(time.problem);
     else findings.see(`${file}: ${format(time.value.at)} by ${time.value.authority}`);
   };

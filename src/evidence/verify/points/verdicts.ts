@@ -26,7 +26,7 @@ export function checkVerdicts(
       const inLedger = recorded.drills.find(({ drill }) => drill === report.name);
       findings.compare(
         `ledger: ${report.name}`,
-        'the ledger has another verdict',
+        'the ledger records a different verdict',
         verdict,
         inLedger?.verdict,
       );
@@ -47,7 +47,7 @@ export function checkVerdicts(
     // The points about the ledger read there when which drills ran.
     findings.compare(
       'ledger',
-      'has other drills, tags or times than the journals',
+      'its drills, tags or times differ from those in the journals',
       describeRun(run, new Map(drills.map(({ report: { name, tags } }) => [name, tags]))),
       describeRun(recorded, new Map(recorded.drills.map(({ drill, tags }) => [drill, tags]))),
     );
@@ -135,9 +135,9 @@ function checkClaims(
   const claimedArtifacts = statement.artifacts.map(
     ({ name, digest }) => `${name.slice(ARTIFACT.length)} ${digest}`,
   );
-  compare('claims another verdict than the journals have', run.verdict, results.verdict);
-  compare('claims another exitCode than the journals have', run.exitCode, results.exitCode);
-  compare('claims other artifacts than the journals have', distinct(artifacts), distinct(claimedArtifacts));
+  compare('its verdict does not match the journals', run.verdict, results.verdict);
+  compare('its exitCode does not match the journals', run.exitCode, results.exitCode);
+  compare('its artifacts do not match the journals', distinct(artifacts), distinct(claimedArtifacts));
   const actual = new Map(
     drills.map(({ report: { name, startedAt, verdict, basis, actual: measured, checks } }) => {
       const { rtaSeconds: rta, rpaSeconds: rpa, lostWrites } = measured;
@@ -151,7 +151,7 @@ function checkClaims(
     ]),
   );
   for (const name of distinct([...actual.keys(), ...claimed.keys()]))
-    compare(`claims other results of ${name} than its journal has`, actual.get(name), claimed.get(name));
+    compare(`its results for ${name} do not match the journal`, actual.get(name), claimed.get(name));
 }
 
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
@@ -186,7 +186,7 @@ function checkPlan(run: StoredRun, drills: readonly RenderedDrill[], findings: F
     else if (text !== null)
       findings.compare(
         directory,
-        'other objectives than planned',
+        'the objectives differ from the plan',
         // An earlier backup is older than allowed, on purpose.
         JSON.stringify(isOlder ? { ...plan.objectives, rpoSeconds: null } : plan.objectives),
         JSON.stringify(objectives),

@@ -63,7 +63,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
   [
     'an added file',
     ({ at }) => writeFile(at('note.txt'), 'all is well'),
-    '4: note.txt: in no statement: it was added later',
+    '4: note.txt: not listed in the statement: the file was added after the run',
   ],
   [
     'a verdict that was edited in a report',
@@ -82,7 +82,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
         key: signingKey(reports.key),
       });
     },
-    '5: total-loss/report.html: the page shows another verdict than the journals give',
+    '5: total-loss/report.html: the verdict on the page does not match the journals',
   ],
   [
     'a cut journal',
@@ -144,7 +144,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
   [
     'a run whose directory was removed',
     ({ first }) => rm(first.directory, { recursive: true }),
-    '7: ledger.jsonl:2: the run 2026-11-23T02-15-07Z is hidden: the ledger has it, and its files are gone',
+    '7: ledger.jsonl:2: the run 2026-11-23T02-15-07Z is hidden: the ledger lists it, but its files are missing',
   ],
   [
     'a run of another branch of the ledger',
@@ -156,13 +156,13 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
       await rm(second.directory, { recursive: true });
       await cp(path.join(branch.path, '2026-11-24T02-15-07Z'), second.directory, { recursive: true });
     },
-    '7: 2026-11-24T02-15-07Z/plan.json: fork: the run began on another ledger than this one',
+    '7: 2026-11-24T02-15-07Z/plan.json: fork: the run began on a different ledger',
   ],
   [
     'the test result of another run',
     ({ first, at }) =>
       cp(path.join(first.directory, 'test-result.sigstore.json'), at('test-result.sigstore.json')),
-    '1: test-result.sigstore.json: is about other files than the statement: it is the result of another run',
+    '1: test-result.sigstore.json: lists different files than the statement: it is the result of another run',
   ],
   [
     'a run that was signed again with another key',
@@ -192,7 +192,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
         key: signingKey(reports.key),
       });
     },
-    '6: evidence.sigstore.json: claims another verdict than the journals have',
+    '6: evidence.sigstore.json: its verdict does not match the journals',
   ],
   [
     'a run that started and never ended',
@@ -232,7 +232,7 @@ test.each<[string, (scene: Scene) => Promise<unknown>, string]>([
         run: { ...run, drills: run.drills.map((drill) => ({ ...drill, tags: ['weekly'] })) },
       });
     },
-    '6: ledger: has other drills, tags or times than the journals',
+    '6: ledger: its drills, tags or times differ from those in the journals',
   ],
   [
     'an entry that was added without the key',

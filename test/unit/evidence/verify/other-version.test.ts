@@ -45,7 +45,7 @@ test.each<[string, string, (text: string) => string]>([
   expect(printed).toMatch(/the run was written by swarm-drill \d+\.\d+\.\d+, commit /);
   expect(printed).toContain(`this is ${LATER}`);
   expect(printed).toContain('Only the version that wrote it can show that its reports were not changed.');
-  expect(printed).toContain('what to do: Verify it with that version');
+  expect(printed).toContain('what to do: Run the same command with that version');
   expect(printed).toMatch(/^not decided: /m);
 });
 

@@ -247,7 +247,7 @@ test('point 10: a finding is not closed by a run with less data', async () => {
 
 test('point 10: finds a finding that was closed by a run that was changed', async () => {
   expect(await closeFinding('changed')).toEqual([
-    expect.stringMatching(/^10: .*: the run that closes the finding does not pass its own points$/),
+    expect.stringMatching(/^10: .*: the run that closes the finding fails verification itself$/),
   ]);
 });
 
@@ -280,7 +280,7 @@ test('point 10: accepts an open finding until it is due', async () => {
   const people = { operators: [], approvers: [owner], reviewers: [] };
   expect(await problemsOf(directory, await pin(reports, { people }))).toEqual([]);
   expect(await problemsOf(directory, await pin(reports, { people, now: NOW + 86_400_000 }))).toEqual([
-    '10: 2026-11-23T02-15-07Z/total-loss: the finding is overdue since 2026-11-24',
+    '10: 2026-11-23T02-15-07Z/total-loss: the finding has been overdue since 2026-11-24',
   ]);
   // What is listed first says the same, whatever day it is here.
   for (const [now, outcome] of [
