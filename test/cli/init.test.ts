@@ -94,7 +94,9 @@ test('names what Docker will refuse, with file and line', async () => {
   await write('deploy/shop.yml', 'services:\n  web:\n    image: web\n    secrets: [pw]\n');
   const { exitCode, stderr } = await init('deploy/shop.yml');
   expect(exitCode).toBe(0);
-  expect(stderr).toContain('Docker refuses the stack: deploy/shop.yml, line 2: service web: pw is not among');
+  expect(stderr).toContain(
+    'Docker refuses the stack: deploy/shop.yml, line 2: service web: "pw" is not defined',
+  );
 });
 
 test('names a file that is not there, and writes nothing', async () => {

@@ -35,5 +35,5 @@ test('a dump of another database is named, and not taken', needs('Postgres', 'ro
     doubts: [expect.stringContaining('not of renamed')],
   });
   await writeFile(directory + empty, '');
-  await expect(pick('shop')).rejects.toThrow(`${empty}: empty`);
+  await expect(pick('shop')).rejects.toThrow(`${empty} is empty`);
 });

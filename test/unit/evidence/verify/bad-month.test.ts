@@ -159,7 +159,7 @@ test.for(['an accident', 'nothing was started: a typo'])(
     await night(3);
     expect(await pointOf(7, reports.path, await pinned())).toMatchObject({
       exitCode: 2,
-      notShown: [expect.stringContaining('removed without the key')],
+      notShown: [expect.stringContaining('removed without a signature')],
     });
   },
 );
@@ -219,10 +219,10 @@ test('a second key is on the page, and `verify` says how to pass it', async () =
     people: { operators: [reports.key, second], approvers: [], reviewers: [] },
   });
   expect(renderVerification(await verifyEvidence(reports.path, listed))).toMatch(
-    /which your evidence.yml lists for operators\n +what to do: Pass each key/,
+    /which your evidence.yml lists for operators\n +what to do: Pass --key once/,
   );
   expect(renderVerification(await verifyEvidence(reports.path, await pinned()))).not.toContain(
-    'Pass each key',
+    'Pass --key once',
   );
   for (const { id } of [reports.key, second]) expect(await page()).toContain(id);
 });

@@ -129,7 +129,7 @@ describe(`as \`docker stack config\``, needs({ '`docker stack config`': hasDocke
       const { status, stdout } = docker(['stack', 'config', ...paths.flatMap((path) => ['-c', path])]);
       const { services, problems } = await readStack('shop', paths, ENV);
       const refusals = problems.filter(
-        ({ isFatal, reason }) => isFatal && !reason.includes('top-level volumes'),
+        ({ isFatal, reason }) => isFatal && !reason.includes('top-level section `volumes`'),
       );
       expect(refusals.length > 0, refusals[0]?.reason ?? 'nothing refused').toBe(status !== 0);
       if (status !== 0) return;
