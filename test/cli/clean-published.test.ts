@@ -50,7 +50,7 @@ describe('what 3110a09c has published', () => {
     );
     expect(exitCode).toBe(0);
     expect(stdout).toContain(
-      `${UNSIGNED}: possible passwords would be removed from the reports. Affected lines of the reports ("…" hides the sensitive text):\n  drill by-hand: line 4 of restore.sh: `,
+      `${UNSIGNED}: possible passwords and database rows would be removed from the reports. Affected lines of the reports ("…" hides the sensitive text):\n  drill by-hand: line 4 of restore.sh: `,
     );
     expect(stdout).toContain('by-hand: line 5 of restore.sh: unzip -q -o -P … uploads.zip -d /srv/uploads');
     expect(stdout).not.toMatch(SECRETS);
@@ -105,7 +105,7 @@ describe('what 3110a09c has published', () => {
     expect((await project.run('status')).stdout).toMatch(SECRETS);
     const { stdout } = await project.run('clean', '--published');
     expect(stdout).toContain(
-      `${SIGNED}: the reports may contain passwords, but cannot be edited, because a signature protects this run against changes`,
+      `${SIGNED}: the reports may contain passwords or database rows, but cannot be edited, because a signature protects this run against changes`,
     );
     expect(stdout).toContain('crm: cannot send the … of … to …: the server refused the password … (mailer)');
     expect(signed()).toEqual(before);
