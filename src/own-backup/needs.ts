@@ -268,7 +268,7 @@ export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
     orchestratorOf(request).unit === 'project'
       ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
-      : `Correct the compose file, or add the missing file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
+      : `Fix the problem at that line of the compose file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
   );
 }
 
@@ -323,12 +323,9 @@ function describeItem(
 ): string {
   const age = (Date.now() - Number(changedAt)) / 1000;
   const by = datedIn === undefined ? datedBy : `the newest file in ${datedIn}`;
-  const text = [
-    `${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old according to ${by}`,
-    ...doubts,
-  ].join('; ');
-  if (rpo === undefined || age <= rpo) return text;
-  throw finding(`${text}, ${formatAge(rpo)} allowed`, {
+  const text = `${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old according to ${by}`;
+  if (rpo === undefined || age <= rpo) return [text, ...doubts].join('; ');
+  throw finding([`no recent backup: ${text}, but the RPO is ${formatAge(rpo)}`, ...doubts].join('; '), {
     code: 'too-old',
     hint: `Check the log of the backup job.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
   });

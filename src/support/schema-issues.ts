@@ -40,6 +40,8 @@ function describeProblem(issue: Issue, hideValues: boolean): string {
     issue.path.length > 0
   )
     return 'this field is missing';
+  if (issue.code === 'invalid_union' && 'options' in issue && issue.options)
+    return `expected one of ${issue.options.join(', ')}`;
   const isNumber = issue.code === 'invalid_type' && issue.expected === 'number';
   const expected = isNumber
     ? 'expected a number like 1.5'

@@ -52,7 +52,7 @@ test('warns if the ledger is signed and no key is passed, since the removals are
   await reports.addRun({ startedAt: '2026-11-24T02:15:07.120Z' });
   const later = await verify();
   expect(later.exitCode).toBe(2);
-  expect(later.stdout).toContain('3 runs removed without a signature');
+  expect(later.stdout).toContain('nobody signed the removal of 3 runs');
   expect((await clean('--signing-key', key)).stdout).toContain(`signed: the earlier removal of ${OLD}`);
   expect((await verify()).exitCode).toBe(0);
 });

@@ -147,7 +147,7 @@ test('refuses a file that declares two drills of one name', async () => {
   const file = await drillFile('twice', `${text}\n${text.slice(text.indexOf('drill('))}`);
   const { exitCode, stderr } = await swarmDrill('run', file, '--no-check', ...NO_ENGINE);
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('twice is declared twice');
+  expect(stderr).toContain('"twice" is declared twice');
 });
 
 test('refuses two files that declare a drill of the same name', async () => {

@@ -86,7 +86,7 @@ test('where no drill can start, each mistake has the name of its drill', async (
   const { exitCode, stderr } = await swarmDrill('validate');
   expect(exitCode).toBe(64);
   for (const name of ['one', 'two'])
-    expect(stderr).toContain(`${name}: expect: :8080/: no service publishes port 8080`);
+    expect(stderr).toContain(`drill "${name}": expectation ":8080/": no service publishes port 8080`);
 });
 
 test('lists what is left to fill in line by line', async () => {

@@ -48,7 +48,7 @@ test.each<[string, () => string[], string[]]>([
   [
     'a restore without an identity or passphrase',
     () => restore(),
-    ['either an identity or a passphrase', 'got neither', '--identity-file'],
+    ['either a private key (age identity) or a passphrase', 'got neither', '--identity-file'],
   ],
   [
     'an identity given as a recipient',

@@ -161,5 +161,7 @@ test('the command warns who signs a night without the branch', async () => {
     ],
     { cwd: home },
   );
-  expect(stderr).toContain('the ledger of this run is on a branch that does not get this statement');
+  expect(stderr).toContain(
+    'your signature was recorded only locally, but the ledger of this run is kept on a git branch',
+  );
 });

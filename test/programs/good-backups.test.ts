@@ -123,7 +123,7 @@ test('a volume that is called like a service with an entry is advised under its 
 
 test.for([
   [1, / old according to its name(?! and)/],
-  [5, /is [56](?:\.\d)? d old according to its name, 26 h allowed/],
+  [5, /is [56](?:\.\d)? d old according to its name, but the RPO is 26 h/],
 ] as const)(
   'a folder of %i days ago is not newer because its files were copied without their times',
   async ([ago, age]) => {

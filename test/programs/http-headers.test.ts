@@ -103,7 +103,7 @@ test.for([
 
 test.for([
   ['{ X-Key: { env: NO_SUCH_TOKEN } }', 'header X-Key: the variable NO_SUCH_TOKEN is not set'],
-  ['{ X-Key: { file: gone } }', 'header X-Key: gone: '],
+  ['{ X-Key: { file: gone } }', 'header X-Key: cannot read its value from the file "gone"'],
   ['{ X-Key: { command: echo; echo } }', 'header X-Key has an empty value'],
   ['{ X-Key: { command: echo $SHOP_TOKEN; echo user } }', 'header X-Key has a line break in its value'],
   [`{ X-Key: "${TOKEN}\\rX-Other: 1" }`, 'header X-Key has a line break in its value'],
@@ -126,7 +126,9 @@ test('validate finds a value that is missing', async () => {
   const env = { DOCKER_HOST: `unix://${join(base, 'no-engine.sock')}` };
   expect(await swarmDrillWith(env, 'validate', join(shop.path, 'shop.drill.yml'))).toMatchObject({
     exitCode: 64,
-    stderr: expect.stringContaining('expect: :80/me: header X-Key: token: ') as string,
+    stderr: expect.stringContaining(
+      'expectation ":80/me", header X-Key: cannot read its value from the file "token"',
+    ) as string,
   });
 });
 

@@ -70,7 +70,7 @@ function explainMissing(): string | undefined {
   if (isStartedByPath)
     return relative(FILES, PACKAGE).startsWith('..')
       ? `warning: the jobs will not find swarm-drill: it is in ${PACKAGE}, outside of this project\n` +
-          'what to do: Run `ci init` in the clone of swarm-drill that has your drills, and commit the files there.'
+          'what to do: Add swarm-drill to this project with `npm install --save-dev <git URL of swarm-drill>`. Then run `npx swarm-drill ci init` again, with --force.'
       : undefined;
   const manifest = join(FILES, 'package.json');
   if (existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"swarm-drill"')) return undefined;
@@ -88,6 +88,6 @@ function onlyKind(directory: string): CiKind {
     kind
       ? `this project uses more than one CI system: ${[kind, ...others].join(' and ')}`
       : 'found no CI system in this project',
-    `Specify the CI system to write a job for: ${CI_KINDS.map((name) => `\`swarm-drill ci init ${name}\``).join(', ')}.`,
+    `Specify the CI system to write a job for, as in \`swarm-drill ci init github\`. The choices are ${CI_KINDS.join(', ')}.`,
   );
 }

@@ -15,7 +15,7 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: Treat the passwords in these lines as exposed, and rotate them. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
+  'what to do: The report lines listed above may have exposed passwords. Rotate those passwords. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
   'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */

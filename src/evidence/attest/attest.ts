@@ -82,8 +82,8 @@ async function warnOfBranch(directory: string, run: string): Promise<string[]> {
   const start = entries.find((entry) => entry.event === 'start' && entry.run === run);
   if (!start || !('files' in start) || (start.files ?? FILES_HERE) === FILES_HERE) return [];
   return [
-    'the ledger of this run is on a branch that does not get this statement, so `verify` will fail\n' +
-      'what to do: Download the run again, and sign it with --ledger-branch.',
+    'your signature was recorded only locally, but the ledger of this run is kept on a git branch, so `verify` will fail\n' +
+      'what to do: Download a fresh copy of the reports from CI. Then repeat this command on that copy, and add `--ledger-branch <branch of the ledger>`.',
   ];
 }
 

@@ -31,7 +31,11 @@ export class Secrets {
     const variable = this.#target[`${name}-env`] ?? usual;
     if (file === undefined && variable === undefined) return undefined;
     const value = file === undefined ? process.env[variable ?? '']?.trim() : await this.#readFile(file);
-    if (!value) throw missing(`the environment variable ${variable} is not set`, 'Set it for the job');
+    if (!value)
+      throw missing(
+        `the environment variable ${variable} is not set`,
+        'Set it in the shell or CI job that runs swarm-drill',
+      );
     this.#values.add(value);
     knowSecrets([value]);
     return value;

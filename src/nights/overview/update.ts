@@ -63,7 +63,7 @@ export async function updateHistory(options: UpdateOptions): Promise<void> {
     console.error(
       `warning: the overview page of all runs was not written: ${reasonOf(error)}\n` +
         asReachedHere(
-          `what to do: Free disk space or fix the error above, then write it with \`swarm-drill history --page --reports ${options.reports}\`.`,
+          `what to do: Fix the error above, then write the page with \`swarm-drill history --page --reports ${options.reports}\`.`,
         ),
     ),
   );

@@ -89,7 +89,10 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
   }
   if ('file' in source)
     return readFile(resolvePath(base, source.file)).catch((error: unknown) => {
-      throw usage(`${where}: ${source.file}: ${systemReason(error)}`, 'Correct the path.');
+      throw usage(
+        `${where}: cannot read its value from the file "${source.file}" (${systemReason(error)})`,
+        'Correct `file` in the drill, or create that file. A relative path starts from the directory of the drill file.',
+      );
     });
   const { argv, env } = typedCommand(source.command);
   const program = streamProgram('sh', argv.slice(1), { cwd: base, env });

@@ -21,7 +21,7 @@ export async function readHeaders({ http, headers }: Page, base: string): Promis
     for (const [name, written] of Object.entries(headers))
       values.push([
         name,
-        await readHeader(`expect: ${shown('address', http)}: header ${name}`, written, base),
+        await readHeader(`expectation "${shown('address', http)}", header ${name}`, written, base),
       ]);
     return Object.fromEntries(values);
   };

@@ -102,8 +102,8 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
     ({ kind, name }) =>
       stop(
         `${kind} ${name}`,
-        `the compose file declares it \`external\`, but \`docker compose\` does not support external ${kind}s`,
-        `In the compose file, read the ${kind} from a file with \`file:\`. The drill file then no longer needs to supply the value, so remove its entry under \`${kind}s:\`.`,
+        `the compose file declares the ${kind} "${name}" as \`external\`, but \`docker compose\` does not support external ${kind}s`,
+        `In the compose file, read the ${kind} from a file with \`file:\`. Then, in the drill file, remove "${name}" from \`${kind}s:\`.`,
       ),
   );
   return [...volumes, ...values];

@@ -28,7 +28,7 @@ function announce(names: ReadonlySet<string>): Row[] {
     note(
       DRILL_VARIABLES,
       `the services get ${[...names].join(', ')} from \`env:\` in the drill file`,
-      'Before you restore, replace any value that is only meant for the lab with the production value.',
+      'A real restore uses these values, too. If one is a test value, replace it with the production value before you run `swarm-drill restore`.',
     ),
   ];
 }

@@ -63,9 +63,9 @@ export function requireStartable(drills: readonly Startable[]): void {
   // Many name their file, with a line.
   const reasons = drills.map(({ name, mistake }) => {
     const reason = reasonOf(mistake);
-    return reason.includes(`${name}.drill.`) ? reason : `${name}: ${reason}`;
+    return reason.includes(`${name}.drill.`) ? reason : `drill "${name}": ${reason}`;
   });
-  throw new DrillError(`no drill can start: ${reasons[0]} (and ${others.length} more)`, {
+  throw new DrillError(`no drill can start, because each has an error. The first is in ${reasons[0]}`, {
     code: 'usage',
     blame: 'usage',
     output: reasons.join('\n'),
@@ -172,7 +172,7 @@ function requireOneFile([drill, ...same]: readonly Drill[]): Drill[] {
       {
         ...drill,
         mistake: usage(
-          `the drill ${drill.name} is declared twice in ${relative(process.cwd(), drill.file)}`,
+          `the drill "${drill.name}" is declared twice in ${relative(process.cwd(), drill.file)}`,
           "In one of the two declarations, set `variant` to a word that the other does not use, e.g. `variant: 'second'`. The variant becomes part of the drill's name.",
         ),
       },

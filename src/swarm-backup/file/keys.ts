@@ -43,7 +43,7 @@ export async function readOpeningKey({ identityFile, ...words }: OpeningOptions)
   const identities = identityFile === undefined ? [] : readLines(identityFile, '--identity-file');
   if ((passphrase === undefined) === (identities.length === 0))
     throw usage(
-      `expected either an identity or a passphrase to decrypt the file with, got ${passphrase === undefined ? 'neither' : 'both'}`,
+      `expected either a private key (age identity) or a passphrase to decrypt the swarm state backup, got ${passphrase === undefined ? 'neither' : 'both'}`,
       `${ONE_OF}: --identity-file, --passphrase-file, --passphrase-fd`,
     );
   for (const { word, where } of identities) await checkIdentity(word, where);

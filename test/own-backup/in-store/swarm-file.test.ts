@@ -75,7 +75,7 @@ test('a wrong key, and none, are mistakes in the drill: its own fields are named
   expect(wrong.stderr).toContain('Use `from.identity`');
   const none = await validate('none', {});
   expect(none.exitCode).toBe(64);
-  expect(none.stderr).toContain('expected either an identity or a passphrase');
+  expect(none.stderr).toContain('expected either a private key (age identity) or a passphrase');
   expect(none.stderr).toContain('Specify exactly one of them: `from.identity`, `from.passphrase`');
 });
 

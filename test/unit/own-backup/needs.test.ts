@@ -39,7 +39,7 @@ const check = (fields: Partial<BackupDrillInput>, base = '/', stack = shop) => {
 };
 
 test.for<[Partial<BackupDrillInput>, string]>([
-  [{ expect: [{ sql: 'select 1', in: 'bd' }] }, 'expect: select 1: no stack has a service named "bd"'],
+  [{ expect: [{ sql: 'select 1', in: 'bd' }] }, 'expectation "select 1": no stack has a service named "bd"'],
   [{ secrets: { crm_pw: { env: 'X' } } }, 'secrets.crm_pw: no stack has an external secret named "crm_pw"'],
   [{ configs: { site: { file: 'x' } } }, 'configs.site: no stack has an external config named "site"'],
 ])('%o', async ([fields, reason]) => {
@@ -111,7 +111,8 @@ test('a backup that is older than the RPO is found before a drill fails because 
     expect(await check(fields, directory)).toContainEqual({
       subject: 'restore.db',
       state: 'missing',
-      detail: '/shop.dump, 1 kB, is 31 d old according to its modification time, 26 h allowed',
+      detail:
+        'no recent backup: /shop.dump, 1 kB, is 31 d old according to its modification time, but the RPO is 26 h',
       fix: 'Check the log of the backup job.',
     });
   });

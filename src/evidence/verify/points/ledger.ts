@@ -191,8 +191,8 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
   }
   if (unsigned.length > 0)
     findings.cannotShow(
-      `${count(unsigned.length, 'run')} removed without a signature: ${unsigned.join(', ')}\n` +
-        'what to do: Check the verdicts of the removed runs, which are listed below. To sign the removals, run `clean --old-runs --signing-key` with the key that signs the runs.',
+      `nobody signed the removal of ${count(unsigned.length, 'run')}: ${unsigned.join(', ')}\n` +
+        'what to do: Check in the list below that no failed run was removed to hide it. To sign the removal, repeat the `clean --old-runs` command, and pass the key that signs the runs with --signing-key.',
     );
 }
 

@@ -159,7 +159,7 @@ test.for(['an accident', 'nothing was started: a typo'])(
     await night(3);
     expect(await pointOf(7, reports.path, await pinned())).toMatchObject({
       exitCode: 2,
-      notShown: [expect.stringContaining('removed without a signature')],
+      notShown: [expect.stringContaining('nobody signed the removal of')],
     });
   },
 );

@@ -42,7 +42,7 @@ test('the same statement in two databases is two expectations', () => {
 test.for<[Parameters<typeof ask>[0], string]>([
   [
     { sql: 'select 1', in: 'keys' },
-    'expect: select 1: the service keys runs valkey, which does not support SQL',
+    'expectation "select 1": the service keys runs valkey, which does not support SQL',
   ],
   [
     { tcp: 'mail:25' },
@@ -56,10 +56,10 @@ test.for<[Parameters<typeof ask>[0], string]>([
     { command: 'true', in: 'mail' },
     'the expectation "mail: true: succeeds" can\'t be checked, because the drill leaves out the service mail',
   ],
-  [{ tcp: ':53' }, 'expect: :53: no service publishes port 53'],
+  [{ tcp: ':53' }, 'expectation ":53": no service publishes port 53'],
   [
     { files: '/srv/theme/*.css' },
-    'expect: /srv/theme/*.css: no stack has a mounted directory named "/srv/theme/*.css"',
+    'expectation "/srv/theme/*.css": no stack has a mounted directory named "/srv/theme/*.css"',
   ],
 ])('%o is refused by name', ([expectation, reason]) => {
   expect(() => ask(expectation)).toThrow(reason);
