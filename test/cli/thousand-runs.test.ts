@@ -13,10 +13,10 @@ const DRILLS = 20;
 /** The machine of a test is busy with others: limits are those of an idle one, times this. */
 const BUSY = 10;
 /**
- * How many times longer than an empty program of Node.js the state may take: 4 to 6 times on the machines so far, busy or not. With the modules
- * that run drills, it would be more than 20.
+ * How many times longer than an empty program of Node.js the state may take: 9 to 14 times on the machines so far, busy or not. With the modules
+ * that run drills, it would be more than 30.
  */
-const LONGEST = 8;
+const LONGEST = 20;
 
 const entries = Array.from({ length: RUNS }, (_, i) =>
   night(
@@ -44,7 +44,9 @@ test('writes the page of all runs in 2 s, with at most 2 MB', async () => {
 });
 
 test('prints the state in 200 ms, from the start of the program', async () => {
-  const run = (...args: string[]) => execa(process.execPath, args, { reject: false });
+  // Reading extra certificates triples the time of the empty program, so the ratio would depend on the machine's settings.
+  const env = { NODE_EXTRA_CA_CERTS: '' };
+  const run = (...args: string[]) => execa(process.execPath, args, { env, reject: false });
   const status = () => run(join(ROOT, 'src/cli/start.mjs'), 'status', '--json', '--reports', reports.path);
   // The first start compiles the modules, and keeps the result.
   await status();
