@@ -56,7 +56,7 @@ export async function recordMissing(runDir: string, drills: readonly string[], w
 async function readDrills(directory: string) {
   const drills = requireDrills(
     directory,
-    'Pass the directories of single runs, such as reports/latest, not the parent directory that holds all runs.',
+    'Check the path. Each directory to merge must be the directory of a single run, such as reports/latest.',
   );
   return Promise.all(
     drills.map(async (drill) => {

@@ -150,7 +150,7 @@ function findTarget(
   if (from && 'swarm-state' in from)
     throw usage(
       `restore.${name}: \`from\` names a swarm state backup, but such a backup contains no volumes or databases`,
-      'In the drill file, name the swarm state backup in the top-level field `swarm` instead, and set `from` to the backup that contains the volumes and dumps. See "Swarm state" in docs/reference/drill-file.md.',
+      'In the drill file, a swarm state backup belongs in the top-level field `swarm`. Set `from` to the backup that contains the volumes and dumps. See "Swarm state" in docs/reference/drill-file.md.',
     );
   if (!from)
     throw usage(

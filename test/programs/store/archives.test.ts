@@ -190,7 +190,9 @@ describe('encrypted with age', () => {
     expect(await readText(await pick('age', '/backup/shop.dump', { key: 'key.txt' }))).toBe('dump');
     await expect(pick('age', '/backup/shop.dump')).rejects.toMatchObject({
       blame: 'usage',
-      message: expect.stringMatching(/\.age: is encrypted with age \(archives in /) as string,
+      message: expect.stringMatching(
+        /\.age: is encrypted with age, but the drill has no key for it \(archives in /,
+      ) as string,
     });
   });
 

@@ -69,7 +69,9 @@ test.for(Object.entries(STORES))(
     expect(await read(item)).toBe(DUMP);
     await expect(requireKey(await pick(source))).rejects.toMatchObject({
       blame: 'usage',
-      message: expect.stringMatching(/^\/dumps\/shop\.sql\.age: is encrypted with age \(/) as string,
+      message: expect.stringMatching(
+        /^\/dumps\/shop\.sql\.age: is encrypted with age, but the drill has no key for it \(/,
+      ) as string,
       hint: expect.stringContaining('`key`') as string,
     });
     await expect(requireKey(await pick({ ...source, key: 'other' }))).rejects.toThrow('no identity matched');

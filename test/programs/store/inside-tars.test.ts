@@ -117,7 +117,7 @@ describe('encrypted', () => {
     expect((await pick(path, { directory: 'age', key: 'age.key' })).kind).toBe('directory');
     await expect(pick(path, { directory: 'age' })).rejects.toMatchObject({
       blame: 'usage',
-      message: expect.stringMatching(/^\/Bilder\.tar\.gz\.age: is encrypted with age /) as string,
+      message: expect.stringMatching(/^\/Bilder\.tar\.gz\.age: is encrypted with age, /) as string,
       hint: expect.stringContaining('`key`') as string,
     });
   });

@@ -118,7 +118,7 @@ async function render(directory: string, { format, from, to, at }: Options): Pro
     if (existsSync(join(directory, LEDGER_FILE)))
       throw usage(
         `${directory}: expected one run, got a directory of runs`,
-        'Pass the directory of one run, e.g. reports/latest. Or add --from and --to to export a period, which works only with --format page.',
+        'Pass the directory of one run, e.g. reports/latest. To export a period instead, pass `--format page --from <first day> --to <last day>`.',
       );
     return FORMATS[format]?.(await readRunView(directory)) ?? '';
   }
