@@ -89,5 +89,5 @@ test('exports a run in each format, and refuses a period in a format of one run'
   expect((await swarmDrill('export', reports.path, '--format', 'oscal', ...period)).exitCode).toBe(64);
   const withoutPeriod = await swarmDrill('export', reports.path, '--format', 'page');
   expect(withoutPeriod.exitCode).toBe(64);
-  expect(withoutPeriod.stderr).toContain('--from and --to');
+  expect(withoutPeriod.stderr).toContain('--from <first day> --to <last day>');
 });
