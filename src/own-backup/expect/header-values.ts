@@ -6,6 +6,7 @@ import { knowSecrets } from '../../support/redaction/names.ts';
 import { readValue } from '../deploy/externals.ts';
 import type { Expectation } from '../drill-file/definition.ts';
 import type { Headers, HeaderValue } from '../drill-file/headers.ts';
+import { labelExpectation } from './label.ts';
 
 type Page = Extract<Expectation, { readonly http: string }>;
 type Values = Readonly<Record<string, string>>;
@@ -21,7 +22,7 @@ export async function readHeaders({ http, headers }: Page, base: string): Promis
     for (const [name, written] of Object.entries(headers))
       values.push([
         name,
-        await readHeader(`expectation "${shown('address', http)}", header ${name}`, written, base),
+        await readHeader(`${labelExpectation(shown('address', http))}, header ${name}`, written, base),
       ]);
     return Object.fromEntries(values);
   };

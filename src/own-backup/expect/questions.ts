@@ -27,6 +27,7 @@ import {
   type Reply,
 } from './question.ts';
 import { askOwn } from '../../support/own-question.ts';
+import { labelExpectation } from './label.ts';
 
 type Of<K extends string> = Extract<Expectation, Readonly<Record<K, unknown>>>;
 
@@ -67,10 +68,10 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
   const service =
     name === undefined
       ? onlyDatabase(session, asked)
-      : findService(name, session.stacks, `expectation "${asked}"`);
+      : findService(name, session.stacks, labelExpectation(asked));
   if (service.database !== undefined && !runsSql(service))
     throw usage(
-      `expectation "${asked}": the service ${service.name} runs ${service.database}, which does not support SQL`,
+      `${labelExpectation(asked)}: the service ${service.name} runs ${service.database}, which does not support SQL`,
       'In the drill file, set the `in` field of this expectation to a service that runs an SQL database.',
     );
   const target = {
@@ -110,7 +111,7 @@ function onlyDatabase(session: Session, asked: string): ServiceFacts {
   const found = servicesOf(session).filter(runsSql);
   if (found[0] && found.length === 1) return found[0];
   throw usage(
-    `expectation "${asked}": ${found.length === 0 ? 'no service is a database' : 'the expectation does not say which of several databases to query'}`,
+    `${labelExpectation(asked)}: ${found.length === 0 ? 'no service is a database' : 'the expectation does not say which of several databases to query'}`,
     `Add \`in: ${found[0]?.name ?? '<service>'}\` to this expectation to name the database service. For SQLite, which has no server, use \`command\` instead of \`sql\`.`,
   );
 }
@@ -181,7 +182,7 @@ function askPort({ tcp }: Of<'tcp'>, session: Session): Question {
 export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
   const [, scheme = 'http', name = '', port = '', written = ''] =
     /^(?:(https?):\/\/)?([^/:]*):(\d+)(\/.*)?$/.exec(address) ?? [];
-  const where = `expectation "${shown('address', address)}"`;
+  const where = labelExpectation(shown('address', address));
   const number = Number(port);
   // Escapes umlauts and spaces, as a browser does.
   const { pathname, search } = new URL(`http://localhost${written}`);
@@ -227,7 +228,7 @@ function countFiles(expectation: Of<'files'>, session: Session, measured: Measur
   const { files, ...bounds } = expectation;
   const [name, pattern] = splitPattern(files, session);
   const asked = name + shown('files', files.slice(name.length));
-  const source = sourceOf(name, session.stacks, `expectation "${asked}"`);
+  const source = sourceOf(name, session.stacks, labelExpectation(asked));
   const { 'not-older-than': age, ...counted } = bounds;
   const expected = Object.keys(counted).length === 0 ? { 'at-least': 1 } : counted;
   const listed = measured.listed?.get(source);
@@ -285,7 +286,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
   const { command, in: name, contains, ...bounds } = expectation;
   const text = [command].flat().join(' ');
   const asked = shown('command', text);
-  const service = findService(name, session.stacks, `expectation "${asked}"`);
+  const service = findService(name, session.stacks, labelExpectation(asked));
   const { argv, env } = typedCommand(command);
   const said = [describeBounds(bounds), describeText(contains, '')].filter(Boolean);
   return {
@@ -314,7 +315,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
 
 function countData(expectation: Of<'count'>, session: Session, measured: Measured): Question {
   const { count: pattern, in: name, ...bounds } = expectation;
-  const service = findService(name, session.stacks, `expectation "count ${pattern}"`);
+  const service = findService(name, session.stacks, labelExpectation(`count ${pattern}`));
   if (!isCountable(service))
     throw usage(
       `a \`count\` expectation can't be checked: swarm-drill does not know how to count records in the service ${service.name} (image ${service.image})`,
