@@ -1,5 +1,5 @@
 // Runs one check and turns what it saw into a result. An exception never becomes a pass, and neither does comparing nothing.
-import type { Check, CheckResult, Observation } from '../model/check.ts';
+import { type Check, type CheckResult, type Observation, summariseDifferences } from '../model/check.ts';
 import { DataFact } from '../model/data.ts';
 import { monotonic } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
@@ -103,12 +103,11 @@ function resultOf(observation: Observation): Outcome {
   const { compared, differences, detail } = observation;
   const mismatched = Math.max(differences.length, observation.mismatched ?? 0);
   const counts = { compared, mismatched, differences: differences.slice(0, SHOWN_DIFFERENCES) };
-  const only = compared === 1 && mismatched === 1 ? differences[0] : undefined;
   if (mismatched > 0)
     return {
       ...counts,
       result: 'fail',
-      detail: detail ?? only ?? `${mismatched} of ${compared} compared differ; first: ${differences[0]}`,
+      detail: detail ?? summariseDifferences(counts),
     };
   if (compared === 0)
     return { ...counts, result: 'unproven', notChecked: true, detail: 'there was nothing to compare' };

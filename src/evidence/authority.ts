@@ -84,7 +84,7 @@ async function post(url: string, body: Uint8Array<ArrayBuffer>, timeoutMs: numbe
       body,
       signal: AbortSignal.timeout(timeoutMs),
     });
-    if (!response.ok) throw timeStampError(`the authority answered with HTTP ${response.status}`);
+    if (!response.ok) throw timeStampError(`the time-stamp authority answered with HTTP ${response.status}`);
     return await readLimited(response);
   } catch (cause) {
     if (cause instanceof DOMException && cause.name === 'TimeoutError')

@@ -131,3 +131,14 @@ export const CheckResult = z.object({
   seconds: duration,
 });
 export type CheckResult = Fact<typeof CheckResult>;
+
+/** Returns the detail of a failed check that has none of its own. */
+export function summariseDifferences({
+  compared,
+  mismatched,
+  differences: [first],
+}: Pick<CheckResult, 'compared' | 'mismatched' | 'differences'>): string {
+  if (compared === 1 && mismatched === 1 && first !== undefined) return first;
+  const total = `${mismatched} of ${compared} items ${mismatched === 1 ? 'differs' : 'differ'}`;
+  return first === undefined ? total : `${total}; first difference: ${first}`;
+}

@@ -263,7 +263,7 @@ export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
     .flatMap(({ problems }) => problems)
     .filter(({ isFatal }) => isFatal);
   if (!first) return;
-  const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+  const more = others.length === 0 ? '' : ` (and ${count(others.length, 'more error')})`;
   throw usage(
     `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
     orchestratorOf(request).unit === 'project'
@@ -327,7 +327,7 @@ function describeItem(
   if (rpo === undefined || age <= rpo) return [text, ...doubts].join('; ');
   throw finding([`no recent backup: ${text}, but the RPO is ${formatAge(rpo)}`, ...doubts].join('; '), {
     code: 'too-old',
-    hint: `Check the log of the backup job.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
+    hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
   });
 }
 

@@ -41,7 +41,7 @@ export function decideAge(evidence: readonly Evidence[], now: Date) {
     /** What speaks against it, one sentence each: a date in the future, evidence that differs by more than a day. */
     doubts: [
       ...future.map((one) => `${one.by} says ${formatDate(one.at)}, which is in the future`),
-      ...differing.map((one) => `${by} says ${formatDate(at)}, and ${one.by} ${formatDate(one.at)}`),
+      ...differing.map((one) => `${by} says ${formatDate(at)}, but ${one.by} says ${formatDate(one.at)}`),
     ],
   };
 }

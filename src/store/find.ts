@@ -62,7 +62,7 @@ export function matches(pattern: string, name: string): boolean {
 }
 
 /**
- * Names the path most like the pattern, or the part of it that exists and what is there: `only these entries in /backup: dump, files`.
+ * Names the path most like the pattern, or the part of it that exists and what is there: `these entries in /backup: dump, files`.
  * @param above the path of the archive that `point` is the inside of
  */
 export async function describeNearest(point: RecoveryPoint, pattern: string, above = ''): Promise<string> {
@@ -83,7 +83,7 @@ export async function describeNearest(point: RecoveryPoint, pattern: string, abo
         ', ',
       );
       const directory = above === '' && at === '/' ? 'its top directory' : `${above}${at}`;
-      return some === '' ? `nothing in ${directory}` : `only these entries in ${directory}: ${some}`;
+      return some === '' ? `nothing in ${directory}` : `these entries in ${directory}: ${some}`;
     }
     at = posix.join(at, name);
   }

@@ -96,7 +96,7 @@ export async function pickItem(store: Store, pattern: string, options: PickOptio
   const { match, own } = first;
   if (others.length > 0)
     throw usage(
-      `${pattern}: ${name} has backups of this path from several hosts: ${describeHosts([first, ...others].map((one) => [one.match.point]))}`,
+      `${name} has backups of ${pattern} from several hosts: ${describeHosts([first, ...others].map((one) => [one.match.point]))}`,
       `Choose one host in the drill file. For example, add \`host: ${match.point.host}\` under \`from\`.`,
     );
   if (at === undefined && own[0] && isYoung(own[0]) && !isYoung(match.point))

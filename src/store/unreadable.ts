@@ -43,17 +43,20 @@ const DUMP = /\.(?:sql|dump|dmp|psql|bak)(?:\.\w+)?$/i;
 export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>): DrillError {
   const dumps = others.filter((path) => DUMP.test(path) && !ENCRYPTED.test(path)).length;
   const unreadable = describeUnreadable(others);
+  if (dumps === 0 && unreadable === undefined)
+    return finding(`no backup was found in the backup source (${name})`, {
+      code: 'not-in-store',
+      hint: 'Correct the address of the backup source, or make a backup first.',
+    });
   const [has, hint] =
     dumps > 0
       ? [
           `${count(dumps, 'dump')}, but \`from.archives\` reads only tar, zip and 7z files`,
           'In the drill file, set `from.fetch` to a command that copies the dumps to a local directory. Then set `from.directory` to that directory.',
         ]
-      : unreadable === undefined
-        ? ['no backup', 'Correct the address of the backup repository, or make a backup first.']
-        : [
-            unreadable,
-            'In the drill file, set `from.fetch` to a command that extracts the backup to a local directory. Then set `from.directory` to that directory.',
-          ];
-  return finding(`${name}: this location has ${has}`, { code: 'not-in-store', hint });
+      : [
+          unreadable,
+          'In the drill file, set `from.fetch` to a command that extracts the backup to a local directory. Then set `from.directory` to that directory.',
+        ];
+  return finding(`the backup source (${name}) has ${has}`, { code: 'not-in-store', hint });
 }

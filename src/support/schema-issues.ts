@@ -7,8 +7,15 @@ export type Issue = z.core.$ZodIssue;
 /** @param error from parsing with `reportInput: true` */
 export const listIssues = (error: z.ZodError): Issue[] => error.issues.flatMap(resolveUnion);
 
+/** Returns e.g. `notify[0].kind`. */
+const formatPath = (path: Issue['path']): string =>
+  path
+    .map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`))
+    .join('')
+    .replace(/^\./, '');
+
 export const describeIssue = (issue: Issue, { hideValues }: { readonly hideValues: boolean }): string =>
-  `${issue.path.length > 0 ? `${issue.path.join('.')}: ` : ''}${describeProblem(issue, hideValues)}`;
+  `${issue.path.length > 0 ? `${formatPath(issue.path)}: ` : ''}${describeProblem(issue, hideValues)}`;
 
 /** For options in a TypeScript drill, whose values may be secrets. */
 export const describeOptionsError = (error: z.ZodError): string =>

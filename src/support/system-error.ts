@@ -26,8 +26,8 @@ export function explainSystemError(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof DrillError) return error;
   const { code, syscall, path } = error as NodeJS.ErrnoException;
   if (code === undefined || syscall === undefined) return error;
-  const text =
-    path === undefined ? error.message : `${path}: ${systemReason(error)} (system call: ${syscall})`;
+  const action = syscall === 'mkdir' ? 'create the directory' : 'access';
+  const text = path === undefined ? error.message : `cannot ${action} ${path}: ${systemReason(error)}`;
   const hint = HINTS[code];
   return new DrillError(text, { code: 'system', hint });
 }

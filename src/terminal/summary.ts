@@ -1,7 +1,14 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
 import type { CheckResult } from '../model/check.ts';
-import { countStatus, countSuffix, formatPassed, isNotApplicable, statusOf } from '../report/check-status.ts';
+import {
+  countStatus,
+  countSuffix,
+  formatPassed,
+  formatStatus,
+  isNotApplicable,
+  statusOf,
+} from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../report/view/advice.ts';
@@ -86,15 +93,18 @@ function formatResult(report: Report, colours: Palette): string[] {
       .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
       .map((check) => formatCheck(check, colours)),
     ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [
-      `    ${{ fault: colours.red('failed'), doubt: colours.yellow('unproven'), remark: colours.yellow('warning') }[is]}: check "${check}": ${text}`,
-      ...(accept === undefined ? [] : [`      if this is expected: ${accept}`]),
+      // A warning is not the result of its check, which may have passed or be listed above.
+      is === 'remark'
+        ? `    ${colours.yellow('warning')}: ${text}`
+        : `    ${is === 'fault' ? colours.red('failed') : colours.yellow('unproven')}: check "${check}": ${text}`,
+      ...(accept === undefined ? [] : [`      if this is expected, run: ${accept}`]),
     ]),
     ...(changes
       ? [
           `  compared with ${changes.basis}; ${changes.rows.length === 0 ? `nothing changed since ${changes.since}` : `changes since ${changes.since}:`}`,
           ...changes.rows.flatMap(({ text, isLoss, accept }) => [
-            `    ${isLoss ? `${colours.red('missing')}: ` : ''}${text}`,
-            ...(accept === undefined ? [] : [`      if it is gone on purpose: ${accept}`]),
+            `    ${isLoss ? `${colours.red('data loss')}: ` : ''}${text}`,
+            ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
           ]),
           ...(changes.hasLoss
             ? ['    run this drill with --last-good to find the newest backup that still has everything']
@@ -109,7 +119,8 @@ function formatResult(report: Report, colours: Palette): string[] {
 function formatCounts(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'none ran';
   const notChecked = countStatus(checks, 'not checked');
-  return `${formatPassed(checks)} passed${countSuffix(checks, 'unproven')}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
+  const others = `${countSuffix(checks, 'fail')}${countSuffix(checks, 'unproven')}`;
+  return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
 }
 
 /** The same as on the first screen of the report. */
@@ -121,8 +132,12 @@ function formatFacts(report: Report): string[] {
     ...[backup, recovery, age].map(
       ({ label, value, notes }) => `  ${label.toLowerCase()}: ${[value, ...notes].join(', ')}`,
     ),
-    ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expected, expectedFrom, newest }) => {
-      const notes = [size, expected && `${expected} ${expectedFrom}`, newest && `newest ${newest}`];
+    ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expectedWithUnit, expectedFrom, newest }) => {
+      const notes = [
+        size,
+        expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
+        newest && `newest from ${newest}`,
+      ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),
     ...(rows.length > MOST_ROWS ? [`    and ${rows.length - MOST_ROWS} more`] : []),
@@ -149,7 +164,7 @@ function formatBasis(report: Report, colours: Palette): string[] {
 function formatCheck(check: CheckResult, colours: Palette): string {
   const { name, required, detail } = check;
   const status = statusOf(check);
-  const word = colourOfCheck(check, colours)(status === 'fail' ? 'failed' : status);
+  const word = colourOfCheck(check, colours)(formatStatus(status));
   if (status === 'unproven' && !required) return `    ${word} (not required): check "${name}": ${detail}`;
   return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: check "${name}": ${detail}`;
 }

@@ -86,7 +86,7 @@ describe('swarm-drill ci init', () => {
   });
 
   test('warns that the jobs of a project without swarm-drill will not find it', async () => {
-    expect((await init('github')).stderr).toContain('warning: the jobs will not find swarm-drill');
+    expect((await init('github')).stderr).toContain('warning: the CI jobs will not find swarm-drill');
     // These run on this machine.
     expect((await init('cron')).stderr).toBe('');
   });

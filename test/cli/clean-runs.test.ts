@@ -47,7 +47,7 @@ test('warns if the ledger is signed and no key is passed, since the removals are
   expect(stderr).toContain('--signing-key');
   const unsigned = await verify();
   expect(unsigned.exitCode).toBe(2);
-  expect(unsigned.stdout).toContain('the last 3 entries are after the signed head');
+  expect(unsigned.stdout).toContain('the ledger ends with 3 unsigned entries');
   // The next run signs the ledger, and can't know who removed them.
   await reports.addRun({ startedAt: '2026-11-24T02:15:07.120Z' });
   const later = await verify();
@@ -64,7 +64,7 @@ test('refuses to remove runs before the time that evidence.yml promised, also af
     ['400d', '--keep 1d is shorter than the retention period of 400d in evidence.yml'],
     [
       '1d',
-      "can't keep runs for only 1d: the last run (2026-11-24T02-15-07Z) recorded a retention period of 400d",
+      "can't keep runs for only 1d: the evidence of the last run (2026-11-24T02-15-07Z) promises that runs are kept for 400d",
     ],
   ]) {
     await writeFile(evidence, `retention: { keep: ${keep} }\n`);

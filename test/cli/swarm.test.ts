@@ -38,7 +38,7 @@ test.each<[string, () => string[], string[]]>([
   [
     'a backup without a recipient or passphrase',
     () => backup(),
-    ['either recipients or a passphrase', 'got neither', '--passphrase-fd'],
+    ['either public keys (age recipients) or a passphrase', 'got neither', '--passphrase-fd'],
   ],
   [
     'a recipient together with a passphrase',
@@ -152,7 +152,7 @@ test.each([
     const args = [...place(), '--engine', `unix://${at('mute.sock')}`];
     const { exitCode, stderr } = await swarmDrill(...backup('--recipient', RECIPIENT), ...args);
     expect(exitCode).toBe(2);
-    expect(stderr).toContain('the engine has not answered GET /_ping within 3.0 s');
+    expect(stderr).toContain('the Docker API request GET /_ping timed out after 3.0 s');
     expect(stderr).toContain('what to do: ');
     expect(callers.length).toBeGreaterThan(0);
   } finally {

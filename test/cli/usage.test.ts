@@ -186,7 +186,7 @@ test('exits with 64 for an invalid address in DOCKER_HOST', async () => {
 
 test('doctor shows nothing of this machine when the engine runs on another', async () => {
   const { stdout } = await swarmDrill('doctor', '--engine', 'tcp://127.0.0.1:9');
-  expect(stdout).toContain('the engine runs on another kernel');
+  expect(stdout).toContain('the engine is not known to run on this machine');
   expect(stdout).not.toMatch(/embedded lab|ip_vs/);
 });
 
@@ -204,7 +204,9 @@ test('doctor says that the named engine is missing, not the embedded lab', async
   const { exitCode, stdout } = await swarmDrill('doctor', '--engine', 'unix:///nowhere/docker.sock');
   expect(exitCode).toBe(2);
   expect(stdout).toMatch(/can't +Docker engine: unix:\/\/\/nowhere\/docker\.sock: .*ENOENT/);
-  expect(stdout).toContain('what to do: Start it, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.');
+  expect(stdout).toContain(
+    'what to do: Start the engine, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.',
+  );
   expect(stdout).toContain('Drills cannot run on this machine yet');
   expect(stdout).not.toContain('embedded lab');
 });

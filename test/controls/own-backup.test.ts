@@ -394,7 +394,7 @@ const CONTROLS: readonly Control[] = [
     /wiki/,
   ],
   ['store-has-data', 'tool', 'the command restores nothing, and ends without an error', 'fail', /no rows/],
-  ['something-expected', 'tool', 'the drill expects nothing', 'unproven', /expects nothing/],
+  ['something-expected', 'tool', 'the drill expects nothing', 'unproven', /has no expectation/],
   [
     'runbook-works',
     'runbook',

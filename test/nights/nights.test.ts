@@ -258,7 +258,7 @@ describe('messages', () => {
     );
     const { exitCode, all } = await start([]);
     expect(exitCode).toBe(64);
-    expect(all).toContain('evidence.yml, line 3, column 5: notify.0: unknown field `url`');
+    expect(all).toContain('evidence.yml, line 3, column 5: notify[0]: unknown field `url`');
     expect(all).not.toContain('SECRET');
     expect(await ledger()).toEqual([]);
   });

@@ -110,7 +110,7 @@ test.for([
   [`{ X-Key: "${TOKEN}\\e" }`, 'header X-Key has a control character in its value'],
   [`{ X-Key:${TOKEN} }`, `a header name can't contain ":" (found after "X-Key")`],
   [`{ X Key: ${TOKEN} }`, `a header name can't contain " " (found after "X")`],
-  [`'X-Key: ${TOKEN}'`, 'expect.0.headers: expected a mapping'],
+  [`'X-Key: ${TOKEN}'`, 'expect[0].headers: expected a mapping'],
   ['{ Host: a, host: b }', 'host is set twice'],
   ['{ X-Key: { env: SHOP_TOKEN, before: Bearer } }', 'unknown field `before`'],
 ] as const)('refuses %s with the cause, and without the value', async ([headers, reason]) => {

@@ -38,4 +38,4 @@ export const countByFolder = (
   );
 
 const folderOf = (path: string): string =>
-  path.includes('/') ? `folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'the top folder';
+  path.includes('/') ? `folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'the top-level folder';

@@ -69,13 +69,13 @@ async function readDrills(): Promise<Drill[]> {
 function explainMissing(): string | undefined {
   if (isStartedByPath)
     return relative(FILES, PACKAGE).startsWith('..')
-      ? `warning: the jobs will not find swarm-drill: it is in ${PACKAGE}, outside of this project\n` +
+      ? `warning: the CI jobs will not find swarm-drill: it is in ${PACKAGE}, outside of this project\n` +
           'what to do: Add swarm-drill to this project with `npm install --save-dev <git URL of swarm-drill>`. Then run `npx swarm-drill ci init` again, with --force.'
       : undefined;
   const manifest = join(FILES, 'package.json');
   if (existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"swarm-drill"')) return undefined;
   return (
-    `warning: the jobs will not find swarm-drill: it is not among the dependencies in ${projectFile('package.json')}\n` +
+    `warning: the CI jobs will not find swarm-drill: it is not among the dependencies in ${projectFile('package.json')}\n` +
     'what to do: Install it with `npm install --save-dev` and the address of its package or repository, and commit package.json and package-lock.json.'
   );
 }

@@ -46,8 +46,8 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   const recorded = last?.facts?.retention?.keep;
   if (isShorter(seconds, recorded))
     throw usage(
-      `can't keep runs for only ${keep}: the last run (${last?.directory}) recorded a retention period of ${recorded}`,
-      `Pass --keep ${recorded} or longer. To keep runs for less time, set a shorter \`retention\` in evidence.yml, run a drill to record the new period, and repeat this command.`,
+      `can't keep runs for only ${keep}: the evidence of the last run (${last?.directory}) promises that runs are kept for ${recorded}`,
+      `Pass --keep ${recorded} or longer. Or set a shorter \`retention\` in evidence.yml. The shorter period takes effect with the next drill that you run.`,
     );
   const plan = planRetention(history, seconds, utcNow());
   const loaded = await readSigningKey({ file, descriptor });

@@ -40,7 +40,7 @@ async function checkTar(): Promise<DoctorRow[]> {
     return [];
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    const detail = `drills of your own backups will fail: ${error.message}`;
+    const detail = `${error.message}. Drills of your own backups need GNU tar; other drills run without it`;
     return [{ subject: 'tar', state: 'unproven', detail, fix: error.hint ?? '' }];
   }
 }

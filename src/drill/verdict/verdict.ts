@@ -63,7 +63,8 @@ export function judge(facts: VerdictFacts): { verdict: Verdict; reason: string }
   const verdict = worstOf(objections.map((objection) => objection.verdict));
   const worst = objections.filter((objection) => objection.verdict === verdict);
   const others = worst.reduce((sum, { things }) => sum + things, -1);
-  const more = verdict === 'not-recovered' && others > 0 ? ` (and ${others} more)` : '';
+  const rest = keepsOldWording(facts.basis) ? `${others} more` : count(others, 'more problem');
+  const more = verdict === 'not-recovered' && others > 0 ? ` (and ${rest})` : '';
   return { verdict, reason: `${worst[0]?.reason}${more}` };
 }
 

@@ -26,6 +26,7 @@ export function renderVerification(verification: Verification): string {
     ),
     ...renderList('Runs:', renderRuns(verification)),
     '',
+    ...LEGEND,
     ...Object.entries(POINTS).flatMap(([number, title]) =>
       renderPoint(
         number,
@@ -47,6 +48,11 @@ export function renderVerification(verification: Verification): string {
     }[exitCode],
   ].join('\n');
 }
+
+const LEGEND = [
+  'The evidence was checked on these points. "Not shown" means that the evidence neither proves nor disproves a point.',
+  'A key or an authority is "pinned" if you passed it to this command as trusted. The "plan" lists the drills of a run before they start.',
+];
 
 const CONCLUSIONS: Readonly<Record<Verification['exitCode'], string>> = {
   0: 'what to conclude: These are the results as they were signed, including drills that did not recover.',

@@ -7,7 +7,8 @@ import { type DoctorRow, ok } from './row.ts';
 export const OTHER_KERNEL: DoctorRow = {
   subject: 'kernel',
   state: 'unproven',
-  detail: 'the engine runs on another kernel; drills check it themselves',
+  detail:
+    'not checked, because the engine is not known to run on this machine; each drill checks the kernel features that it needs',
 };
 
 /** Kernel features that nodes need. */

@@ -15,7 +15,10 @@ async function checkCompose(): Promise<DoctorRow> {
   const installed = await findInstalledCompose();
   if (installed) return ok(subject, `${installed.program.join(' ')}, version ${installed.version}`);
   return canBuildImages()
-    ? ok(subject, "not installed: a drill of a Compose project will use Debian's")
+    ? ok(
+        subject,
+        "not installed, and not required: drills of Compose projects will use Compose from Debian's packages",
+      )
     : {
         subject,
         state: 'unproven',

@@ -42,7 +42,7 @@ export async function sendRequest<T = unknown>(
   } catch (cause) {
     if (limit === undefined || !abortSignal?.aborted) throw refusalOf(cause);
     throw new DrillError(
-      `the engine has not answered ${request.method} ${path} within ${formatSeconds(limit)}`,
+      `the Docker API request ${request.method} ${path} timed out after ${formatSeconds(limit)}`,
       {
         code: 'no-answer',
         hint: 'Check the log of the Docker engine. If the engine accepts connections but still does not answer, restart it.',

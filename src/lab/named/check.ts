@@ -86,6 +86,9 @@ async function askRegistry(name: ImageName): Promise<Reply> {
 function replacedAfter(...failed: Parameters<typeof standInAfter>): Reply | undefined {
   const standIn = standInAfter(...failed);
   return (
-    standIn && { isThere: true, detail: `no registry answers: ${standIn.software} is used as a substitute` }
+    standIn && {
+      isThere: true,
+      detail: `no registry is reachable, so the drill will use a substitute image with ${standIn.software}`,
+    }
   );
 }

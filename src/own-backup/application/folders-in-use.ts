@@ -31,7 +31,7 @@ export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past
 function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest)) return 'no restored file has its original modification time';
   return compared === 0
-    ? 'no directory received files almost daily, so an abandoned one would not stand out'
+    ? 'this check needs a directory that received new files almost every day, and the backup has none'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

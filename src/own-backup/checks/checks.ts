@@ -233,6 +233,6 @@ const nothingExpected = (restored: RestoredStacks): Check => ({
   covers: [],
   observe: async () =>
     (await provenByManifest(restored)) ?? {
-      unproven: `the drill expects nothing: add \`expect:\` with this line below it, and fill it in: ${proposeLine(servicesOf(restored.session))}`,
+      unproven: `the drill has no expectation that tests the restored application. Add this line under \`expect:\` in the drill file, and replace any TODO in it: ${proposeLine(servicesOf(restored.session))}`,
     },
 });

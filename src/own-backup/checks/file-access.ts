@@ -49,12 +49,13 @@ export function filesCanBeUsed(restored: RestoredStacks): Check[] {
         const uses = (await Promise.all(services.map((one) => listUses(session, one))))
           .flat()
           .filter(isRestored);
-        if (uses.length === 0) return notChecked('no service has started with them');
+        if (uses.length === 0) return notChecked('no service that mounts the restored files has started');
         const places = [...groupBy(uses, ({ source }) => source)].filter(([, own]) => canBeDenied(own));
-        if (places.length === 0) return notChecked('their services start as root, who can use any file');
+        if (places.length === 0)
+          return notChecked('the services start as root, so file permissions do not restrict them');
         const seen = await Promise.all(places.map(([source, own]) => judgePlace(restored, source, own)));
         const judged = seen.filter((one) => one !== undefined);
-        if (judged.length === 0) return notChecked('their volumes are empty, or only read by root');
+        if (judged.length === 0) return notChecked('the restored volumes are empty, or only root reads them');
         return summarise(judged.flat(), judged.length);
       },
     },

@@ -149,7 +149,7 @@ function findTarget(
   const from = entry.from ?? common;
   if (from && 'swarm-state' in from)
     throw usage(
-      `restore.${name}: \`from\` names a swarm state backup, but such a backup contains no volumes or databases`,
+      `cannot restore "${name}": \`from\` points to a swarm state backup, which contains no volumes or databases`,
       'In the drill file, a swarm state backup belongs in the top-level field `swarm`. Set `from` to the backup that contains the volumes and dumps. See "Swarm state" in docs/reference/drill-file.md.',
     );
   if (!from)

@@ -166,6 +166,9 @@ const OF_GATEWAYS: ReadonlySet<number> = new Set([502, 503, 504]);
 const describeText = (contains: string | undefined, before = ', '): string =>
   contains === undefined ? '' : `${before}with ${shown('value', contains)}`;
 
+const publishedTcpPorts = ({ ports }: ServiceFacts): number[] =>
+  ports.flatMap(({ protocol, published }) => (protocol === 'tcp' ? (published ?? []) : []));
+
 function askPort({ tcp }: Of<'tcp'>, session: Session): Question {
   const { endpoint } = findEndpoint(tcp, session.stacks);
   return {
@@ -197,21 +200,17 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
     return { endpoint: { service, port: number, isPublished: false }, scheme, path };
   }
   const services = stacks.flatMap((stack) => stack.services);
-  const service = services.find(({ ports }) =>
-    ports.some(({ published, protocol }) => published === number && protocol === 'tcp'),
-  );
+  const service = services.find((one) => publishedTcpPorts(one).includes(number));
   if (service) return { endpoint: { service, port: number, isPublished: true }, scheme, path };
   const [onHost, ...more] = services.filter(({ inProject }) => inProject?.networkMode === 'host');
   if (onHost && more.length === 0)
     return { endpoint: { service: onHost, port: number, isPublished: true }, scheme, path };
-  const published = services.flatMap(({ ports }) =>
-    ports.flatMap((one) => (one.protocol === 'tcp' ? (one.published ?? []) : [])),
-  );
+  const published = services.flatMap(publishedTcpPorts);
   throw usage(
     `${where}: no service publishes port ${port} over TCP`,
     published.length > 0
       ? `Use one of the published TCP ports: ${published.join(', ')}.`
-      : 'Put the name of the service before the port that it listens on, as in `web:80`.',
+      : 'In the expectation, write the address as <service>:<container port>, such as `web:80`. That port does not have to be published.',
   );
 }
 

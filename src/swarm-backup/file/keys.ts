@@ -30,7 +30,7 @@ export function readSealingKey({ recipient = [], recipientFile, ...words }: Seal
   ];
   if ((passphrase === undefined) === (recipients.length === 0))
     throw usage(
-      `expected either recipients or a passphrase to encrypt the file with, got ${passphrase === undefined ? 'neither' : 'both'}`,
+      `expected either public keys (age recipients) or a passphrase to encrypt the file with, got ${passphrase === undefined ? 'neither' : 'both'}`,
       'To encrypt with public keys, pass --recipient age1… or --recipient-file. To encrypt with a passphrase instead, pass --passphrase-file or --passphrase-fd.',
     );
   for (const { word, where } of recipients) checkRecipient(word, where);

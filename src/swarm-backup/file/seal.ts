@@ -106,7 +106,7 @@ export function checkRecipient(word: string, where: string): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
       `${where}: expected a public key (age1…), got a private key`,
-      'Create a new key with `age-keygen -o new-key.txt`, and pass the public key that `age-keygen -y new-key.txt` prints. Others may have seen the old private key, because recipients are usually not kept secret.',
+      'Create a new key with `age-keygen -o new-key.txt`, and pass the public key that `age-keygen -y new-key.txt` prints. Stop using the private key that you passed: it may now be in your shell history or in logs.',
     );
   const plugin = pluginOf(word);
   if (plugin !== undefined) {

@@ -301,7 +301,7 @@ test('ends with exit code 2 when the engine accepts connections and never answer
     );
     expect({ exitCode, json }).toMatchObject({
       exitCode: 2,
-      json: { error: { code: 'no-engine', reason: expect.stringContaining('has not answered') } },
+      json: { error: { code: 'no-engine', reason: expect.stringContaining('timed out after') } },
     });
   } finally {
     await machine.ok('systemctl kill --kill-whom=main --signal=CONT docker');

@@ -87,6 +87,6 @@ test('a swarm file has no data of services', async () => {
   const { exitCode, stderr } = await swarmDrill('validate', data);
   expect(exitCode).toBe(64);
   expect(stderr).toContain(
-    'restore.web: `from` names a swarm state backup, but such a backup contains no volumes or databases',
+    'cannot restore "web": `from` points to a swarm state backup, which contains no volumes or databases',
   );
 });

@@ -115,7 +115,7 @@ describe('a drill', needs('restic'), () => {
   test('without expectations is inconclusive, and says what to add', () => {
     expect(reports.nothing).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('the drill expects nothing: add `expect:`') as string,
+      reason: expect.stringContaining('the drill has no expectation that tests') as string,
     });
   });
 });

@@ -177,7 +177,7 @@ describe('a manifest', needs('root', 'restic'), () => {
   test('without it, a drill whose expectation is not filled in runs, and is inconclusive', () => {
     expect(reports['unasked-without']).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('the drill expects nothing'),
+      reason: expect.stringContaining('the drill has no expectation'),
     });
   });
 

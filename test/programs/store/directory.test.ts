@@ -100,7 +100,7 @@ test('gives a directory with every file, also one whose name is no text, and cha
 
 test.for([
   ['a misspelt directory', '/2026-12-19/dbs/shop.dump', /has the similar path \/2026-12-19\/db\/shop\.dump$/],
-  ['nothing like it', '/latest/db/crm.sql.gz', /has only these entries in \/latest\/db: shop\.dump$/],
+  ['nothing like it', '/latest/db/crm.sql.gz', /has these entries in \/latest\/db: shop\.dump$/],
 ] as const)('names the nearest path: %s', async ([, pattern, message]) => {
   await expect(pick(pattern)).rejects.toMatchObject({
     blame: 'finding',

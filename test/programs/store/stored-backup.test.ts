@@ -59,7 +59,7 @@ describe('a repository', needs('restic'), () => {
   });
 
   test.for([
-    ['gone', /^uploads: no \/srv\/gone in restic repository .* has only these entries in \/srv: /],
+    ['gone', /^uploads: no \/srv\/gone in restic repository .* has these entries in \/srv: /],
     ['empty', /^uploads: \/srv\/empty is empty in snapshot /],
   ] as const)('without the files is a finding that names the volume: %s', async ([folder, reason]) => {
     const files = night.files(`/srv/${folder}`);

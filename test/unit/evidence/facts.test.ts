@@ -72,17 +72,17 @@ test.each([
   [
     'an unknown kind of object',
     'exclusions:\n  - object: plugin\n    reason: x\n    accepted-by: y\n    until: 2027-01-01\n',
-    'evidence.yml, line 2, column 13: exclusions.0.object: invalid option: expected one of',
+    'evidence.yml, line 2, column 13: exclusions[0].object: invalid option: expected one of',
   ],
   [
     'a duration without a unit',
     'frequency:\n  - tag: nightly\n    every: 26\n',
-    'evidence.yml, line 3, column 12: frequency.0.every: expected a duration like 26h, 7d or 4w, got 26',
+    'evidence.yml, line 3, column 12: frequency[0].every: expected a duration like 26h, 7d or 4w, got 26',
   ],
   [
     'a date that does not exist',
     'exclusions: [{ object: plugins, reason: x, accepted-by: y, until: 2027-02-30 }]',
-    'evidence.yml, line 1, column 67: exclusions.0.until: expected a date like 2027-06-01, got "2027-02-30"',
+    'evidence.yml, line 1, column 67: exclusions[0].until: expected a date like 2027-06-01, got "2027-02-30"',
   ],
   ['a list instead of a mapping', '- a\n', 'evidence.yml, line 1, column 1: invalid input: expected object'],
   ['broken YAML', 'system: Shop\nowner: [a\n', 'evidence.yml, line'],
@@ -94,24 +94,24 @@ test.each([
   [
     'a comma in a number',
     'objectives-over-time:\n  - { tag: nightly, rta-p95-seconds: 1,5 }\n',
-    'evidence.yml, line 2, column 40: objectives-over-time.0: unknown field `5`: a comma ends the number here: write 1.5 or 2000',
+    'evidence.yml, line 2, column 40: objectives-over-time[0]: unknown field `5`: a comma ends the number here: write 1.5 or 2000',
   ],
   [
     'a number with a comma',
     'objectives-over-time:\n  - tag: nightly\n    rta-p95-seconds: 1,5\n',
-    'line 3, column 22: objectives-over-time.0.rta-p95-seconds: expected a number like 1.5, got "1,5"',
+    'line 3, column 22: objectives-over-time[0].rta-p95-seconds: expected a number like 1.5, got "1,5"',
   ],
   ['an empty file', '', 'evidence.yml: expected fields, got an empty file'],
   ['a file with nothing but comments', '# nothing yet\n', 'evidence.yml: expected fields, got an empty file'],
   [
     'a pause of all drills without an end',
     'pauses:\n  - { from: 2026-12-24, reason: x, accepted-by: y }\n',
-    'evidence.yml, line 2, column 5: pauses.0: a pause of all drills needs `until`',
+    'evidence.yml, line 2, column 5: pauses[0]: a pause of all drills needs `until`',
   ],
   [
     'a pause that ends before it begins',
     'pauses:\n  - { from: 2026-12-24, until: 2026-12-23, reason: x, accepted-by: y }\n',
-    'pauses.0: `until` is before `from`',
+    'pauses[0]: `until` is before `from`',
   ],
   [
     'a missing field',

@@ -113,7 +113,7 @@ test('a backup that is older than the RPO is found before a drill fails because 
       state: 'missing',
       detail:
         'no recent backup: /shop.dump, 1 kB, is 31 d old according to its modification time, but the RPO is 26 h',
-      fix: 'Check the log of the backup job.',
+      fix: 'Check that the backup job still runs, and look for errors in its log.',
     });
   });
 });

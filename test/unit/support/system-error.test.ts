@@ -14,7 +14,7 @@ const thrown = (promise: Promise<unknown>): Promise<unknown> =>
 test('names path, reason and what to do, without a stack trace', async () => {
   const error = await thrown(mkdir(import.meta.filename, { recursive: true }));
   expect(describeError(explainSystemError(error))).toBe(
-    `${import.meta.filename}: file already exists (system call: mkdir)\nwhat to do: Use another path, or move the existing file away.`,
+    `cannot create the directory ${import.meta.filename}: file already exists\nwhat to do: Use another path, or move the existing file away.`,
   );
 });
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import type { CheckResult } from '../../../src/model/check.ts';
 import { buildReport } from '../../../src/report/build.ts';
 import { buildRun } from '../../../src/report/run.ts';
 import { recoveredSample } from '../../support/report/samples.ts';
@@ -63,6 +64,27 @@ test('says that no check ran, and then nothing about a comparison', () => {
   const lines = formatDrill({ ...report, checks: [] }, PLAIN);
   expect(lines).toContain('  checks: none ran');
   expect(lines.join('\n')).not.toContain('restored data:');
+});
+
+test('counts failed checks, gives expected counts their unit, and names a check with a warning once', () => {
+  const report = buildReport(recoveredSample());
+  const passed = report.checks.find(({ result }) => result === 'pass') as CheckResult;
+  const expected = { count: 42, from: 'production' } as const;
+  const checks: CheckResult[] = [
+    { ...passed, result: 'fail', data: { name: 'uploads', restored: 4, unit: 'files', bytes: 40, expected } },
+    {
+      ...passed,
+      name: 'formats',
+      result: 'unproven',
+      notChecked: true,
+      findings: [{ is: 'remark', text: '2 files are empty' }],
+    },
+  ];
+  const lines = formatDrill({ ...report, checks }, PLAIN);
+  expect.soft(lines).toContain('  checks: 0 of 1 passed, 1 failed; 1 more not checked');
+  expect.soft(lines.join('\n')).toContain('4 files  40 B; 42 files in production');
+  expect.soft(lines).toContain('    warning: 2 files are empty');
+  expect.soft(lines.filter((line) => line.includes('"formats"'))).toHaveLength(1);
 });
 
 test('says what running side by side gained, if anything', () => {

@@ -30,7 +30,7 @@ keysSubcommand
     for (const file of [output, publicFile])
       if (existsSync(file))
         throw usage(
-          `${file}: exists already`,
+          `${file}: already exists`,
           'Pass another file name with --output. `keys init` never overwrites a file, because a lost key cannot be recovered.',
         );
     const { id, privatePem, publicPem } = createKeyPair();

@@ -22,7 +22,7 @@ export async function checkArtifacts(
   if (artifacts.length === 0)
     return findings.skip(
       known.size > 0
-        ? `${known.size} artifacts are in the statements; pass a file that you have with --artifact`
+        ? `the evidence has the digests of the backup files (${known.size}); to compare a copy of one, pass it with --artifact`
         : 'no statement names an artifact',
     );
   for (const file of artifacts) {

@@ -24,7 +24,7 @@ export function checkCadence(reports: Scene, findings: Findings): void {
   const requirements = listRequirements(reports);
   if (requirements.length === 0)
     return findings.cannotShow(
-      'no plan requires a frequency: set `frequency` in evidence.yml, and later runs record it',
+      'no required frequency is recorded: set `frequency` in evidence.yml before the next run',
     );
   checkClock(ledger, findings);
   const pauses = newestFacts(reports)?.pauses ?? [];

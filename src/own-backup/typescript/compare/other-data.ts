@@ -1,5 +1,5 @@
 // Reports the volumes and bind mounts that no check compares. Unless they are disposable, the drill is inconclusive.
-import { type Check, notChecked } from '../../../model/check.ts';
+import { type Check, notChecked, summariseDifferences } from '../../../model/check.ts';
 import { type DataMount, disposableLine } from './data-mounts.ts';
 
 export interface Uncompared {
@@ -44,7 +44,7 @@ export const withDisposableHint = (mounts: readonly DataMount[], check: Check): 
     if ('unproven' in seen) return seen;
     const { compared, differences, mismatched = differences.length } = seen;
     if (mismatched === 0 || mismatched < compared) return seen;
-    const detail = `${mismatched} of ${compared} compared differ; first: ${differences[0]}. ${adviceFor(mounts)}`;
+    const detail = `${summariseDifferences({ compared, mismatched, differences })}. ${adviceFor(mounts)}`;
     return { ...seen, detail };
   },
 });

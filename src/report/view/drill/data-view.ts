@@ -14,6 +14,8 @@ export interface DataRow {
   readonly size: string;
   /** Empty if nothing says what to expect. */
   readonly expected: string;
+  /** `20,120 rows`, for output without column headings. */
+  readonly expectedWithUnit: string;
   readonly expectedFrom: string;
   readonly newest: string;
   readonly newestIn: string;
@@ -40,7 +42,7 @@ export function listData(report: Report): DataRow[] {
     const [name = ''] = artifact.name.split(': ');
     return counted.some((row) => row.name === name)
       ? []
-      : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: 'not counted' }];
+      : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: 'read from the backup' }];
   });
   const restored = [...counted, ...new Map(uncounted.map((row) => [row.name, row])).values()];
   // Without these rows, the table of a drill that skips a volume would look complete.
@@ -59,6 +61,7 @@ function emptyRow(name: string, { stored, checks }: Report, subject = name): Dat
     restored: '',
     size: '',
     expected: '',
+    expectedWithUnit: '',
     expectedFrom: '',
     newest: newest ? formatMinute(newest.changedAt) : '',
     newestIn: record?.column ?? '',
@@ -70,15 +73,19 @@ function emptyRow(name: string, { stored, checks }: Report, subject = name): Dat
 const singularOf = (unit: string): string =>
   unit === 'files and directories' ? 'file or directory' : unit.replace(/^(\w+)s$/, '$1');
 
+const formatCount = (count: number, unit: string): string =>
+  `${formatInteger(count)} ${count === 1 ? singularOf(unit) : unit}`;
+
 function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report): DataRow {
   const { restored, unit, tables, bytes, expected } = data;
   // A stored backup has the names of the compose file in `data`, and the node's path in `subject`.
   const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
   return {
     ...row,
-    restored: `${formatInteger(restored)} ${restored === 1 ? singularOf(unit) : unit}`,
+    restored: formatCount(restored, unit),
     size: tables === undefined ? (bytes === undefined ? '' : formatSize(bytes)) : pluralize(tables, 'table'),
     expected: expected ? formatInteger(expected.count) : '',
+    expectedWithUnit: expected ? formatCount(expected.count, unit) : '',
     expectedFrom: expected ? FROM[expected.from] : '',
     trend: buildTrend(data),
     hasFailed: row.hasFailed || result === 'fail',

@@ -131,7 +131,7 @@ function describeLostWrites(report: Report): string | undefined {
   if (lostWrites === null) return undefined;
   if (lostWrites === 0) return `none of ${pluralize(acknowledgedWrites, 'test write')} was lost`;
   return lostBeforeBackup === 0
-    ? `${pluralize(lostWrites, 'test write')} from after the backup ${lostWrites === 1 ? 'is' : 'are'} absent${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
+    ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;
 }
 

@@ -465,7 +465,7 @@ test('of files of production, only numbers and folders at the top are named', as
   expect(mismatched).toBe(4);
   expect(differences).toEqual([
     'folder 2026: 2 missing',
-    'the top folder: 1 changed',
+    'the top-level folder: 1 changed',
     'folder 2026: 1 with other metadata',
   ]);
 });

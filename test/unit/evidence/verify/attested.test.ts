@@ -59,6 +59,6 @@ test('does not decide about entries that no one signed', async () => {
   const { exitCode, notShown } = await pointOf(7, directory, await pin(reports, { people }));
   expect({ exitCode, notShown }).toEqual({
     exitCode: 2,
-    notShown: ['the last 1 entries are after the signed head: they were added without the key'],
+    notShown: ['the ledger ends with 1 unsigned entry, added without the signing key'],
   });
 });

@@ -39,7 +39,7 @@ test('names the request that an engine does not answer, and closes the connectio
   await expect(answer).rejects.toMatchObject({
     code: 'no-answer',
     blame: 'harness',
-    message: 'the engine has not answered GET /info within 200 ms',
+    message: 'the Docker API request GET /info timed out after 200 ms',
     hint: expect.stringContaining('log'),
   });
   // A busy machine accepts the connection only later.
@@ -51,7 +51,7 @@ test('names the request that an engine does not answer, and closes the connectio
 
 test('says that an engine does not answer a ping', async () => {
   expect(await unreachableReason(connect(await silentEngine()), seconds(0.2))).toMatch(
-    /has not answered GET \/_ping within 200 ms$/,
+    /request GET \/_ping timed out after 200 ms$/,
   );
 });
 

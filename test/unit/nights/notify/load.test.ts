@@ -44,7 +44,7 @@ test('names the line of a mistake, and does not show a secret that was written t
   );
   const error = await loadRecipients(undefined, path).catch((caught: unknown) => String(caught));
   expect(error).toContain(
-    'evidence.yml, line 5, column 14: notify.1.url-env: expected the name of an environment variable',
+    'evidence.yml, line 5, column 14: notify[1].url-env: expected the name of an environment variable',
   );
   expect(error).not.toContain('T0SECRET');
 });
@@ -63,9 +63,9 @@ test.each([
 });
 
 test.each([
-  ['kind: pager', 'line 2, column 11: notify.0.kind: '],
-  ['kind: slack', 'line 2, column 5: notify.0: expected one of url-file and url-env'],
-  ['{ kind: slack, url-env: A, channel: b }', 'line 2, column 32: notify.0: unknown field `channel`'],
+  ['kind: pager', 'line 2, column 11: notify[0].kind: '],
+  ['kind: slack', 'line 2, column 5: notify[0]: expected one of url-file and url-env'],
+  ['{ kind: slack, url-env: A, channel: b }', 'line 2, column 32: notify[0]: unknown field `channel`'],
 ])('says what is wrong with %s', async (target, message) => {
   await expect(loadRecipients(undefined, await file(`notify:\n  - ${target}\n`))).rejects.toThrow(message);
 });

@@ -109,7 +109,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'no expectation',
     { answers: [] },
-    'the drill expects nothing: add `expect:` with this line below it, and fill it in: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
+    'the drill has no expectation that tests the restored application. Add this line under `expect:` in the drill file, and replace any TODO in it: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
   ],
 ])('finds %s', async ([, restored, fault]) => {
   expect(await findFaults(restored)).toEqual([fault]);

@@ -32,7 +32,7 @@ test('names the backup without its credentials, both objectives, and each databa
     'Recovery time 12.0 s objective (RTO) 4 h: met',
     'Data age 26 min objective (RPO) 26 h: met',
     'db 20,120 rows 3 tables 20,090 in the previous backup 2026-12-20 02:31 UTC orders.at',
-    'uploads 2.9 kB not counted',
+    'uploads 2.9 kB read from the backup',
     'volume cache: no expectation looks at it',
   ])
     expect(text).toContain(expected);
@@ -61,7 +61,7 @@ test('a green run with one drill has no filter, no ranking and no heading about 
 
 test('writes from after the backup are no loss, and a drill with fixtures says that it read no backup', () => {
   const report = buildReport(recoveredSample());
-  expect(firstScreen(report)).toContain('from after the backup are absent, as expected');
+  expect(firstScreen(report)).toContain('made after the backup were not restored, as expected');
   expect(listed(report, 'Not checked')[0]).toBe("Production's backups: this drill uses fixtures");
   expect(buildSummary(report).next).toMatch(/^Nothing needs fixing/);
 });
