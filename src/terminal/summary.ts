@@ -1,25 +1,17 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
 import type { CheckResult } from '../model/check.ts';
-import {
-  countStatus,
-  countSuffix,
-  formatPassed,
-  formatStatus,
-  isNotApplicable,
-  statusOf,
-} from '../report/check-status.ts';
+import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
-import { listFindings } from '../report/view/drill/findings-view.ts';
 import { listData } from '../report/view/drill/data-view.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
-import { colourOfCheck } from './check-colour.ts';
+import { formatChecks } from './check-lines.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
@@ -82,23 +74,12 @@ function formatResult(report: Report, colours: Palette): string[] {
   const paint = { recovered: colours.green, 'not-recovered': colours.red, inconclusive: colours.yellow }[
     report.verdict
   ];
-  const open = report.checks.filter(({ result }) => result !== 'pass');
   const changes = buildChanges(report);
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${report.reason}`,
     ...formatFacts(report),
     `  checks: ${formatCounts(report.checks)}`,
-    ...open
-      .filter((check) => check.notChecked ?? (!check.comparison && !check.findings))
-      .toSorted((a, b) => Number(isNotApplicable(a)) - Number(isNotApplicable(b)))
-      .map((check) => formatCheck(check, colours)),
-    ...listFindings(report.checks).flatMap(({ is, check, text, accept }) => [
-      // A warning is not the result of its check, which may have passed or be listed above.
-      is === 'remark'
-        ? `    ${colours.yellow('warning')}: ${text}`
-        : `    ${is === 'fault' ? colours.red('failed') : colours.yellow('unproven')}: check "${check}": ${text}`,
-      ...(accept === undefined ? [] : [`      if this is expected, run: ${accept}`]),
-    ]),
+    ...formatChecks(report.checks, colours),
     ...(changes
       ? [
           `  compared with ${changes.basis}; ${changes.rows.length === 0 ? `nothing changed since ${changes.since}` : `changes since ${changes.since}:`}`,
@@ -159,14 +140,6 @@ function formatBasis(report: Report, colours: Palette): string[] {
       ? [`  to compare with production, run before each backup: ${advice.command}`, `    ${advice.note}`]
       : []),
   ];
-}
-
-function formatCheck(check: CheckResult, colours: Palette): string {
-  const { name, required, detail } = check;
-  const status = statusOf(check);
-  const word = colourOfCheck(check, colours)(formatStatus(status));
-  if (status === 'unproven' && !required) return `    ${word} (not required): check "${name}": ${detail}`;
-  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: check "${name}": ${detail}`;
 }
 
 function formatKept({ cleanup }: Report): string[] {

@@ -42,7 +42,7 @@ test('makes a pair of keys, says where they belong, and never replaces a file', 
   }
   const again = await swarmDrill('keys', 'init', '--output', file);
   expect(again.exitCode).toBe(64);
-  expect(again.stderr).toContain('exists already');
+  expect(again.stderr).toContain('already exists');
 });
 
 test('signs a run whose lab can not be opened: it is inconclusive, and in the ledger from start to end', async () => {

@@ -327,7 +327,7 @@ const CONTROLS: readonly Control[] = [
     'damaged',
     'only the database is asked for its data',
     'unproven',
-    /no expectation queries .*web/,
+    /no expectation checks that .*web/,
   ],
   [
     'replicas-have-data',

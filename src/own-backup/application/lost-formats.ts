@@ -127,5 +127,5 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
       thing: keyOf(name),
       is: 'remark',
       number: unrecognised,
-      text: `the format of ${unrecognised} of ${all} ${sample.weight > 1 ? 'sampled ' : ''}${kind} of ${name} is not recognised: they are damaged, unless the application encrypts them`,
+      text: `${unrecognised} of ${all} ${sample.weight > 1 ? 'sampled ' : ''}${kind} in ${name} have no recognisable format. The drill cannot tell whether they are damaged or encrypted by the application`,
     }));

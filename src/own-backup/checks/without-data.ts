@@ -83,7 +83,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     const whose = silent.length === 1 ? 'its' : 'their';
     // Where nothing was asked at all, the check before has the line for it.
     const advice = proofs().length === 0 ? '' : `. ${advise(silent)}`;
-    return { unproven: `no expectation queries ${names} for ${whose} data${advice}` };
+    return { unproven: `no expectation checks that ${names} can read ${whose} data${advice}` };
   },
 });
 

@@ -76,7 +76,8 @@ async function judged(
   const { replaced, unproven, explain } = judgeOf(service.image, swarm.lab.images, head);
   try {
     const loaded = await load();
-    const other = replaced === undefined || unproven !== undefined ? [] : [`it was loaded into ${replaced}`];
+    const other =
+      replaced === undefined || unproven !== undefined ? [] : [`the dump was loaded into ${replaced}`];
     return { ...loaded, warnings: [...loaded.warnings, ...other], unproven };
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;

@@ -120,8 +120,8 @@ test('beside another proof, a service that nothing asked is named in the report 
   const named = reports.silent.checks
     .filter(({ result }) => result === 'unproven')
     .map(({ detail }) => detail);
-  expect(named).toContainEqual(expect.stringContaining('no expectation queries keys for its data'));
-  expect(page).toContain('no expectation queries keys for its data');
+  expect(named).toContainEqual(expect.stringContaining('no expectation checks that keys can read its data'));
+  expect(page).toContain('no expectation checks that keys can read its data');
 });
 
 test('answers that need no data prove nothing', () => {

@@ -233,7 +233,7 @@ test('takes neither commits nor names that a few files have by chance for files'
     ...filesOf([1, 9, 18, 27, 36], (id) => `icons/${id}.png`),
   };
   expect(await drill({ tables, files })).toBe(
-    'open: no database column matches the names of 5 or more restored files (2 text columns searched)',
+    'open: the database does not seem to refer to files: no column contains the names of 5 or more restored files (2 text columns searched)',
   );
 });
 
@@ -246,7 +246,9 @@ test('ignores counters, branches and a few words that match files by chance', as
     ...filesOf(rows(25), (id) => `a.git/refs/heads/fix-${id}`),
     ...filesOf(rows(8), (id) => `icons/${letters(id, 6)}.svg`),
   };
-  expect(await drill({ tables, files })).toMatch(/^open: no database column matches/);
+  expect(await drill({ tables, files })).toMatch(
+    /^open: the database does not seem to refer to files: no column contains/,
+  );
 });
 
 test('fails for a column in which only some rows have a file only if chance is no explanation', async () => {
@@ -284,7 +286,7 @@ describe('rows of which no file came back', () => {
     }));
     expect(
       await drill({ tables: { session, migration }, files: { ...others, 'sessions/': undefined } }),
-    ).toMatch(/^open: no database column matches/);
+    ).toMatch(/^open: the database does not seem to refer to files: no column contains/);
   });
 });
 

@@ -98,6 +98,6 @@ test.for(['#.gif', '#.gif.locked'])(
     await add(named(pattern), random);
     await add(['README.txt'], String);
     for (const said of [await night(), await night()])
-      expect(said).toMatch(/^open: the format of 40 of 40 pictures of uploads is not recognised/);
+      expect(said).toMatch(/^open: 40 of 40 pictures in uploads have no recognisable format/);
   },
 );

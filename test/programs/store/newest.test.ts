@@ -36,7 +36,7 @@ test('a copied dump is as old as its last line says, and its modification time i
   const item = await pick('/shop.sql.gz');
   expect(item).toMatchObject({ changedAt: new Date('2026-11-21T03:00:01Z'), datedBy: 'the dump itself' });
   expect(item.doubts).toEqual([
-    'the dump itself says 2026-11-21 03:00 UTC, and its modification time 2026-12-21 06:00 UTC',
+    'the dump itself says 2026-11-21 03:00 UTC, but its modification time says 2026-12-21 06:00 UTC',
   ]);
 });
 

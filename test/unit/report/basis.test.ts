@@ -112,7 +112,7 @@ test('another image is only a warning', () => {
   });
   expect(report.verdict).toBe('recovered');
   for (const output of outputsOf(report))
-    expect(output).toContain('db ran another image than in production (bb instead of aa)');
+    expect(output).toContain('db ran a different image in the drill than in production (bb instead of aa)');
 });
 
 test('gives the line to add, unless the job already counts production', () => {

@@ -87,6 +87,22 @@ test('counts failed checks, gives expected counts their unit, and names a check 
   expect.soft(lines.filter((line) => line.includes('"formats"'))).toHaveLength(1);
 });
 
+test('lists a failure before checks that did not apply, and prints no text twice', () => {
+  const report = buildReport(recoveredSample());
+  const passed = report.checks.find(({ result }) => result === 'pass') as CheckResult;
+  const skipped = { ...passed, result: 'unproven', notChecked: true, required: false } as const;
+  const checks: CheckResult[] = [
+    { ...skipped, name: 'a', detail: 'no files' },
+    { ...skipped, name: 'b', detail: 'unknown format', findings: [{ is: 'remark', text: 'unknown format' }] },
+    { ...passed, name: 'c', result: 'fail', findings: [{ is: 'fault', text: 'uploads is missing' }] },
+  ];
+  expect(formatDrill({ ...report, checks }, PLAIN).filter((line) => /check "|warning/.test(line))).toEqual([
+    '    failed: check "c": uploads is missing',
+    '    not checked: check "b": unknown format',
+    '    not checked: check "a": no files',
+  ]);
+});
+
 test('says what running side by side gained, if anything', () => {
   const report = buildReport(recoveredSample());
   const summary = (...names: string[]): string =>

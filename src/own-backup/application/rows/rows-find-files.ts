@@ -68,7 +68,7 @@ export async function compareRows(
     if (folders.length === 0) return 'no application files were restored';
     if (columns.length === 0) return 'the database has no rows with text';
     if (matched.length > 0) return 'no row names a file that this backup should contain';
-    return `no database column matches the names of ${ENOUGH} or more restored files (${count(columns.length, 'text column')} searched)`;
+    return `the database does not seem to refer to files: no column contains the names of ${ENOUGH} or more restored files (${count(columns.length, 'text column')} searched)`;
   };
   return { ...judged, findings, detail: explain() };
 }

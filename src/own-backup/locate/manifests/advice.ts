@@ -50,6 +50,6 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),
-    note: 'The backup already includes the output directory. If that directory has another path in production, change --output.',
+    note: 'The manifest file must be part of the backup, so --output points to a directory that is already backed up. Adjust the path if it differs on the production host.',
   };
 }

@@ -240,5 +240,5 @@ test('counts an old backup as one problem, although it fails a check and misses 
   const basis = { comparedWith: 'nothing', isPartial: false } as const;
   const tooOld = { ...good, basis, actual: { ...actual, rpaSeconds: 99 } };
   expect(judge({ ...tooOld, checks: [{ ...failed, kind: 'backup-recent' }] }).reason).not.toContain('more');
-  expect(judge({ ...tooOld, checks: [failed] }).reason).toContain('(and 1 more)');
+  expect(judge({ ...tooOld, checks: [failed] }).reason).toContain('(and 1 more problem)');
 });

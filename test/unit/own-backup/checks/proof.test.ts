@@ -166,7 +166,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     result: 'unproven',
     required: false,
     detail:
-      'no expectation queries etcd for its data. ' +
+      'no expectation checks that etcd can read its data. ' +
       'Add this line to `expect`, and replace any TODO: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
@@ -179,7 +179,7 @@ test('a service counts as asked only by what needs the data', async () => {
   await remember([PAGE.name]);
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({
     result: 'unproven',
-    detail: expect.stringContaining('no expectation queries web for its data') as string,
+    detail: expect.stringContaining('no expectation checks that web can read its data') as string,
   });
 });
 

@@ -1,0 +1,51 @@
+// The lines of the terminal summary about checks that did not simply pass.
+import type { CheckResult } from '../model/check.ts';
+import { formatStatus, isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
+import { listFindings } from '../report/view/drill/findings-view.ts';
+import { colourOfCheck } from './check-colour.ts';
+import type { Palette } from './palette.ts';
+
+type Finding = ReturnType<typeof listFindings>[number];
+
+/** Lists failures first, then unproven checks, warnings, and checks that did not apply. Comparisons with earlier backups are left out. */
+export function formatChecks(checks: readonly CheckResult[], colours: Palette): string[] {
+  const listed = checks.filter(
+    (check) => check.result !== 'pass' && (check.notChecked ?? (!check.comparison && !check.findings)),
+  );
+  const ofChecks = (matches: (check: CheckResult) => boolean): string[] =>
+    listed.filter(matches).map((check) => formatCheck(check, colours));
+  const isRepeated = ({ is, text, accept }: Finding): boolean =>
+    is === 'remark' && accept === undefined && listed.some(({ detail }) => detail === text);
+  const findings = listFindings(checks).filter((finding) => !isRepeated(finding));
+  const ofFindings = (kind: Finding['is']): string[] =>
+    findings.filter(({ is }) => is === kind).flatMap((finding) => formatFinding(finding, colours));
+  return [
+    ...ofChecks(({ result }) => result === 'fail'),
+    ...ofFindings('fault'),
+    ...ofFindings('doubt'),
+    ...ofChecks(isUnresolved),
+    ...ofFindings('remark'),
+    ...ofChecks(isNotApplicable),
+  ];
+}
+
+function formatCheck(check: CheckResult, colours: Palette): string {
+  const { name, required, detail } = check;
+  const status = statusOf(check);
+  const word = colourOfCheck(check, colours)(formatStatus(status));
+  if (status === 'unproven' && !required) return `    ${word} (not required): check "${name}": ${detail}`;
+  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: check "${name}": ${detail}`;
+}
+
+function formatFinding({ is, check, text, accept }: Finding, { red, yellow }: Palette): string[] {
+  const label = {
+    fault: `${red('failed')}: check "${check}"`,
+    doubt: `${yellow('unproven')}: check "${check}"`,
+    // A warning is not the result of its check, which may have passed.
+    remark: yellow('warning'),
+  }[is];
+  return [
+    `    ${label}: ${text}`,
+    ...(accept === undefined ? [] : [`      if this is expected, run: ${accept}`]),
+  ];
+}
