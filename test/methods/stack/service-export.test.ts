@@ -10,6 +10,7 @@ import {
   sealSecrets,
   type SealedSecrets,
 } from '../../../src/method/stack/sealed-secrets.ts';
+import { removeIngressCommand } from '../../../src/method/stack/service-export/preflight.ts';
 import { readSecretsInTasks } from '../../../src/method/stack/secrets-in-tasks.ts';
 import {
   serviceExport,
@@ -284,7 +285,7 @@ test('fails when an older engine drops a setting of a service', async () => {
 test('advises how to make an ingress network again that was made by hand', async () => {
   const manager = await singleNode.manager();
   const run = (command: string): Promise<string> => manager.exec(['sh', '-euc', command]);
-  await run('echo y | docker network rm ingress');
+  await run(removeIngressCommand('ingress'));
   await run('docker network create --driver overlay --ingress --subnet 10.99.0.0/24 by-hand');
   // Without values, nothing is created.
   const refused = { swarm: singleNode, ...ON_ONE_NODE, secrets: sealedFor(new Map()) };

@@ -89,12 +89,16 @@ function findConflict<T extends { readonly Name: string }>(
   return reasons === '' ? [] : [`${kind} ${object.Name} exists with another definition: ${reasons}`];
 }
 
+/** `docker network rm` returns before the engine has released the name, so creating a network of that name right away may fail. */
+export const removeIngressCommand = (name: string): string =>
+  `echo y | docker network rm ${name} && for i in $(seq 30); do docker network inspect ${name} >/dev/null 2>&1 || break; sleep 1; done`;
+
 /** A swarm has one ingress network, which a restore does not replace: the ports of all services depend on it. */
 function adviseIngress(wanted: NetworkSpec, existing: readonly NetworkSpec[]): string[] {
   const there = existing.find(({ Ingress }) => Ingress);
   if (there && differencesOf('', toComparableNetwork(wanted), toComparableNetwork(there)).length === 0)
     return [];
-  const remove = there ? `echo y | docker network rm ${there.Name} && ` : '';
+  const remove = there ? `${removeIngressCommand(there.Name)} && ` : '';
   return [
     `no ingress network matches ${wanted.Name} in the export: create it with \`${remove}${createNetworkCommand(wanted)}\``,
   ];

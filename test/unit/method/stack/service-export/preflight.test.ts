@@ -51,7 +51,9 @@ test('refuses a different or missing ingress network', () => {
     }),
   ).toEqual([
     expect.stringMatching(/network ingress exists with another definition: IPAM\.Config/),
-    expect.stringContaining(`\`echo y | docker network rm ingress && ${create}\``),
+    expect.stringContaining(
+      `\`echo y | docker network rm ingress && for i in $(seq 30); do docker network inspect ingress >/dev/null 2>&1 || break; sleep 1; done && ${create}\``,
+    ),
   ]);
   expect(reasonsFor(mine, mine)).toEqual([]);
 });
