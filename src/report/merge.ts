@@ -38,8 +38,10 @@ export async function mergeRuns(
   if (backups.size > 0) await writeAtomically(path.join(target, ACCOUNTING_FILE), toJson(accounting));
   await recordMissing(target, [...planned, ...shards.flatMap(({ selection }) => selection)], {
     reason:
-      shards.length > 0 ? `no report was found: ${describeShards(shards)}` : 'not run by the merged runs',
-    hint: 'Pass the reports of all parts to --merge. If a drill is still missing then, the shards were started with different inputs. Start each shard with the same drill names and tags, and with a copy of the same `reports` directory, which --shard uses to balance the drills.',
+      shards.length > 0
+        ? `this drill has no report: ${describeShards(shards)}`
+        : 'not run by the merged runs',
+    hint: 'Pass the reports of all shards to --merge. If a drill is still missing then, start every shard with the same drill names and tags, and with a copy of the same `reports` directory: --shard uses the run times in that directory to assign drills to shards.',
   });
   return writeRunReport(target, approval);
 }
@@ -87,8 +89,8 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
       );
 }
 
-/** Returns e.g. `the run was split with --shard into 3 parts, and the merge includes parts 1 and 3`. */
+/** Returns e.g. `the run was split into 3 shards, and the merge includes shards 1 and 3`. */
 function describeShards(shards: readonly Shard[]): string {
   const indexes = [...new Set(shards.map(({ index }) => index))].sort((a, b) => a - b);
-  return `the run was split with --shard into ${shards[0]?.of ?? 0} parts, and the merge includes ${indexes.length === 1 ? 'part' : 'parts'} ${indexes.join(' and ')}`;
+  return `the run was split into ${shards[0]?.of ?? 0} shards, and the merge includes ${indexes.length === 1 ? 'shard' : 'shards'} ${indexes.join(' and ')}`;
 }

@@ -84,7 +84,7 @@ function formatResult(report: Report, colours: Palette): string[] {
       ? [
           `  compared with ${changes.basis}; ${changes.rows.length === 0 ? `nothing changed since ${changes.since}` : `changes since ${changes.since}:`}`,
           ...changes.rows.flatMap(({ text, isLoss, accept }) => [
-            `    ${isLoss ? `${colours.red('data loss')}: ` : ''}${text}`,
+            `    ${isLoss ? `${colours.red('data loss')}: ` : changes.hasLoss ? 'other change: ' : ''}${text}`,
             ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
           ]),
           ...(changes.hasLoss

@@ -197,7 +197,9 @@ test('doctor names a tar that is not GNU tar, with the remedy', async () => {
     writeFileSync(join(bin, name), '#!/bin/sh\necho bsdtar 3.5.3\n', { mode: 0o755 });
   const env = { PATH: `${bin}:${process.env['PATH']}` };
   const { stdout } = await swarmDrillWith(env, 'doctor', '--engine', 'tcp://127.0.0.1:9');
-  expect(stdout).toMatch(/unproven +tar: .*this machine has bsdtar 3\.5\.3\s+what to do: Install GNU tar/);
+  expect(stdout).toMatch(
+    /unproven +tar: .*this machine has bsdtar 3\.5\.3\. .*\s+what to do: Install GNU tar/,
+  );
 });
 
 test('doctor says that the named engine is missing, not the embedded lab', async () => {

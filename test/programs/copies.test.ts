@@ -14,7 +14,7 @@ import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
-const LOST = '../.env has secrets, and would be lost with the machine that runs the drill';
+const LOST = '../.env has secrets, and would be lost if the machine that runs the drill broke down';
 const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
 
 let home: string;
@@ -109,7 +109,9 @@ describe('the backup', () => {
       await write(`bk/${path}`, ENV);
       const said = await check();
       expect(said).toContain(`../.env is in the backup as /${path}`);
-      expect(said).toContain('seen: ../stack.yml would be lost with the machine that runs the drill');
+      expect(said).toContain(
+        'seen: ../stack.yml would be lost if the machine that runs the drill broke down',
+      );
     },
   );
 

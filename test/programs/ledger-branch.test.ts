@@ -197,7 +197,9 @@ test('says what to do when the branch can’t be fetched or pushed', async () =>
   });
   await expect(pushLedger(night, 'Start a run')).rejects.toMatchObject({
     code: 'ledger-branch',
-    message: expect.stringContaining("the ledger's branch swarm-drill-ledger can't be pushed to") as string,
+    message: expect.stringContaining(
+      "swarm-drill-ledger, which stores the results of CI runs, can't be pushed to",
+    ) as string,
     hint: expect.stringContaining('the token of the CI job') as string,
   });
   await rm(origin, { recursive: true });

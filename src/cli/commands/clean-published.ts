@@ -15,7 +15,7 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: The report lines listed above may have exposed passwords. Rotate those passwords. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
+  'what to do: Look up the lines listed above in your own scripts and drill files, and rotate every password that they contain. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
   'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
@@ -29,10 +29,10 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
     const done = run.cover
       ? `the reports may contain passwords or database rows, but cannot be edited, because ${run.cover} protects this run against changes`
       : dryRun
-        ? 'possible passwords and database rows would be removed from the reports'
+        ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to remove them'
         : 'possible passwords and database rows were removed from the reports';
     console.log(
-      `${join(reports, run.directory)}: ${done}. Affected lines of the reports ("…" hides the sensitive text):`,
+      `${join(reports, run.directory)}: ${done}. These lines are affected (here, "…" masks all text that could be sensitive):`,
     );
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }

@@ -49,7 +49,9 @@ async function checkTar(): Promise<DoctorRow[]> {
 export function formatFinding({ subject, state, detail, fix }: DoctorRow | CheckedNeed): string {
   const { green, red, yellow, dim } = createPalette(process.stdout);
   const paint = { ok: green, "can't": red, missing: red, unproven: yellow }[state];
-  const what = `${paint(state.padEnd(8))}  ${subject}: ${detail}`;
+  // The JSON output calls every unmet need `missing`, but a drill with an error in its files is not missing.
+  const label = subject === 'drill' && state === 'missing' ? 'invalid' : state;
+  const what = `${paint(label.padEnd(8))}  ${subject}: ${detail}`;
   const text = fix === undefined ? what : `${what}\n          ${dim(`what to do: ${asReachedHere(fix)}`)}`;
   // `validate` indents it.
   return wrapWords(text, process.stdout.columns && process.stdout.columns - 2);

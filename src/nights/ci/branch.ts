@@ -83,11 +83,14 @@ const git = ({ repository }: BranchOfOrigin, args: readonly string[]): Promise<s
   runProgram('git', args, { cwd: repository, env: { GIT_TERMINAL_PROMPT: '0' } });
 
 const unreachable = ({ branch }: BranchOfOrigin, what: string, cause: unknown): DrillError =>
-  labFailure(`the ledger's branch ${branch} can't be ${what}: ${reasonOf(cause)}`, {
-    code: 'ledger-branch',
-    hint: 'Check the URL of the Git remote `origin`. Also check that the token of the CI job has permission to fetch and push this branch.',
-    cause,
-  });
+  labFailure(
+    `the Git branch ${branch}, which stores the results of CI runs, can't be ${what}: ${reasonOf(cause)}`,
+    {
+      code: 'ledger-branch',
+      hint: 'Check the URL of the Git remote `origin`. Also check that the token of the CI job has permission to fetch and push this branch.',
+      cause,
+    },
+  );
 
 /** As `readBranch`. @throws DrillError `usage` also if there is no such branch: only a run creates it */
 export async function readExisting(where: BranchOfOrigin) {

@@ -10,7 +10,7 @@ const SHOWN_VARIABLES = 10;
 export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
   if (copy.is === 'missing') {
     const reason = copy.reason ?? 'no copy was found in git or the backup';
-    return `${name} ${hasSecrets ? 'has secrets, and ' : ''}would be lost with the machine that runs the drill: ${reason}`;
+    return `${name} ${hasSecrets ? 'has secrets, and ' : ''}would be lost if the machine that runs the drill broke down: ${reason}`;
   }
   if (copy.is !== 'other') return `${name} is ${copy.where}${copy.is === 'stated' ? ' (not compared)' : ''}`;
   const { variables, where } = copy;

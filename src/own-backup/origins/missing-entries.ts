@@ -58,7 +58,7 @@ export function describeEntry({ line, mend = '', place, proposal }: MissingEntry
   const steps = Object.entries(PLACEHOLDERS)
     .filter(([placeholder]) => Object.values(proposal).includes(placeholder))
     .map(([placeholder, value]) => `, and replace ${placeholder} with ${value}`);
-  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}. Or set the value to ${others.join(', or to ')}.`;
+  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}. Alternatively, replace the part in braces with ${others.join(', or with ')}.`;
 }
 
 /** @param stored paths in the newest backup, by the names of the places @param taken the keys that `restore` has */

@@ -13,7 +13,10 @@ export function checkManifests(
   { usable, problems, advice }: FoundManifests,
   stacks: readonly StackFacts[],
 ): CheckedNeed[] {
-  if (advice) return [{ subject, state: 'ok', detail: `none. ${describeAdvice(advice)}` }];
+  if (advice)
+    return [
+      { subject, state: 'ok', detail: `none found; a manifest is optional. ${describeAdvice(advice)}` },
+    ];
   const projects = matchProjects(
     usable.map(({ manifest }) => manifest),
     stacks,

@@ -30,7 +30,7 @@ export function splitForShard(drills: readonly Drill[], { index, of }: Shard, hi
   if (mine.length === 0)
     throw usage(
       `shard ${index} has nothing to run, because there are more shards (${of}) than selected drills (${drills.length})`,
-      `Lower the number after the slash in --shard to ${drills.length} or less, or select more drills.`,
+      `Use fewer shards (at most ${drills.length}), or select more drills.`,
     );
   return { drills: mine, shard: { index, of, selection: drills.map(({ name }) => name) } };
 }

@@ -59,7 +59,7 @@ test('a drill that no shard ran is inconclusive, and names the shards that were 
   expect(page).toContain('The run took 1 min 44 s.');
   expect(run.drills.find(({ name }) => name === 'b')).toMatchObject({
     verdict: 'inconclusive',
-    reason: expect.stringContaining('into 3 parts, and the merge includes parts 1 and 3') as string,
+    reason: expect.stringContaining('into 3 shards, and the merge includes shards 1 and 3') as string,
     failure: { hint: expect.stringContaining('all parts') as string },
   });
 });
