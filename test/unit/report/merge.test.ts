@@ -60,7 +60,7 @@ test('a drill that no shard ran is inconclusive, and names the shards that were 
   expect(run.drills.find(({ name }) => name === 'b')).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringContaining('into 3 shards, and the merge includes shards 1 and 3') as string,
-    failure: { hint: expect.stringContaining('all parts') as string },
+    failure: { hint: expect.stringContaining('all shards') as string },
   });
 });
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import type { CheckResult } from '../../../src/model/check.ts';
+import type { Report } from '../../../src/report/schema.ts';
 import { buildReport } from '../../../src/report/build.ts';
 import { buildRun } from '../../../src/report/run.ts';
 import { recoveredSample } from '../../support/report/samples.ts';
@@ -68,9 +68,9 @@ test('says that no check ran, and then nothing about a comparison', () => {
 
 test('counts failed checks, gives expected counts their unit, and names a check with a warning once', () => {
   const report = buildReport(recoveredSample());
-  const passed = report.checks.find(({ result }) => result === 'pass') as CheckResult;
+  const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const expected = { count: 42, from: 'production' } as const;
-  const checks: CheckResult[] = [
+  const checks: Report['checks'] = [
     { ...passed, result: 'fail', data: { name: 'uploads', restored: 4, unit: 'files', bytes: 40, expected } },
     {
       ...passed,
@@ -89,9 +89,9 @@ test('counts failed checks, gives expected counts their unit, and names a check 
 
 test('lists a failure before checks that did not apply, and prints no text twice', () => {
   const report = buildReport(recoveredSample());
-  const passed = report.checks.find(({ result }) => result === 'pass') as CheckResult;
+  const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const skipped = { ...passed, result: 'unproven', notChecked: true, required: false } as const;
-  const checks: CheckResult[] = [
+  const checks: Report['checks'] = [
     { ...skipped, name: 'a', detail: 'no files' },
     { ...skipped, name: 'b', detail: 'unknown format', findings: [{ is: 'remark', text: 'unknown format' }] },
     { ...passed, name: 'c', result: 'fail', findings: [{ is: 'fault', text: 'uploads is missing' }] },
