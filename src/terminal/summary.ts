@@ -75,25 +75,31 @@ function formatResult(report: Report, colours: Palette): string[] {
     report.verdict
   ];
   const changes = buildChanges(report);
+  const changed = changes ? formatChanges(changes, colours) : [];
+  const checked = [`  checks: ${formatCounts(report.checks)}`, ...formatChecks(report.checks, colours)];
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${report.reason}`,
     ...formatFacts(report),
-    `  checks: ${formatCounts(report.checks)}`,
-    ...formatChecks(report.checks, colours),
-    ...(changes
-      ? [
-          `  compared with ${changes.basis}; ${changes.rows.length === 0 ? `nothing changed since ${changes.since}` : `changes since ${changes.since}:`}`,
-          ...changes.rows.flatMap(({ text, isLoss, accept }) => [
-            `    ${isLoss ? `${colours.red('data loss')}: ` : changes.hasLoss ? 'other change: ' : ''}${text}`,
-            ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
-          ]),
-          ...(changes.hasLoss
-            ? ['    run this drill with --last-good to find the newest backup that still has everything']
-            : []),
-          ...(changes.more ? [`    ${changes.more}`] : []),
-        ]
-      : []),
+    ...(changes?.hasLoss ? [...changed, ...checked] : [...checked, ...changed]),
     ...formatBasis(report, colours),
+  ];
+}
+
+function formatChanges(
+  { basis, since, rows, hasLoss, more }: NonNullable<ReturnType<typeof buildChanges>>,
+  colours: Palette,
+): string[] {
+  const otherLabel = hasLoss ? 'other change: ' : '';
+  return [
+    `  compared with ${basis}; ${rows.length === 0 ? `nothing changed since ${since}` : `changes since ${since}:`}`,
+    ...rows.flatMap(({ text, isLoss, accept }) => [
+      `    ${isLoss ? `${colours.red('data loss')}: ` : otherLabel}${text}`,
+      ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
+    ]),
+    ...(more ? [`    ${more}`] : []),
+    ...(hasLoss
+      ? ['    run this drill with --last-good to find the newest backup that still has everything']
+      : []),
   ];
 }
 

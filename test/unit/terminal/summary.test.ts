@@ -1,4 +1,5 @@
 // The end of a run on the terminal.
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
@@ -101,6 +102,12 @@ test('lists a failure before checks that did not apply, and prints no text twice
     '    not checked: check "b": unknown format',
     '    not checked: check "a": no files',
   ]);
+});
+
+test('lists data loss above the checks, and labels a change that is no loss', () => {
+  const sample = new URL('../../../reports/sample/shop/report.json', import.meta.url);
+  const text = formatDrill(JSON.parse(readFileSync(sample, 'utf8')) as Report, PLAIN).join('\n');
+  expect(text).toMatch(/data loss: table order_items .*other change: table orders .*\n {2}checks: /s);
 });
 
 test('says what running side by side gained, if anything', () => {
