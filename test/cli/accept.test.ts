@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { describeChanges } from '../../src/contents/describe.ts';
 import { contentsFile, rememberContents } from '../../src/contents/remembered.ts';
 import type { Contents } from '../../src/model/contents.ts';
 import { MAIN } from '../support/program.ts';
@@ -51,6 +52,19 @@ test('writes who accepted what, and why, next to the drill', async () => {
       },
     ],
   });
+});
+
+test('the command for a top-level folder accepts the loss in that volume only', async () => {
+  const loss = { kind: 'folders', name: '.', before: 42, now: 4 } as const;
+  const now = { ...NIGHT, amounts: { folders: { '.': 4 } }, losses: [loss] };
+  await rememberContents(contentsFile(join(project, 'reports'), 'shop'), { uploads: [now], themes: [now] });
+  const compared = { of: 'uploads', now, before: [], accepted: [] };
+  const [shown] = describeChanges(compared, [{ ...loss, isLoss: true, since: NIGHT.takenAt }], String);
+  expect(await accept(shown?.accept ?? '', '--because', 'archived', '--by', 'Ada')).toMatchObject({
+    exitCode: 0,
+  });
+  const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
+  expect(written).toMatchObject({ changes: [{ of: 'uploads', name: '.' }] });
 });
 
 test('accepts that a backup was removed, and what is missing from the one that is left', async () => {
