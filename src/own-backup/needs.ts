@@ -252,7 +252,7 @@ async function checkObjects({ drill, options, readExternals }: Needs): Promise<C
   let values = 0;
   const externals = await observe('external secrets and configs', async () => {
     values = (await readExternals(swarm)).length;
-    return `${count(values, 'external value')} can be read`;
+    return `the drill file provides ${count(values, 'value')} for the drill`;
   });
   return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
 }
@@ -325,10 +325,13 @@ function describeItem(
   const by = datedIn === undefined ? datedBy : `the newest file in ${datedIn}`;
   const text = `${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old according to ${by}`;
   if (rpo === undefined || age <= rpo) return [text, ...doubts].join('; ');
-  throw finding([`no recent backup: ${text}, but the RPO is ${formatAge(rpo)}`, ...doubts].join('; '), {
-    code: 'too-old',
-    hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
-  });
+  throw finding(
+    `no recent backup: ${text}, but the RPO is ${formatAge(rpo)}${doubts.length > 0 ? `. Note: ${doubts.join('; ')}` : ''}`,
+    {
+      code: 'too-old',
+      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
+    },
+  );
 }
 
 const describePartOf = ({ item, part }: StoredTarget): string[] =>

@@ -116,7 +116,7 @@ describe('a first night', () => {
 
   test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
     expect(outcome(reports.loop)).toMatch(
-      /^not-recovered: .*the database is of a newer version \(service app\)/,
+      /^not-recovered: .*the database is of a newer version \(from the log of service app\)/,
     );
   });
 
@@ -124,7 +124,7 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: required check "services run" is unproven: app does not run with the restored data, although it runs with empty volumes: the database is of a newer version (service app)',
+        'inconclusive: required check "services run" is unproven: app does not run with the restored data, although it runs with empty volumes: the database is of a newer version (from the log of service app)',
       );
     },
   );
@@ -150,7 +150,7 @@ describe('a first night', () => {
 
   test('is red for a repository without refs, and names an empty folder', () => {
     expect(outcome(reports['no-refs'])).toMatch(
-      /^not-recovered: 1 of 1 git repositories in media is refused by git fsck/,
+      /^not-recovered: 1 of 1 git repositories in media is damaged, according to git fsck/,
     );
     expect(findings('no-refs')).toContain('remark: media has 1 empty folder at its top: mods');
   });

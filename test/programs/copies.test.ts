@@ -66,7 +66,7 @@ test('a file with secrets and no copy leaves the drill unproven, and the printed
     /the location of a copy/,
   );
   expect(await check({ copies: { '../.env': 'in the safe' } })).toMatch(
-    /^not checked: .*\.env is where `copies` says \(not compared\)/,
+    /^not checked: .*\.env is also kept at .*`copies`, but the drill cannot verify that copy/,
   );
 });
 
@@ -81,7 +81,7 @@ test.for([
   ['RESTIC_PASSWORD=tulip', 'not checked'],
 ] as const)('without a copy, %j is named, and the result is: %s', async ([text, result]) => {
   await write('notes/.env', text);
-  expect(await check()).toMatch(new RegExp(`^${result}: .*\\.env .*would be lost`));
+  expect(await check()).toMatch(new RegExp(`^${result}: .*\\.env .*would be lost`, 's'));
 });
 
 test('secrets and configs count, but not those of a service that is left out, nor what opens the store', async () => {

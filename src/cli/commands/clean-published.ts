@@ -29,7 +29,7 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
     const done = run.cover
       ? `the reports may contain passwords or database rows, but cannot be edited, because ${run.cover} protects this run against changes`
       : dryRun
-        ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to remove them'
+        ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to erase that text from the reports'
         : 'possible passwords and database rows were removed from the reports';
     console.log(
       `${join(reports, run.directory)}: ${done}. These lines are affected (here, "…" masks all text that could be sensitive):`,

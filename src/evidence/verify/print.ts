@@ -51,7 +51,7 @@ export function renderVerification(verification: Verification): string {
 
 const LEGEND = [
   'The evidence was checked on these points. "Not shown" means that the evidence neither proves nor disproves a point.',
-  'A key or an authority is "pinned" if you passed it to this command as trusted. The "plan" lists the drills of a run before they start.',
+  'A key or an authority is "pinned" if you passed it to this command as trusted. A "fork" is a second, conflicting version of the ledger.',
 ];
 
 const CONCLUSIONS: Readonly<Record<Verification['exitCode'], string>> = {

@@ -31,7 +31,7 @@ export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past
 function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest)) return 'no restored file has its original modification time';
   return compared === 0
-    ? 'this check needs a directory that received new files almost every day, and the backup has none'
+    ? 'new files are added too rarely to tell whether a directory is still in use'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

@@ -191,6 +191,6 @@ const HOW: Readonly<Record<FileKind, string>> = {
   documents: 'truncated or damaged',
   archives: 'truncated or damaged',
   'other files': 'damaged',
-  repositories: 'refused by git fsck',
-  databases: 'refused by SQLite’s own check',
+  repositories: 'damaged, according to git fsck',
+  databases: 'damaged, according to SQLite’s integrity check',
 };

@@ -222,7 +222,9 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
 /** Why a service does not run is the whole reason, whatever it was asked. */
 function describeAnswer(question: string, { found, missing }: Reply): string {
   if (missing === 'service') return found;
-  return missing === 'answer' ? `${found} (${question})` : `${question}, got ${found}`;
+  return missing === 'answer'
+    ? `${found} (failed expectation: ${question})`
+    : `failed expectation: ${question}, got ${found}`;
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({

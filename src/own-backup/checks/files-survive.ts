@@ -19,8 +19,15 @@ export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>)
       .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
       .map((file) => ({ is: 'remark' as const, text: describeCopy(file) }));
     const compared = files.filter(({ hasSecrets, copy }) => hasSecrets && copy.is !== 'stated').length;
+    const withSecrets = files
+      .filter(({ hasSecrets }) => hasSecrets)
+      .map(describeCopy)
+      .join('; ');
     return compared === 0
-      ? { ...notChecked(`no file with secrets to compare: ${detail}`), findings }
+      ? {
+          ...notChecked(withSecrets || 'no secrets were found in the local files that the services need'),
+          findings,
+        }
       : { compared, differences: [], detail, findings };
   },
 });

@@ -12,7 +12,8 @@ export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
     const reason = copy.reason ?? 'no copy was found in git or the backup';
     return `${name} ${hasSecrets ? 'has secrets, and ' : ''}would be lost if the machine that runs the drill broke down: ${reason}`;
   }
-  if (copy.is !== 'other') return `${name} is ${copy.where}${copy.is === 'stated' ? ' (not compared)' : ''}`;
+  if (copy.is === 'stated') return `${name} is ${copy.where}, but the drill cannot verify that copy`;
+  if (copy.is !== 'other') return `${name} is ${copy.where}`;
   const { variables, where } = copy;
   const more = variables.length > SHOWN_VARIABLES ? ` and ${variables.length - SHOWN_VARIABLES} more` : '';
   const names = variables.length === 0 ? '' : `: ${variables.slice(0, SHOWN_VARIABLES).join(', ')}${more}`;

@@ -101,8 +101,8 @@ async function lookAtNamed(
   named: NamedCopy,
   { drill, targets, base, options }: CopySearch,
 ): Promise<Copy> {
-  const where = 'where `copies` says';
-  if (typeof named === 'string') return { is: 'stated', where };
+  const where = 'at the location that the drill file lists under `copies`';
+  if (typeof named === 'string') return { is: 'stated', where: `also kept ${where}` };
   if (!('backup' in named)) return compare(file, await readValue('copies', named, base), where);
   const from = named.from ?? storesIn(drill, targets, true)[0];
   if (!from) throw usage('the drill has no backup source in `from`', 'Add `from`.');

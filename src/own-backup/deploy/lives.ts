@@ -84,9 +84,11 @@ export async function readLastWords({ node, inspection }: Container, name: strin
       ? await read({ [hasRestarted ? 'until' : 'since']: startOf(inspection) / 1000 })
       : '';
   const log = ofLastLife || (await read());
-  const reason = reasonOfEnd(stripVTControlCharacters(log).replaceAll(LOGGED_AT, '')) ?? otherwise;
+  const logged = reasonOfEnd(stripVTControlCharacters(log).replaceAll(LOGGED_AT, ''));
+  const reason = logged ?? otherwise;
+  const source = logged === undefined ? `service ${name}` : `from the log of service ${name}`;
   noteLastLines(name, reason, log);
-  return { reason, output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n') };
+  return { reason, source, output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n') };
 }
 
 /** Returns the last error that a running container has logged; undefined if there is none. */

@@ -104,7 +104,7 @@ async function askUntilClear(
     // First, since a service that can't start says why; a question would only find that nothing answers.
     if (services.length > 0) await awaitRunning(swarm, services, { limit, patience: crashes });
     missing = 'answer';
-    const reply = await waitUntil('the answer', ask, { limit });
+    const reply = await waitUntil('a response', ask, { limit });
     if (reply instanceof DrillError) throw reply;
     return reply.isServerError ? await withOwnError(swarm, question, reply) : reply;
   } catch (error) {

@@ -71,7 +71,7 @@ export async function declareJobDrill(
 async function checkJobNeeds({ read }: JobDrill): Promise<CheckedNeed[]> {
   const { drill, stacks, base, file } = read;
   const readValues = async (): Promise<string> =>
-    `${count((await readExternalValues(stacks, { ...drill, base })).length, 'external value')} can be read`;
+    `the drill file provides ${count((await readExternalValues(stacks, { ...drill, base })).length, 'value')} for the drill`;
   return [
     // The drill deploys these files itself, even if a runbook restores them.
     ...(await checkStacks({ ...read, drill: { ...drill, runbook: undefined } }, base)),

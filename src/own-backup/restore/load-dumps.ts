@@ -77,7 +77,9 @@ async function judged(
   try {
     const loaded = await load();
     const other =
-      replaced === undefined || unproven !== undefined ? [] : [`the dump was loaded into ${replaced}`];
+      replaced === undefined || unproven !== undefined
+        ? []
+        : [`loading the dump was tested only with ${replaced}`];
     return { ...loaded, warnings: [...loaded.warnings, ...other], unproven };
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;

@@ -16,7 +16,7 @@ export function judgeOf(image: string, images: readonly ImageFact[], head: Buffe
   const { software } = standInFor(name) ?? {};
   if (software === undefined || replacementOf(image, images) === undefined)
     return { replaced: undefined, unproven: undefined, explain: (error: DrillError) => error };
-  const replaced = `a substitute image with ${software}, not the image ${image}`;
+  const replaced = `a locally built substitute (${software}), because the image ${image} could not be pulled`;
   const [written] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);
   const numbers = databaseOfKind(kindOfImage(image))?.dumps?.versionNumbers ?? 2;
   const isNewerThan = (other: string): boolean => isLater(written ?? '', other, numbers);

@@ -11,7 +11,7 @@ const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.
 const READ_LOG =
   'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. To skip the service in drills, add it to `leave-out` in the drill file. If the failure is expected and an `accept` command is shown with it, run that command.';
 const ASK_PRODUCTION =
-  'Run the same query against production. If production meets the expectation, the backup lacks this data: fix the backup job. Otherwise, change the expectation.';
+  'Send the query or request of the failed expectation to production. If it fails there too, correct the expectation. If it succeeds there, the backup is probably incomplete: fix the backup job.';
 
 const ASK_RUNBOOK =
   'Run the drill with `--keep`, which leaves the lab running, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
@@ -44,7 +44,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'files-whole',
-    'Keep the older backups, and check the same files in production. To save their paths in a file, run the drill with `--in-full <file>`. If the files are intact in production, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the finding.',
+    'Keep the older backups. Run the drill with `--in-full <file>` to list the damaged paths in that file, and check those paths in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the finding.',
   ],
   [
     'rows-find-files',

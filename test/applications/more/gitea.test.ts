@@ -33,7 +33,11 @@ test.each([
     /^not-recovered: the newest 46 of 75 files referenced by column attachment\.uuid are missing/,
   ],
   ['files of zeros', zeros, /^not-recovered: .* in \.\/gitea have zeros instead of their contents/],
-  ['a cut pack of git', cutPack, /^not-recovered: 1 of 5 git repositories .* is refused by git fsck/],
+  [
+    'a cut pack of git',
+    cutPack,
+    /^not-recovered: 1 of 5 git repositories .* is damaged, according to git fsck/,
+  ],
   ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures .* are truncated/],
   ['the database of a newer version', newerDatabase, /^not-recovered: .*Your database .* is for a newer/],
 ])('is not green with %s, and says why', async (_, damage, reason) => {

@@ -22,7 +22,7 @@ export function checkFindings(all: Scene, findings: Findings): void {
       findings.cannotShow(
         `${run}/${drill}: did not recover. The files of the run are not here, and no one linked a later run`,
       );
-  if (open.length === 0) findings.see('every drill recovered, or was inconclusive');
+  if (open.length === 0) findings.see('no drill has the verdict "not recovered"');
 }
 
 /** @param about what people signed about the finding */

@@ -56,9 +56,7 @@ test.each([
 });
 
 test('does not check a folder that only ever got a file a week', async () => {
-  expect(await judge(daily('media', 400, 60, 7))).toMatch(
-    /^open: this check needs a directory that received new files/,
-  );
+  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: new files are added too rarely/);
 });
 
 test('names each empty folder at the top, whatever it is called', async () => {

@@ -66,7 +66,7 @@ test('fails each night for more than is usual, until somebody accepts them', asy
 test('fails for one repository, and an acceptance covers neither a second one nor a later one', async () => {
   const { night, accept } = await library('repositories');
   expect(await night(1, 7)).toBe(
-    'fail: 1 of 7 git repositories in uploads is refused by git fsck (subdirectory 2026)',
+    'fail: 1 of 7 git repositories in uploads is damaged, according to git fsck (subdirectory 2026)',
   );
   await accept('imported so');
   expect(await night(1, 7)).toMatch(/^pass/);

@@ -95,11 +95,15 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
     { db: { tables: 3, rows: 0, counted: { amounts: {}, flaws: {} }, warnings: [] } },
     'db: the dump has 3 tables and no row',
   ],
-  ['a wrong answer', { answers: [{ holds: false, found: '0' }] }, 'select 1: equal to 1, got 0'],
+  [
+    'a wrong answer',
+    { answers: [{ holds: false, found: '0' }] },
+    'failed expectation: select 1: equal to 1, got 0',
+  ],
   [
     'a question that failed',
     { answers: [{ holds: false, found: 'relation "orders" does not exist', missing: 'answer' }] },
-    'relation "orders" does not exist (select 1: equal to 1)',
+    'relation "orders" does not exist (failed expectation: select 1: equal to 1)',
   ],
   [
     'a service that does not run',

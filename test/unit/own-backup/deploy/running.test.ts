@@ -42,7 +42,10 @@ describe('a service that does not run', () => {
     const { swarm, looks } = swarmWith(CRASH, ['starting\nKeyError: SHOP_KEY\n']);
     await expect(
       awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(1) }),
-    ).rejects.toMatchObject({ blame: 'finding', message: 'KeyError: SHOP_KEY (service web)' });
+    ).rejects.toMatchObject({
+      blame: 'finding',
+      message: 'KeyError: SHOP_KEY (from the log of service web)',
+    });
     expect(looks()).toBeGreaterThan(1);
   });
 
@@ -54,7 +57,9 @@ describe('a service that does not run', () => {
     Object.assign(swarm.nodes[0]?.engine.containers ?? {}, {
       logs: async () => `2026-12-20 14:39:${second++}.664 UTC [${second}] FATAL: no space left`,
     });
-    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(/FATAL: no space left \(service web\)$/);
+    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
+      /FATAL: no space left \(from the log of service web\)$/,
+    );
     expect(second).toBeLessThan(30);
   });
 
@@ -62,7 +67,7 @@ describe('a service that does not run', () => {
     const lines = ['FATAL:  database files are incompatible with server', 'DETAIL:  It was version 15.'];
     const log = lines.map((line) => `2026-12-20 18:18:06.600 UTC [1] ${line}`).join('\n');
     await expect(awaitRunning(swarmWith(CRASH, [log]).swarm, [web], quick)).rejects.toThrow(
-      /^FATAL: {2}database files are incompatible with server \(service web\)$/,
+      /^FATAL: {2}database files are incompatible with server \(from the log of service web\)$/,
     );
   });
 
@@ -71,7 +76,9 @@ describe('a service that does not run', () => {
       'shop_web runs 0 of 1 tasks (ready, after failed: dockerexec: unhealthy container)',
       ['waiting for smtp.example'],
     );
-    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow('waiting for … (service web, unhealthy)');
+    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
+      'waiting for … (from the log of service web, unhealthy)',
+    );
   });
 
   test('gives its exit code when it ends without a word, and none of its secrets', async () => {
@@ -79,14 +86,16 @@ describe('a service that does not run', () => {
       'non-zero exit (1) (service web)',
     );
     const { swarm } = swarmWith(CRASH, ['wrong key Geheimnis']);
-    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow('wrong key … (service web)');
+    await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
+      'wrong key … (from the log of service web)',
+    );
   });
 
   test('is waited for while its last line changes', async () => {
     const lines = Array.from({ length: 12 }, (_, index) => `migration ${index}`);
     const { swarm, looks } = swarmWith(CRASH, [...lines, 'no such column']);
     await expect(awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(2) })).rejects.toThrow(
-      'no such column (service web)',
+      'no such column (from the log of service web)',
     );
     expect(looks()).toBeGreaterThan(lines.length);
   });
