@@ -58,7 +58,7 @@ test('the command for a top-level folder accepts the loss in that volume only', 
   const loss = { kind: 'folders', name: '.', before: 42, now: 4 } as const;
   const now = { ...NIGHT, amounts: { folders: { '.': 4 } }, losses: [loss] };
   await rememberContents(contentsFile(join(project, 'reports'), 'shop'), { uploads: [now], themes: [now] });
-  const compared = { of: 'uploads', now, before: [], accepted: [] };
+  const compared = { of: 'uploads', now, before: [], accepted: [], production: undefined };
   const [shown] = describeChanges(compared, [{ ...loss, isLoss: true, since: NIGHT.takenAt }], String);
   expect(await accept(shown?.accept ?? '', '--because', 'archived', '--by', 'Ada')).toMatchObject({
     exitCode: 0,
