@@ -26,8 +26,11 @@ test('a volume that does not exist, and a service without a task', async () => {
   const missing = await findingOf(requireFilledVolume(site.volume('nowhere')));
   expect(missing.hint).toContain("use the volume's full name");
   await startUser(site.volume('files'), 'stopped', { replicas: 0, wait: false });
-  const { hint = '' } = await findingOf(findTask({ swarm: site.swarm, service: 'stopped' }));
+  const stopped = { swarm: site.swarm, service: 'stopped' };
+  expect((await findingOf(findTask(stopped))).hint).toContain('has 0 replicas');
+  await run('docker service update --detach --replicas 1 --constraint-add node.labels.disk==none stopped');
+  const { hint = '' } = await findingOf(findTask(stopped));
   // The second command is for a Compose project.
   const [forSwarm = 'false'] = commandsIn(hint);
-  await run(forSwarm);
+  expect(await run(forSwarm)).toContain('stopped.1');
 });
