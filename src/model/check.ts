@@ -1,5 +1,6 @@
 // A check: a name, what a pass leaves open, and an observation that compares things and says how many.
 import { z } from 'zod';
+import { count as countOf } from '../support/count.ts';
 import type { Aspect } from './aspect.ts';
 import { Comparison } from './contents.ts';
 import { DataFact } from './data.ts';
@@ -139,6 +140,10 @@ export function summariseDifferences({
   differences: [first],
 }: Pick<CheckResult, 'compared' | 'mismatched' | 'differences'>): string {
   if (compared === 1 && mismatched === 1 && first !== undefined) return first;
-  const total = `${mismatched} of ${compared} items ${mismatched === 1 ? 'differs' : 'differ'}`;
+  // One item can have several differences, and an unexpected item is not among the compared ones.
+  const total =
+    mismatched > compared
+      ? countOf(mismatched, 'difference')
+      : `${mismatched} of ${compared} items ${mismatched === 1 ? 'differs' : 'differ'}`;
   return first === undefined ? total : `${total}; first difference: ${first}`;
 }

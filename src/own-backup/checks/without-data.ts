@@ -55,7 +55,10 @@ export function needsData(
           compared: length,
           differences: [],
           detail: `${length} of ${answers.length} depend on a service with restored data`,
-          excluded: worthless.map((name) => ({ what: `${name} holds without any data`, count: 1 })),
+          excluded: worthless.map((name) => ({
+            what: `${name} holds without any data`,
+            count: 1,
+          })),
         };
       },
     },
@@ -75,7 +78,8 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     const asked = proofs().flatMap(({ question }) => question.services.map(({ fullName }) => fullName));
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
-    if (others.length === 0) return notChecked('only databases and data stores were restored');
+    if (others.length === 0)
+      return notChecked('only databases and data stores were restored, and other checks cover those');
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };
@@ -96,8 +100,10 @@ function servicesWithData({ session, targets, runbook }: RestoredStacks): Servic
   return servicesOf(session).filter(({ fullName }) => names.includes(fullName));
 }
 
-const advise = (services: readonly ServiceFacts[]): string =>
-  `Add this line to \`expect\`, and replace any TODO: ${proposeLine(services)}`;
+function advise(services: readonly ServiceFacts[]): string {
+  const line = proposeLine(services);
+  return `Add this line to \`expect\`${line.includes('TODO') ? ', and replace any TODO' : ''}: ${line}`;
+}
 
 function explainNoProof(restored: RestoredStacks, worthless: readonly string[]): string {
   const { answers, session } = restored;
@@ -110,8 +116,8 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
   }
   const reasons = answers.map(({ question: { name } }) =>
     worthless.includes(name)
-      ? `${name} holds without any data`
-      : `${name} only finds files that the restore itself copied`,
+      ? `expectation "${name}" holds without any data`
+      : `expectation "${name}" only finds files that the restore itself copied`,
   );
   return `no service was queried for its data: ${reasons.join('; ')}. ${advice}`;
 }

@@ -103,7 +103,7 @@ test('a service that ignores its restored files is not green, and the reason has
   expect(reports.ignored).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /no service was queried for its data: keys\/\*\.rdb: at least 1 only finds .* - \{ count: "\*", in: keys, /,
+      /no service was queried for its data: expectation "keys\/\*\.rdb: at least 1" only finds .* - \{ count: "\*", in: keys, /,
     ) as string,
   });
 });

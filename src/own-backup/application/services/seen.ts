@@ -105,5 +105,11 @@ function judgeOne(
     return { finding: found('doubt', `${reason}, after it queried its database`), usual: FAILS };
   if (onEmpty.trouble.mark !== trouble.mark)
     return { finding: found('doubt', `${reason}; on empty volumes it fails in another way`), usual: FAILS };
-  return { finding: found('remark', `${reason}; the same on empty volumes`), usual: failsAnyway(service) };
+  return {
+    finding: found(
+      'remark',
+      `${reason}; this also happens with empty volumes, so the drill does not blame the backup`,
+    ),
+    usual: failsAnyway(service),
+  };
 }

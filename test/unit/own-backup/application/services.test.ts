@@ -77,7 +77,9 @@ describe.each([
   test('that fails on empty volumes, too, stays open, and is tried there once for each image', async () => {
     const { night, emptied } = await open(isPage);
     const noMail = { fails: 'no mail server' };
-    expect(await night(noMail, { empty: noMail })).toBe('open: no mail server; the same on empty volumes');
+    expect(await night(noMail, { empty: noMail })).toBe(
+      'open: no mail server; this also happens with empty volumes, so the drill does not blame the backup',
+    );
     expect(await night(noMail)).toBe('open: no mail server');
     expect(emptied.times).toBe(1);
     expect(await night({ ...noMail, image: 'web:2' })).toMatch(/^unproven/);

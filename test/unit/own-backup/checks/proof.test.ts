@@ -128,7 +128,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     result: 'unproven',
     required: true,
     detail:
-      'no service was queried for its data: data/*.db: at least 1 only finds files that the restore itself copied. ' +
+      'no service was queried for its data: expectation "data/*.db: at least 1" only finds files that the restore itself copied. ' +
       'Add this line to `expect`, and replace any TODO: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
@@ -142,7 +142,7 @@ test('beside them, a port that answers without any data proves nothing, either',
   expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
-      'only finds files that the restore itself copied; :8080/ answers with status 200 holds without any data. Add',
+      'only finds files that the restore itself copied; expectation ":8080/ answers with status 200" holds without any data. Add',
     ) as string,
   });
 });
@@ -167,7 +167,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     required: false,
     detail:
       'no expectation checks that etcd can read its data. ' +
-      'Add this line to `expect`, and replace any TODO: - { count: "*", in: etcd, at-least: 1 }',
+      'Add this line to `expect`: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({
