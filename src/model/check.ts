@@ -1,6 +1,5 @@
 // A check: a name, what a pass leaves open, and an observation that compares things and says how many.
 import { z } from 'zod';
-import { count as countOf } from '../support/count.ts';
 import type { Aspect } from './aspect.ts';
 import { Comparison } from './contents.ts';
 import { DataFact } from './data.ts';
@@ -143,7 +142,7 @@ export function summariseDifferences({
   // One item can have several differences, and an unexpected item is not among the compared ones.
   const total =
     mismatched > compared
-      ? countOf(mismatched, 'difference')
+      ? `${mismatched} ${mismatched === 1 ? 'difference' : 'differences'}`
       : `${mismatched} of ${compared} items ${mismatched === 1 ? 'differs' : 'differ'}`;
   return first === undefined ? total : `${total}; first difference: ${first}`;
 }
