@@ -81,7 +81,11 @@ test.for([
   ['RESTIC_PASSWORD=tulip', 'not checked'],
 ] as const)('without a copy, %j is named, and the result is: %s', async ([text, result]) => {
   await write('notes/.env', text);
-  expect(await check()).toMatch(new RegExp(`^${result}: .*\\.env .*would be lost`, 's'));
+  expect(await check()).toMatch(
+    result === 'not checked'
+      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env would be lost/
+      : new RegExp(`^${result}: .*\\.env .*would be lost`),
+  );
 });
 
 test('secrets and configs count, but not those of a service that is left out, nor what opens the store', async () => {

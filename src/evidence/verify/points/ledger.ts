@@ -75,7 +75,7 @@ function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
   );
   if (rest.length > 0)
     findings.cannotShow(
-      `the ledger ends with ${rest.length} unsigned ${rest.length === 1 ? 'entry' : 'entries'}, added without the signing key`,
+      `the ledger ends with ${count(rest.length, 'unsigned entry', 'unsigned entries')}, added without the signing key`,
     );
 }
 
