@@ -111,6 +111,6 @@ test('shows a finding that no one closed before its run was removed', async () =
   await clean('--signing-key', key);
   const { exitCode, stdout } = await verify();
   expect(exitCode, stdout).toBe(0);
-  expect(stdout).toMatch(/^10 {2}not shown /m);
+  expect(stdout).toMatch(/^10 {2}unproven /m);
   expect(stdout).toContain('2026-11-24T02-15-07Z/total-loss: did not recover');
 });

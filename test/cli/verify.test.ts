@@ -22,10 +22,10 @@ afterAll(() => reports[Symbol.asyncDispose]());
 test('prints twelve points and what no check can show, and exits with 0 if nothing failed', async () => {
   const { exitCode, stdout } = await swarmDrill('verify', run, '--key', key);
   expect(exitCode).toBe(0);
-  expect(stdout.match(/^ ?\d+ {2}(passed|not shown|not applicable) /gm)).toHaveLength(12);
+  expect(stdout.match(/^ ?\d+ {2}(passed|unproven|not applicable) /gm)).toHaveLength(12);
   expect(stdout).toContain(' 1  passed          signature of a pinned key');
   expect(stdout).toMatch(
-    /What these checks can never show:\n[^]* - that nobody changed reports\/index.html, /,
+    /What these checks can never prove:\n[^]* - that nobody changed reports\/index.html, /,
   );
   expect(stdout).toMatch(/passed: nothing failed$/);
 });

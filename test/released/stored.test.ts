@@ -3,6 +3,7 @@
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { Verification } from '../../src/evidence/verify/verify.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { type ProgramResult, swarmDrill, swarmDrillWith } from '../support/program.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
@@ -80,8 +81,12 @@ const UNCHANGED = [
 let project: ReleasedProject;
 afterEach(() => project[Symbol.asyncDispose]());
 
-const verify = (target: string, at: string): Promise<ProgramResult> =>
-  project.run(...['verify', target, '--at', at], ...['--key', 'night.pub.pem', '--people', 'evidence.yml']);
+const verify = (target: string, at: string, ...options: string[]): Promise<ProgramResult> =>
+  project.run(
+    ...['verify', target, '--at', at],
+    ...['--key', 'night.pub.pem', '--people', 'evidence.yml'],
+    ...options,
+  );
 
 const json = ({ stdout }: ProgramResult): unknown => JSON.parse(stdout);
 
@@ -95,9 +100,12 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
   describe('verify', () => {
     /** Returns those of the points that don't pass. */
     const changed = async (target: string): Promise<string[]> => {
-      const { stdout } = await verify(target, then);
-      const passed = [...stdout.matchAll(/^ *\d+ {2}passed {10}(.+)$/gm)].map(([, point]) => point);
-      return UNCHANGED.filter((point) => !passed.includes(point));
+      const { stdout } = await verify(target, then, '--json');
+      const { points } = JSON.parse(stdout) as Verification;
+      return UNCHANGED.filter((title) => {
+        const outcomes = points.filter((point) => point.title === title).map(({ outcome }) => outcome);
+        return outcomes.length === 0 || outcomes.some((outcome) => outcome !== 'passed');
+      });
     };
 
     test.for(['reports', `reports/${run}`])('finds %s unchanged', async (target) => {
@@ -287,7 +295,7 @@ describe('what 3110a09c stored:', () => {
   });
 
   test('verify does not miss a night that evidence.yml explained in `pauses`', async () => {
-    const missed = async (at: string): Promise<string | undefined> =>
+    const missed = async (at: string, ...options: string[]): Promise<string | undefined> =>
       /drill shop: .* missing/.exec((await verify('reports', at)).stdout)?.[0];
     expect(await missed('2026-12-26T23:00:00Z')).toBeUndefined();
     expect(await missed('2026-12-28T23:00:00Z')).toMatch(/due recover/);

@@ -1,11 +1,11 @@
-// Prints a verification: one line for each point, then what failed, what was not shown, and what no such check can show.
+// Prints a verification: one line for each point, then what failed, what is unproven, and what no such check can prove.
 import { NOTHING_STARTED } from '../../model/released-words.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
 import { count } from '../../support/count.ts';
 import type { Problem } from '../format/json.ts';
 import { shortId } from '../format/keys.ts';
 import { groupBy } from '../../support/backports/backports.ts';
-import { type Outcome, type PointResult, POINTS } from './result.ts';
+import type { Outcome, PointNumber, PointResult } from './result.ts';
 import type { Verification } from './verify.ts';
 
 const ORDER: readonly Outcome[] = ['failed', 'not shown', 'passed', 'not applicable'];
@@ -26,8 +26,8 @@ export function renderVerification(verification: Verification): string {
     ),
     ...renderList('Runs:', renderRuns(verification)),
     '',
-    ...LEGEND,
-    ...Object.entries(POINTS).flatMap(([number, title]) =>
+    LEGEND,
+    ...Object.entries(CLAIMS).flatMap(([number, title]) =>
       renderPoint(
         number,
         title,
@@ -36,7 +36,7 @@ export function renderVerification(verification: Verification): string {
     ),
     '',
     ...renderAbsent(verification),
-    'What these checks can never show:',
+    'What these checks can never prove:',
     ...EVIDENCE_LIMITS.map((limit) => `  - ${limit}`),
     '',
     describeHidden(verification),
@@ -44,20 +44,33 @@ export function renderVerification(verification: Verification): string {
     {
       0: 'passed: nothing failed',
       1: `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
-      2: 'not decided: nothing failed, but an essential point is open',
+      2: 'not decided: nothing failed, but an essential point is unproven',
     }[exitCode],
   ].join('\n');
 }
 
-const LEGEND = [
-  'The evidence was checked on these points. "Not shown" means that the evidence neither proves nor disproves a point.',
-  'A key or an authority is "pinned" if you passed it to this command as trusted. A "fork" is a second, conflicting version of the ledger.',
-];
+const LEGEND =
+  'The evidence was checked on these points. "Unproven" means that it neither proves nor disproves a point.';
+
+const CLAIMS: Readonly<Record<PointNumber, string>> = {
+  1: 'each run is signed with a key that you trust (--key)',
+  2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
+  3: 'each run was time-stamped before its first step and after its last step',
+  4: 'no file of a run was changed, removed or added',
+  5: 'the reports match the journals that were recorded during the drills',
+  6: 'the verdicts match the results of the checks',
+  7: 'the ledger lists every run, and none of its entries was changed or removed',
+  8: 'the drills ran as often as required',
+  9: 'each kind of swarm object, such as secrets, was checked or excluded on purpose',
+  10: 'each failed drill was fixed, or has a signed exception that has not expired',
+  11: 'each run was reviewed by someone other than the person who ran it',
+  12: 'the restored backup files match your copies of them (--artifact)',
+};
 
 const CONCLUSIONS: Readonly<Record<Verification['exitCode'], string>> = {
   0: 'what to conclude: These are the results as they were signed, including drills that did not recover.',
   1: 'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
-  2: 'what to conclude: No inconsistency was found, but the files and keys that you passed are not enough to verify the evidence. See the points that are "not shown".',
+  2: 'what to conclude: No inconsistency was found, but the files and keys that you passed are not enough to verify the evidence. See the unproven points.',
 };
 
 /** Names each run with its date and its key, the newest first. */
@@ -116,8 +129,9 @@ function renderPoint(number: string, title: string, results: readonly PointResul
   const open = lines(({ notShown }) => notShown);
   const details = [...limit(problems), ...limit(open)];
   const seen = several || details.length > 0 ? [] : lines((result) => result.seen).slice(0, 3);
+  const label = outcome === 'not shown' ? 'unproven' : outcome;
   return [
-    `${number.padStart(2)}  ${outcome.padEnd(14)}  ${title}`,
+    `${number.padStart(2)}  ${label.padEnd(14)}  ${title}`,
     ...[...details, ...seen].map(
       (line) => `${' '.repeat(20)}${line.replaceAll('\n', `\n${' '.repeat(22)}`)}`,
     ),

@@ -18,19 +18,20 @@ export type Outcome = 'passed' | 'failed' | 'not shown' | 'not applicable';
 /** One point, for one run or for the whole directory. */
 export type PointResult = ReturnType<Findings['result']>;
 
-export const POINTS = {
+/** The `title` of each point in `verify --json`, as released. Scripts may select points by it. */
+const POINTS = {
   1: 'signature of a pinned key',
   2: 'time-stamps of a pinned authority',
-  3: 'the run was time-stamped before its first step and after its last step',
+  3: 'plan stamped before the first step, end after the last',
   4: 'digest of every file, and no other file',
   5: 'journals rendered again give the same reports',
   6: 'verdicts follow from the checks',
   7: 'ledger: no gap, no fork, no hidden run',
   8: 'drills ran as often as required',
-  9: 'each kind of swarm object (secrets, images, …) was checked, or excluded on purpose',
-  10: 'each failed drill was fixed, or has a signed exception that is not overdue',
-  11: 'reviewer and operator are different people',
-  12: 'backup files match the copies given with --artifact',
+  9: 'every kind of object compared or excluded',
+  10: 'findings closed by a later, verified run, or explained and not overdue',
+  11: 'reviewer is another person than the operator',
+  12: 'artifacts equal a file of the auditor',
 } as const;
 export type PointNumber = keyof typeof POINTS;
 

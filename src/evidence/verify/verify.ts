@@ -121,7 +121,7 @@ function checkRun(run: StoredRun, { ledger }: Reports, pinned: Pinned, program: 
       if (undecided !== null) return findings.cannotShow(undecided);
       if (drills.length === 0) findings.fail({ where: name, what: 'no drill of the run has a journal' });
       else findings.fail(...differences);
-      findings.see(`${count(drills.length, 'journal')} rendered again`);
+      findings.see(`${count(drills.length, 'report')} rebuilt and compared`);
     }),
     check(6, (findings) => checkVerdicts(run, rendered, end, findings), undecided === null),
     check(9, (findings) => checkCoverage(run, drills, findings), undecided === null),

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { ARTIFACT } from '../../format/files.ts';
 import { problemOf } from '../../format/json.ts';
+import { count } from '../../../support/count.ts';
 import type { Pinned } from '../pinned.ts';
 import type { Reports } from '../reports.ts';
 import type { Findings } from '../result.ts';
@@ -22,8 +23,8 @@ export async function checkArtifacts(
   if (artifacts.length === 0)
     return findings.skip(
       known.size > 0
-        ? `the evidence has the digests of the backup files (${known.size}); to compare a copy of one, pass it with --artifact`
-        : 'no statement names an artifact',
+        ? `no copy was passed with --artifact; the evidence has the checksums of ${count(known.size, 'backup file')}`
+        : 'the evidence has no checksums of backup files',
     );
   for (const file of artifacts) {
     const hash = createHash('sha256');

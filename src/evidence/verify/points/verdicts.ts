@@ -61,7 +61,7 @@ export function checkVerdicts(
       expected: allowed.join(' or '),
       got: testResult.predicate.result,
     });
-  findings.see(`${count(drills.length, 'verdict')} derived; the run is ${worst}`);
+  findings.see(`${count(drills.length, 'verdict')} recomputed; the verdict of the run is "${worst}"`);
   checkClaims(stored, { run, drills }, findings);
   checkPlan(stored, drills, findings);
 }

@@ -41,7 +41,7 @@ test.each<[string, string, (text: string) => string]>([
   const verification = await verifyEvidence(directory, await pin(reports), LATER);
   const printed = renderVerification(verification);
   expect(verification.exitCode, printed).toBe(2);
-  expect(printed).toMatch(/^ 5 {2}not shown /m);
+  expect(printed).toMatch(/^ 5 {2}unproven /m);
   expect(printed).toMatch(/the run was written by swarm-drill \d+\.\d+\.\d+, commit /);
   expect(printed).toContain(`this is ${LATER}`);
   expect(printed).toContain('Only the version that wrote it can show that its reports were not changed.');
