@@ -23,8 +23,8 @@ export function describeChanges(
     .map((change) => ({
       text: describeChange(of, change, now),
       isLoss: change.isLoss,
-      // A bare `.` would accept the losses in the top-level folders of all volumes.
-      ...(change.isLoss && { accept: accept(change.name === '.' ? `${of}/.` : change.name) }),
+      // A bare name would accept the losses of that name in all databases and volumes.
+      ...(change.isLoss && { accept: accept(`${of}/${change.name}`) }),
     }));
   const reasons = accepted.filter((one) => one.of === of && one.takenAt === now.takenAt);
   const explained = reasons

@@ -54,18 +54,21 @@ test('writes who accepted what, and why, next to the drill', async () => {
   });
 });
 
-test('the command for a top-level folder accepts the loss in that volume only', async () => {
-  const loss = { kind: 'folders', name: '.', before: 42, now: 4 } as const;
-  const now = { ...NIGHT, amounts: { folders: { '.': 4 } }, losses: [loss] };
-  await rememberContents(contentsFile(join(project, 'reports'), 'shop'), { uploads: [now], themes: [now] });
-  const compared = { of: 'uploads', now, before: [], accepted: [], production: undefined };
-  const [shown] = describeChanges(compared, [{ ...loss, isLoss: true, since: NIGHT.takenAt }], String);
-  expect(await accept(shown?.accept ?? '', '--because', 'archived', '--by', 'Ada')).toMatchObject({
-    exitCode: 0,
-  });
-  const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
-  expect(written).toMatchObject({ changes: [{ of: 'uploads', name: '.' }] });
-});
+test.for(['.', 'images'])(
+  'the command for the folder %s accepts the loss in one volume only',
+  async (name) => {
+    const loss = { kind: 'folders', name, before: 42, now: 4 } as const;
+    const now = { ...NIGHT, amounts: { folders: { [name]: 4 } }, losses: [loss] };
+    await rememberContents(contentsFile(join(project, 'reports'), 'shop'), { uploads: [now], themes: [now] });
+    const compared = { of: 'uploads', now, before: [], accepted: [], production: undefined };
+    const [shown] = describeChanges(compared, [{ ...loss, isLoss: true, since: NIGHT.takenAt }], String);
+    expect(await accept(shown?.accept ?? '', '--because', 'archived', '--by', 'Ada')).toMatchObject({
+      exitCode: 0,
+    });
+    const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
+    expect(written).toMatchObject({ changes: [{ of: 'uploads', name }] });
+  },
+);
 
 test('accepts that a backup was removed, and what is missing from the one that is left', async () => {
   const removed: Contents = {

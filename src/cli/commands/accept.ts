@@ -25,7 +25,7 @@ interface Options {
 
 const examples = `
 Examples:
-  swarm-drill accept shop order_items --because "moved to the archive"
+  swarm-drill accept shop db/order_items --because "moved to the archive"
   swarm-drill accept shop uploads/2024 --because "deleted after two years"
   swarm-drill accept shop web:80 --because "needs single sign-on, which the lab can't reach"`;
 
