@@ -13,6 +13,7 @@ import { openPackedDump } from '../databases/common/dump-in-tar.ts';
 import { openDecrypted } from '../store/archives/decrypt.ts';
 import { environmentIn } from './compose/docker-environment.ts';
 import type { StackFacts } from './compose/facts.ts';
+import { describeExternalValues } from './deploy/externals.ts';
 import { orchestratorOf } from './deploy/orchestrator.ts';
 import type { Session, Stacks } from './deploy/session.ts';
 import { type BackupDrill, namesStacks } from './drill-file/definition.ts';
@@ -252,7 +253,7 @@ async function checkObjects({ drill, options, readExternals }: Needs): Promise<C
   let values = 0;
   const externals = await observe('external secrets and configs', async () => {
     values = (await readExternals(swarm)).length;
-    return `the drill file provides ${count(values, 'value')} for the drill`;
+    return describeExternalValues(values);
   });
   return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
 }

@@ -8,7 +8,7 @@ export type Issue = z.core.$ZodIssue;
 export const listIssues = (error: z.ZodError): Issue[] => error.issues.flatMap(resolveUnion);
 
 /** Returns e.g. `notify[0].kind`. */
-const formatPath = (path: Issue['path']): string =>
+export const formatPath = (path: readonly PropertyKey[]): string =>
   path
     .map((key) => (typeof key === 'number' ? `[${key}]` : `.${String(key)}`))
     .join('')

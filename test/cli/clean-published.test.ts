@@ -75,7 +75,7 @@ describe('what 3110a09c has published', () => {
     );
     const cleaned = filesOf(project, 'unsigned');
     expect((await project.run('clean', '--published', '--reports', 'unsigned')).stdout).toBe(
-      'runs cleaned: 0, left unchanged: 0',
+      'runs cleaned: 0, runs that cannot be cleaned: 0',
     );
     expect(filesOf(project, 'unsigned')).toEqual(cleaned);
   });
@@ -148,7 +148,7 @@ test('finds nothing in drills that seed their own data', async () => {
   await using project = await openReleasedProject('5cb3cbe');
   for (const reports of ['reports', 'merged'])
     expect((await project.run('clean', '--published', '--reports', reports)).stdout).toBe(
-      'runs cleaned: 0, left unchanged: 0',
+      'runs cleaned: 0, runs that cannot be cleaned: 0',
     );
 });
 

@@ -160,7 +160,7 @@ describe('a first night', () => {
       /^not-recovered: .*3 of 3 pictures in media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
-      'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 answers / with status 500 (Error: the plugin is not compatible)',
+      'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 answers / with status 500 (the service logged: Error: the plugin is not compatible)',
     );
   });
 
@@ -179,7 +179,7 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
     return JSON.parse(await readFile(join(shop.path, 'reports/latest/nights/report.json'), 'utf8')) as Report;
   };
   expect(outcome(await night('fails'))).toMatch(
-    /^inconclusive: .*answers \/ with status 500 \(Error: the plugin is not compatible\)$/,
+    /^inconclusive: .*answers \/ with status 500 \(the service logged: Error: the plugin is not compatible\)$/,
   );
   expect((await program('accept', drill, 'app:3000', '--because', 'needs single sign-on')).all).toContain(
     'accepted: app:3000',
@@ -192,7 +192,7 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
   expect((await night('works')).verdict).toBe('recovered');
   const worse = await night('page');
   expect(outcome(worse)).toMatch(
-    /^not-recovered: .*on app:3000 answers with status 500, and 1 of the failing ones worked in an earlier drill/,
+    /^not-recovered: .*app:3000 has 1 link that fails with status 500 .*; the failing link worked in an earlier drill/,
   );
   expect(JSON.stringify(worse)).not.toContain('anna-hunter');
   expect(await readFile(join(shop.path, 'full.txt'), 'utf8')).toContain('app:3000/anna-hunter: status 500');

@@ -11,8 +11,8 @@ import { RUNBOOKS } from './runbooks.ts';
 
 /** These scripts do fail on a new machine: one removes a volume that is not there, and one does not wait for its server. */
 const NOT_RECOVERED: Readonly<Record<string, RegExp>> = {
-  'volume-clones': /^not-recovered: line 4: `docker volume rm/,
-  'default-argument': /^not-recovered: line 28: /,
+  'volume-clones': /^not-recovered: \S+, line 4: `docker volume rm/,
+  'default-argument': /^not-recovered: \S+, line 28: /,
 };
 
 const chosen = process.env['ONLY']?.split(',');

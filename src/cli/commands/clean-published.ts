@@ -29,16 +29,16 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
     const done = run.cover
       ? `the reports may contain passwords or database rows, but cannot be edited, because ${run.cover} protects this run against changes`
       : dryRun
-        ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to erase that text from the reports'
+        ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to remove them from the reports'
         : 'possible passwords and database rows were removed from the reports';
     console.log(
-      `${join(reports, run.directory)}: ${done}. These lines are affected (here, "…" masks all text that could be sensitive):`,
+      `${join(reports, run.directory)}: ${done}. The reports ${run.cover || dryRun ? 'quote' : 'quoted'} the following lines, which are shown here with "…" in place of sensitive text:`,
     );
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }
   const covered = showing.filter(({ cover }) => cover).length;
   console.log(
-    `runs ${dryRun ? 'to clean' : 'cleaned'}: ${showing.length - covered}, left unchanged: ${covered}`,
+    `runs ${dryRun ? 'to clean' : 'cleaned'}: ${showing.length - covered}, runs that cannot be cleaned: ${covered}`,
   );
   if (showing.length > 0) console.log(asReachedHere(WHAT_TO_DO));
 }

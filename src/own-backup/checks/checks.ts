@@ -8,7 +8,8 @@ import { count } from '../../support/count.ts';
 import { servicesOf } from '../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';
 import { describeAbsent } from '../expect/in-parts.ts';
-import { proposeLine } from '../expect/proposal.ts';
+import { labelExpectation } from '../expect/label.ts';
+import { adviseExpectation } from '../expect/proposal.ts';
 import type { Reply } from '../expect/question.ts';
 import { describeMissing } from '../origins/missing-entries.ts';
 import type { Arrived } from '../restore/files.ts';
@@ -193,6 +194,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
       .map(({ image }) => replacementOf(image, session.swarm.lab.images))
       .find((one) => one !== undefined);
   const differences = reply.holds ? [] : [describeAnswer(question.name, reply)];
+  const isWrongValue = !reply.holds && reply.missing === undefined;
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
   const asked = question.services.map(({ fullName }) => fullName);
@@ -214,7 +216,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     covers: [],
     observation:
       doubt === undefined
-        ? { compared: 1, differences, detail: reply.found }
+        ? { compared: 1, differences, detail: isWrongValue ? `got ${reply.found}` : reply.found }
         : { unproven: `${reply.found}; ${doubt}` },
   });
 }
@@ -222,9 +224,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
 /** Why a service does not run is the whole reason, whatever it was asked. */
 function describeAnswer(question: string, { found, missing }: Reply): string {
   if (missing === 'service') return found;
-  return missing === 'answer'
-    ? `${found} (failed expectation: ${question})`
-    : `failed expectation: ${question}, got ${found}`;
+  return `${labelExpectation(question)} failed: ${missing === 'answer' ? found : `got ${found}`}`;
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({
@@ -235,6 +235,6 @@ const nothingExpected = (restored: RestoredStacks): Check => ({
   covers: [],
   observe: async () =>
     (await provenByManifest(restored)) ?? {
-      unproven: `the drill has no expectation that tests the restored application. Add this line under \`expect:\` in the drill file, and replace any TODO in it: ${proposeLine(servicesOf(restored.session))}`,
+      unproven: `the drill has no expectation that tests the restored application. ${adviseExpectation(servicesOf(restored.session))}`,
     },
 });

@@ -11,7 +11,7 @@ import { nameOf } from '../compose/names.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
-import { proposeLine } from '../expect/proposal.ts';
+import { adviseExpectation } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
 import { keepProof, readProof } from './kept-proof.ts';
 import { provenByManifest } from './matches-production.ts';
@@ -86,8 +86,10 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     const names = silent.map((service) => nameOf(service, session.stacks)).join(', ');
     const whose = silent.length === 1 ? 'its' : 'their';
     // Where nothing was asked at all, the check before has the line for it.
-    const advice = proofs().length === 0 ? '' : `. ${advise(silent)}`;
-    return { unproven: `no expectation checks that ${names} can read ${whose} data${advice}` };
+    const advice = proofs().length === 0 ? '' : `. ${adviseExpectation(silent)}`;
+    return {
+      unproven: `no expectation checks that the ${silent.length === 1 ? 'service' : 'services'} ${names} can read ${whose} data${advice}`,
+    };
   },
 });
 
@@ -100,15 +102,10 @@ function servicesWithData({ session, targets, runbook }: RestoredStacks): Servic
   return servicesOf(session).filter(({ fullName }) => names.includes(fullName));
 }
 
-function advise(services: readonly ServiceFacts[]): string {
-  const line = proposeLine(services);
-  return `Add this line to \`expect\`${line.includes('TODO') ? ', and replace any TODO' : ''}: ${line}`;
-}
-
 function explainNoProof(restored: RestoredStacks, worthless: readonly string[]): string {
   const { answers, session } = restored;
   const withData = servicesWithData(restored);
-  const advice = advise(withData.length > 0 ? withData : servicesOf(session));
+  const advice = adviseExpectation(withData.length > 0 ? withData : servicesOf(session));
   if (worthless.length === answers.length) {
     const all =
       answers.length === 1 ? 'the only expectation holds' : `all ${answers.length} expectations hold`;

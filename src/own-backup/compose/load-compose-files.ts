@@ -1,4 +1,5 @@
 // Loads one compose file, fills in its variables, and knows the line of each value.
+import { formatPath } from '../../support/schema-issues.ts';
 import { usage } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { readYaml } from '../../support/yaml.ts';
@@ -45,7 +46,7 @@ export async function loadFile(file: string, source: ComposeSource): Promise<Com
     if (filled === value) return value;
     const position = positionOf(path);
     for (const name of variables) notes.variable(name, Object.hasOwn(env, name), position);
-    const where = path.join('.');
+    const where = formatPath(path);
     if (refusal) notes.refused(`${where}: ${refusal}`, position, { suitsCompose });
     if (surprise) notes.surprise(`${where}: ${surprise}`, position);
     return filled;

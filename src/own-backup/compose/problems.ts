@@ -1,4 +1,5 @@
 // What `docker stack deploy` refuses, ignores or changes in the files of a stack.
+import { formatPath } from '../../support/schema-issues.ts';
 import type { ServiceFacts, StackFacts } from './facts.ts';
 import type { ComposeFile, Notes, Path } from './load-compose-files.ts';
 import { fieldsOf, isFields, listOf, textOf } from './raw.ts';
@@ -19,7 +20,7 @@ const SERVICE = new Set([
 export function checkSyntax(file: ComposeFile): void {
   const { notes } = file;
   const refuse = (path: Path, reason: string, suitsCompose = true): void => {
-    notes.refused(`${path.join('.')}: ${reason}`, file.positionOf(path), { suitsCompose });
+    notes.refused(`${formatPath(path)}: ${reason}`, file.positionOf(path), { suitsCompose });
   };
   if (file.raw.version !== undefined && typeof file.raw.version !== 'string')
     refuse(['version'], 'write it in quotes', false);

@@ -133,3 +133,9 @@ export const externalNetworksOf = (stacks: readonly StackFacts[]): string[] =>
   externalOf(stacks.flatMap(({ networks }) => networks))
     // Every engine has these.
     .filter((name) => !['host', 'bridge', 'none', 'ingress'].includes(name));
+
+/** Returns the line that `validate` prints when the values can be read. It says nothing about a real restore, which may refuse them. */
+export const describeExternalValues = (values: number): string =>
+  values === 0
+    ? 'none'
+    : `${values} found, and the drill file has a value for ${values === 1 ? 'it' : 'each'}, which is enough for a drill`;

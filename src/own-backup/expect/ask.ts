@@ -116,5 +116,5 @@ async function askUntilClear(
 async function withOwnError(swarm: Swarm, { services: [service] }: Question, reply: Reply): Promise<Reply> {
   const { running } = service ? await readLives(swarm, service.fullName) : {};
   const error = running && (await readLastError(running));
-  return error === undefined ? reply : { ...reply, found: `${reply.found} (${error})` };
+  return error === undefined ? reply : { ...reply, found: `${reply.found} (the service logged: ${error})` };
 }

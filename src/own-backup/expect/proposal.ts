@@ -49,6 +49,12 @@ export function proposeLine(services: readonly ServiceFacts[]): string {
   return service ? yamlLine([proposeQuestion(service).value]) : '';
 }
 
+/** Tells the user to add an expectation for one of these services. */
+export function adviseExpectation(services: readonly ServiceFacts[]): string {
+  const line = proposeLine(services);
+  return `Add this line under \`expect:\` in the drill file${line.includes('TODO') ? ', and replace any TODO in it' : ''}: ${line}`;
+}
+
 /** Of the container: ssh, mail, directories, databases, queues. */
 const OTHER_PROTOCOLS: readonly number[] = [
   ...[21, 22, 25, 53, 110, 143, 389, 465, 587, 636, 993, 995],

@@ -334,7 +334,9 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
       const own = Object.entries(amounts[kind] ?? {}).filter(([part]) =>
         matches(pattern, part.replace(/^keys in /, '')),
       );
-      return compareCount(String(own.reduce((sum, [, number]) => sum + number, 0)), expected, measured);
+      const total = own.reduce((sum, [, number]) => sum + number, 0);
+      const reply = compareCount(String(total), expected, measured);
+      return reply.holds ? reply : { ...reply, found: `a count of ${total} in the service ${name}` };
     },
   };
 }

@@ -1,5 +1,6 @@
 // Finds what is left to do in a drill file, before it is read as a drill: each line that `init` marked, and names of fields that were meant.
 import { relative } from 'node:path';
+import { formatPath } from '../../support/schema-issues.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { nearestName } from '../../support/nearest-name.ts';
 import { readText } from '../../support/read-text.ts';
@@ -29,7 +30,7 @@ export async function requireFinished(file: string): Promise<void> {
     for (const word of words)
       unfilled.push({
         line: lineOf(path),
-        text: `${path[0] === 'restore' && String(path[1]).includes('/') ? `the restore target ${path[1]}` : path.join('.')} still has the placeholder ${word}`,
+        text: `${path[0] === 'restore' && String(path[1]).includes('/') ? `the restore target ${path[1]}` : formatPath(path)} still has the placeholder ${word}`,
         place: path[0] === 'restore' ? String(path[1]) : undefined,
       });
   }

@@ -2,9 +2,8 @@
 import { declare } from '../../drill/drill.ts';
 import type { JobPlan } from '../../drill/job-plan.ts';
 import type { CheckedNeed, Drill } from '../../drill/plan.ts';
-import { count } from '../../support/count.ts';
 import { describeConditions } from '../conditions.ts';
-import { readExternalValues } from '../deploy/externals.ts';
+import { describeExternalValues, readExternalValues } from '../deploy/externals.ts';
 import { orchestratorOf } from '../deploy/orchestrator.ts';
 import type { Session } from '../deploy/session.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
@@ -71,7 +70,7 @@ export async function declareJobDrill(
 async function checkJobNeeds({ read }: JobDrill): Promise<CheckedNeed[]> {
   const { drill, stacks, base, file } = read;
   const readValues = async (): Promise<string> =>
-    `the drill file provides ${count((await readExternalValues(stacks, { ...drill, base })).length, 'value')} for the drill`;
+    describeExternalValues((await readExternalValues(stacks, { ...drill, base })).length);
   return [
     // The drill deploys these files itself, even if a runbook restores them.
     ...(await checkStacks({ ...read, drill: { ...drill, runbook: undefined } }, base)),

@@ -12,7 +12,7 @@ import { ScriptText } from './asked.ts';
 
 export interface Trouble {
   readonly line: number;
-  /** `line 12: …`, one sentence. */
+  /** `restore.sh, line 12: …`, one sentence. */
   readonly text: string;
   /** For the line itself. */
   readonly note: string;
@@ -53,7 +53,7 @@ export function mayFail(runbook: PlannedRunbook, line: number): boolean {
 export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
   const { traced, exitCode, stopped, seconds } = ended;
   const shown = shownRunbook(runbook);
-  const where = (line: number): string => `line ${line}: ${quoteLine(shown[line - 1])}`;
+  const where = (line: number): string => `${runbook.name}, line ${line}: ${quoteLine(shown[line - 1])}`;
   const known = traced.failures.filter(({ line }) => !mayFail(runbook, line));
   const last = traced.last ?? 1;
   const hasFailed = exitCode !== null && exitCode !== 0 && !traced.isComplete;

@@ -96,7 +96,7 @@ export async function startServices(
     const error = stoppedError(trouble);
     throw reworded(
       error,
-      `the services did not start ${name === 'starts-empty' ? 'before' : 'after'} the runbook: ${error.message.replace(/^line \d+: /, '')}`,
+      `the services did not start ${name === 'starts-empty' ? 'before' : 'after'} the runbook: ${error.message.replace(/^[\w-]+, line \d+: /, '')}`,
     );
   }
   // After the runbook, the expectations wait for the servers, and judge them.

@@ -82,7 +82,7 @@ async function tryToLoad(file: DrillFile): Promise<Drill[]> {
     const tags = await readTagsOf(file);
     const plan = { topology: { managers: 0, workers: 0 }, objectives: {}, ...(tags && { tags }) };
     const isUnfinished = mistake instanceof DrillError && mistake.code === 'unfinished';
-    const title = isUnfinished ? 'unfinished' : "its file can't be loaded";
+    const title = isUnfinished ? 'unfinished' : 'invalid drill file';
     return [{ ...file, title, plan, mistake: mistake as Error }];
   }
 }

@@ -49,7 +49,7 @@ describe('a drill is not recovered from', needs('restic'), () => {
     [
       'a dump without a table that the application needs',
       'table',
-      /^relation "customers" does not exist \(failed expectation: select count\(\*\) from customers: at least 1\)$/,
+      /^expectation "select count\(\*\) from customers: at least 1" failed: relation "customers" does not exist$/,
     ],
   ] as const)('%s', ([, name, reason]) => {
     expect(reports[name]).toMatchObject({

@@ -179,16 +179,16 @@ test('nothing is written to the real repositories', () => {
 });
 
 test('a folder that the server does not have is a mistake of that line', () => {
-  expect(resultOf(reports.folder)).toMatch(/^not-recovered: line 6: .*No such file or directory/);
+  expect(resultOf(reports.folder)).toMatch(/^not-recovered: \S+, line 6: .*No such file or directory/);
 });
 
 test('the password of the runbook has to be that of the real repository', () => {
-  expect(resultOf(reports.password)).toMatch(/^not-recovered: line 6: .*wrong password/);
+  expect(resultOf(reports.password)).toMatch(/^not-recovered: \S+, line 6: .*wrong password/);
 });
 
 test('a host that no entry names blames nobody', () => {
   expect(resultOf(reports.host)).toMatch(
-    /^inconclusive: line 6: .*no outside network access to nas2\. .*`restore`/,
+    /^inconclusive: \S+, line 6: .*no outside network access to nas2\. .*`restore`/,
   );
 });
 

@@ -111,7 +111,7 @@ test('a service that ignores its restored files is not green, and the reason has
 test('that line shows that the service has none of its data', () => {
   expect(reports.asked).toMatchObject({
     verdict: 'not-recovered',
-    reason: expect.stringMatching(/^failed expectation: keys: all keys: at least 1, got 0$/) as string,
+    reason: 'expectation "keys: all keys: at least 1" failed: got a count of 0 in the service keys',
   });
 });
 
@@ -120,8 +120,10 @@ test('beside another proof, a service that nothing asked is named in the report 
   const named = reports.silent.checks
     .filter(({ result }) => result === 'unproven')
     .map(({ detail }) => detail);
-  expect(named).toContainEqual(expect.stringContaining('no expectation checks that keys can read its data'));
-  expect(page).toContain('no expectation checks that keys can read its data');
+  expect(named).toContainEqual(
+    expect.stringContaining('no expectation checks that the service keys can read its data'),
+  );
+  expect(page).toContain('no expectation checks that the service keys can read its data');
 });
 
 test('answers that need no data prove nothing', () => {

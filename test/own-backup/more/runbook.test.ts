@@ -309,7 +309,7 @@ test('a script in sh gets its argument, services that run, and the programs of a
 
 test('a program that a container lacks is a mistake of the runbook', () => {
   expect(reports.inside).toMatchObject({ verdict: 'not-recovered' });
-  expect(reports.inside.reason).toMatch(/^line 7: .*mariadb: not found/);
+  expect(reports.inside.reason).toMatch(/^\S+, line 7: .*mariadb: not found/);
 });
 
 test('what an empty server answers, too, is no proof', () => {
@@ -347,7 +347,7 @@ test('nothing that the drills wrote has a password or a row', () => {
 test('a question that nobody answers is the reason', () => {
   expect(reports.unanswered).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.unanswered.reason).toMatch(
-    /^line 3: `read .*` waits for input: add the answer to `answers`/,
+    /^\S+, line 3: `read .*` waits for input: add the answer to `answers`/,
   );
 });
 
@@ -359,7 +359,7 @@ test('an image that only the lab lacks blames no runbook', () => {
 test('a line that never ends is named, with the service that it waits for', () => {
   expect(reports.hangs).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.hangs.reason).toMatch(
-    /^line 9: `docker stack deploy --detach=false .*` did not end: .*web runs 0 of 1 tasks .*no suitable node/,
+    /^\S+, line 9: `docker stack deploy --detach=false .*` did not end: .*web runs 0 of 1 tasks .*no suitable node/,
   );
 });
 

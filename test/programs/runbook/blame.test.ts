@@ -15,69 +15,81 @@ const follow = (...[script, fields]: [string, Parameters<typeof followHere>[2]?]
 const DIE = 'die() {\n  echo "[$(date +%T)] ERROR: $*" >&2\n  exit 1\n}\n';
 
 test.for([
-  ['a missing tar', 'tar xzf /tmp/none.tar.gz\ntrue', /^line 1: .*: tar: \/tmp\/none\.tar\.gz: Cannot open/],
-  ['a missing input', 'cat </tmp/none.sql\ntrue', /^line 1: .*: \/tmp\/none\.sql: No such file/],
+  [
+    'a missing tar',
+    'tar xzf /tmp/none.tar.gz\ntrue',
+    /^\S+, line 1: .*: tar: \/tmp\/none\.tar\.gz: Cannot open/,
+  ],
+  ['a missing input', 'cat </tmp/none.sql\ntrue', /^\S+, line 1: .*: \/tmp\/none\.sql: No such file/],
   [
     'a missing dump',
     'set -eo pipefail\ngunzip -c /tmp/none.sql.gz |\n  cat',
-    /^line 2: .*: gzip: \/tmp\/none\.sql\.gz: No such/,
+    /^\S+, line 2: .*: gzip: \/tmp\/none\.sql\.gz: No such/,
   ],
-  ['die', `${DIE}[ -f /srv/none ] || die "no archive in /srv"`, /^line 5: .*ERROR: no archive in \/srv$/],
+  [
+    'die',
+    `${DIE}[ -f /srv/none ] || die "no archive in /srv"`,
+    /^\S+, line 5: .*ERROR: no archive in \/srv$/,
+  ],
   [
     'a command before die',
     `${DIE}if ! cat /tmp/none.sql; then\n  die "restore failed"\nfi`,
-    /^line 5: .*: cat: \/tmp\/none\.sql: No such/,
+    /^\S+, line 5: .*: cat: \/tmp\/none\.sql: No such/,
   ],
   [
     'an exit code that is read',
     'cat /tmp/none.sql\ncode=$?\nif [ $code -ne 0 ]; then\n  exit $code\nfi',
-    /^line 1: .*No such file/,
+    /^\S+, line 1: .*No such file/,
   ],
   [
     'a function that returns 1',
     'load() {\n  cat /tmp/none.sql || return 1\n}\nload\ntrue',
-    /^line 2: .*No such file/,
+    /^\S+, line 2: .*No such file/,
   ],
   [
     'traps of its own',
     'set -Eeu\nfinish() { rm /tmp/none; }\ntrap finish EXIT\ntrap \'echo "in $LINENO"\' ERR\nload() {\n  cat /tmp/none.sql\n}\nload',
-    /^line 6: `cat \/tmp\/none\.sql` exited with code 1: cat: /,
+    /^\S+, line 6: `cat \/tmp\/none\.sql` exited with code 1: cat: /,
   ],
   [
     'a log',
     'exec > >(tee log) 2>&1\ncat /tmp/none.sql\necho done',
-    /^line 2: .*: cat: \/tmp\/none\.sql: No such/,
+    /^\S+, line 2: .*: cat: \/tmp\/none\.sql: No such/,
   ],
-  ['a command with `$(…)`', 'cat "$(pwd)/none.sql"\ntrue', /^line 1: .*: cat: .*No such file/],
+  ['a command with `$(…)`', 'cat "$(pwd)/none.sql"\ntrue', /^\S+, line 1: .*: cat: .*No such file/],
   [
     'a command with a function in `$(…)`',
     'set -e\nname() {\n  echo /tmp/none.sql\n}\ncat $(name)\ntrue',
-    /^line 5: [^,]*: cat: .*No such file/,
+    /^\S+, line 5: [^,]*: cat: .*No such file/,
   ],
-  ['the last line of a pipe', 'echo a \\\n| cat \\\n| cat /tmp/none.sql\ntrue', /^line 3: .*No such file/],
+  [
+    'the last line of a pipe',
+    'echo a \\\n| cat \\\n| cat /tmp/none.sql\ntrue',
+    /^\S+, line 3: .*No such file/,
+  ],
   [
     'the end of a pipe that ends it',
     'set -e\necho a |\n  cat /tmp/none.sql\ntrue',
-    /^line 3: [^,]*No such file/,
+    /^\S+, line 3: [^,]*No such file/,
   ],
   [
     'a pipe in sh',
     '#!/bin/sh\nbash -c "sleep 0.3; cat /tmp/none.sql" | cat\ntrue',
-    /^line 2: .*No such file/,
+    /^\S+, line 2: .*No such file/,
   ],
-  ['much output after it, in sh', '#!/bin/sh\ncat /tmp/none.sql\nseq 9000', /^line 2: .*No such file/],
-  ['a question that ends it early', 'set -e\ngrep x /dev/null\necho done', /^line 2: /],
+  ['much output after it, in sh', '#!/bin/sh\ncat /tmp/none.sql\nseq 9000', /^\S+, line 2: .*No such file/],
+  ['a question that ends it early', 'set -e\ngrep x /dev/null\necho done', /^\S+, line 2: /],
   [
     'the options of its first line',
     '#!/bin/bash -e\ncat /tmp/none.sql\necho done',
-    /^line 2: [^,]*No such file/,
+    /^\S+, line 2: [^,]*No such file/,
   ],
-  ['what sh does not have', '#!/bin/sh\nls\nall=(a b)', /^line 3: .*Syntax error/],
-  ['sh', '#!/bin/sh\nset -e\nls\ntar xzf /tmp/none.tar.gz\necho done', /^line 4: .*Cannot open/],
+  ['what sh does not have', '#!/bin/sh\nls\nall=(a b)', /^\S+, line 3: .*Syntax error/],
+  ['sh', '#!/bin/sh\nset -e\nls\ntar xzf /tmp/none.tar.gz\necho done', /^\S+, line 4: .*Cannot open/],
   [
     'Python',
     '#!/usr/bin/env python3\nimport subprocess\nsubprocess.run(["ls"])\nsubprocess.run(["cat", "/tmp/none.sql"], check=True)',
-    /^line 4: .*: cat: \/tmp\/none\.sql: No such/,
+    /^\S+, line 4: .*: cat: \/tmp\/none\.sql: No such/,
   ],
 ] as const)('%s', async ([, script, reason], context) => {
   if (/\btar /.test(script)) skipWithout(context, 'GNU tar');
@@ -107,10 +119,10 @@ test('a script that a page starts is blamed once, with its line and its words', 
   await writeFile(join(home, 'ask.sh'), 'echo "usage: ask.sh <file>"\nexit 2\n');
   const textsOf = async (script: string) => (await follow(script)).trouble.map(({ text }) => text);
   expect(await textsOf('true\nbash load.sh')).toEqual([
-    expect.stringMatching(/^line 2: .*\(load\.sh, line 3\): cat: /),
+    expect.stringMatching(/^\S+, line 2: .*\(load\.sh, line 3\): cat: /),
   ]);
   expect(await textsOf('bash ask.sh\ntrue')).toEqual([
-    expect.stringMatching(/^line 1: .* exited with code 2, and the script went on: usage/),
+    expect.stringMatching(/^\S+, line 1: .* exited with code 2, and the script went on: usage/),
   ]);
 });
 

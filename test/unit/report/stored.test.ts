@@ -32,7 +32,7 @@ test('the first screen says what was not checked, and the page has the path and 
 });
 
 test('it names a service with restored data that nothing queried', () => {
-  const detail = 'no expectation checks that etcd can read its data';
+  const detail = 'no expectation checks that the service etcd can read its data';
   const silent = storedSample().map((event) =>
     event.event === 'check' && event.check.name === 'the expectations need the data'
       ? {

@@ -135,10 +135,12 @@ function judgePages(
   const usualWith = (others: typeof pages): Usual =>
     Object.fromEntries([...good, ...others].map((page) => [page.key, ANSWERS]));
   if (failed.length === 0) return { usual: usualWith([]) };
+  const statuses = [...new Set(failed.map(({ status }) => status))].join(' or ');
+  const same = failed.length === 1 ? 'the failing link' : `${worse.length} of the failing links`;
   const text = [
-    `${failed.length} of ${count(pages.length, 'page or picture', 'pages and pictures')} on ${thing} ${failed.length === 1 ? 'answers' : 'answer'} with status ${[...new Set(failed.map(({ status }) => status))].join(' or ')}`,
-    worse.length > 0 ? `, and ${worse.length} of the failing ones worked in an earlier drill` : '',
-    error === undefined ? '' : ` (${error})`,
+    `the site at ${thing} has ${count(failed.length, 'link')} that ${failed.length === 1 ? 'fails' : 'fail'} with status ${statuses} (${count(pages.length, 'link')} tested)`,
+    worse.length > 0 ? `; ${same} worked in an earlier drill` : '',
+    error === undefined ? '' : ` (the service logged: ${error})`,
     lacking === undefined ? '' : `; ${lacking}`,
   ].join('');
   const finding = past.settle({

@@ -62,7 +62,7 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const ports = (container ? portsOf(service) : []).map(async (port): Promise<Seen> => {
     const isOpen = listens(listeners, port);
     const error = container && !isOpen ? await readLastError(container) : undefined;
-    const reason = `nothing listens on ${thing}:${port}${error === undefined ? '' : ` (${error})`}`;
+    const reason = `nothing listens on ${thing}:${port}${error === undefined ? '' : ` (the service logged: ${error})`}`;
     return {
       key: `${key}:${port}`,
       thing: `${thing}:${port}`,

@@ -150,7 +150,7 @@ async function askFronts(
     for (const [path, ofPage] of Object.entries(pages))
       if (isFailure(ofPage)) noteInFull(`${thing}${path}: status ${ofPage}`);
     const answer = status === null ? `${thing} does not answer` : `${thing} answers / with status ${status}`;
-    const reason = error === undefined ? answer : `${answer} (${error})`;
+    const reason = error === undefined ? answer : `${answer} (the service logged: ${error})`;
     const trouble =
       status === null || isFailure(status)
         ? { reason, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }

@@ -104,11 +104,11 @@ test('a front page that fails in another way than on empty volumes is inconclusi
 test('pages behind the front page are counted, and fail if they answered before; no path is kept', async () => {
   const { night, accept, file } = await open(true);
   expect(await night({ pages: { '/anna': 200, '/feed': 500 } })).toBe(
-    'pass: 1 of 2 pages and pictures on web:80 answers with status 500',
+    'pass: the site at web:80 has 1 link that fails with status 500 (2 links tested)',
   );
   const worse = { pages: { '/anna': 500, '/feed': 500 } };
   expect(await night(worse)).toBe(
-    'fail: 2 of 2 pages and pictures on web:80 answer with status 500, and 1 of the failing ones worked in an earlier drill',
+    'fail: the site at web:80 has 2 links that fail with status 500 (2 links tested); 1 of the failing links worked in an earlier drill',
   );
   expect(await night(worse)).toMatch(/^fail/);
   await accept('it loads a font');

@@ -98,12 +98,12 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'a wrong answer',
     { answers: [{ holds: false, found: '0' }] },
-    'failed expectation: select 1: equal to 1, got 0',
+    'expectation "select 1: equal to 1" failed: got 0',
   ],
   [
     'a question that failed',
     { answers: [{ holds: false, found: 'relation "orders" does not exist', missing: 'answer' }] },
-    'relation "orders" does not exist (failed expectation: select 1: equal to 1)',
+    'expectation "select 1: equal to 1" failed: relation "orders" does not exist',
   ],
   [
     'a service that does not run',

@@ -129,7 +129,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     required: true,
     detail:
       'no service was queried for its data: expectation "data/*.db: at least 1" only finds files that the restore itself copied. ' +
-      'Add this line to `expect`, and replace any TODO: - { http: ":8080/TODO-page", contains: TODO-text }',
+      'Add this line under `expect:` in the drill file, and replace any TODO in it: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
     result: 'pass',
@@ -166,8 +166,8 @@ test('a service with restored data that nothing has asked is named, and the dril
     result: 'unproven',
     required: false,
     detail:
-      'no expectation checks that etcd can read its data. ' +
-      'Add this line to `expect`: - { count: "*", in: etcd, at-least: 1 }',
+      'no expectation checks that the service etcd can read its data. ' +
+      'Add this line under `expect:` in the drill file: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({
@@ -179,7 +179,7 @@ test('a service counts as asked only by what needs the data', async () => {
   await remember([PAGE.name]);
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({
     result: 'unproven',
-    detail: expect.stringContaining('no expectation checks that web can read its data') as string,
+    detail: expect.stringContaining('no expectation checks that the service web can read its data') as string,
   });
 });
 

@@ -28,7 +28,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 const LINE =
-  'Add this line to `expect`, and replace any TODO: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
+  'Add this line under `expect:` in the drill file, and replace any TODO in it: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
 
 /** @param mounts of the service whose dump was loaded */
 async function run(mounts: readonly object[] = []) {

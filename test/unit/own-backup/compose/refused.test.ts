@@ -6,8 +6,8 @@ const refusalsOf = async (service: string) =>
   reasonsOf(await readFiles({ 'shop.yml': `services: { web: { image: web, ${service} } }` }));
 
 test.for([
-  ['deploy: { labels: [a=1, b=2, a=1] }', 'services.web.deploy.labels.2: duplicate list item: remove it'],
-  ['ports: ["80:80", "80:80"]', 'services.web.ports.1: duplicate list item: remove it'],
+  ['deploy: { labels: [a=1, b=2, a=1] }', 'services.web.deploy.labels[2]: duplicate list item: remove it'],
+  ['ports: ["80:80", "80:80"]', 'services.web.ports[1]: duplicate list item: remove it'],
   [
     `command: "sh -c \\"it's on"`,
     'services.web.command: a quote is not closed: close it, or use the list form',

@@ -40,7 +40,7 @@ const textsOf = (one: Ended) => findTrouble(runbook, one).map(({ text }) => text
 test('a line that fails while the script goes on is named', () => {
   const one = ended({ failures: [{ line: 3, exitCode: 1 }] });
   expect(textsOf(one)).toEqual([
-    'line 3: `docker exec db pg_restore` exited with code 1, and the script went on',
+    'restore.sh, line 3: `docker exec db pg_restore` exited with code 1, and the script went on',
   ]);
   expect(isComplete(runbook, one)).toBe(true);
 });
@@ -64,10 +64,10 @@ test('a runbook that stops at its last line, hangs or asks is not complete, and 
   const errors = all.map((one) => stoppedError(findTrouble(runbook, one)));
   expect(errors.map(({ blame }) => blame)).toEqual(['finding', 'finding', 'finding', 'finding']);
   expect(errors.map(({ message }) => message)).toEqual([
-    'line 3: `docker exec db pg_restore` exited with code 1',
-    'line 4: `docker service scale web=3` exited with code 3',
-    expect.stringMatching(/^line 4: `docker service scale web=3` did not end: /),
-    expect.stringMatching(/^line 2: .* waits for input: add the answer to `answers`/),
+    'restore.sh, line 3: `docker exec db pg_restore` exited with code 1',
+    'restore.sh, line 4: `docker service scale web=3` exited with code 3',
+    expect.stringMatching(/^\S+, line 4: `docker service scale web=3` did not end: /),
+    expect.stringMatching(/^\S+, line 2: .* waits for input: add the answer to `answers`/),
   ]);
 });
 
@@ -81,7 +81,7 @@ test('what failed first comes first, also if the runbook then waits for a servic
   const one = ended({ exitCode: null, stopped: 'hangs', failures: [{ line: 2, exitCode: 1, said }] });
   const remark = 'ldap runs 0 of 1 tasks';
   expect(stoppedError(findTrouble({ ...runbook, lines }, one), remark).message).toMatch(
-    /^line 2: `docker run ldap slapadd .*` exited with code 1, and the script went on: slapadd: could not parse entry .*; line 4: .* did not end: .*; ldap runs 0 of 1 tasks$/,
+    /^\S+, line 2: `docker run ldap slapadd .*` exited with code 1, and the script went on: slapadd: could not parse entry .*; restore\.sh, line 4: .* did not end: .*; ldap runs 0 of 1 tasks$/,
   );
 });
 
