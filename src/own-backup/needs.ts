@@ -147,7 +147,7 @@ const NO_BACKUP: CheckedNeed = {
 const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
   subject,
   state: 'unproven',
-  detail: `${detail}: the drill would be inconclusive`,
+  detail: `${detail}, so the drill would be inconclusive`,
   fix,
 });
 

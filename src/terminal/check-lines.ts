@@ -7,7 +7,10 @@ import type { Palette } from './palette.ts';
 
 type Finding = ReturnType<typeof listFindings>[number];
 
-/** Lists failures first, then unproven checks, warnings, and checks that did not apply. Comparisons with earlier backups are left out. */
+/**
+ * Lists failures first, then unproven checks and warnings. Checks that did not apply follow only if nothing failed, because they would bury the
+ * failure. Comparisons with earlier backups are left out.
+ */
 export function formatChecks(checks: readonly CheckResult[], colours: Palette): string[] {
   const listed = checks.filter(
     (check) => check.result !== 'pass' && (check.notChecked ?? (!check.comparison && !check.findings)),
@@ -25,16 +28,17 @@ export function formatChecks(checks: readonly CheckResult[], colours: Palette): 
     ...ofFindings('doubt'),
     ...ofChecks(isUnresolved),
     ...ofFindings('remark'),
-    ...ofChecks(isNotApplicable),
+    ...(checks.some(({ result }) => result === 'fail') ? [] : ofChecks(isNotApplicable)),
   ];
 }
 
 function formatCheck(check: CheckResult, colours: Palette): string {
-  const { name, required, detail } = check;
+  const { kind, name, required, detail } = check;
+  const subject = `${kind === 'expectation' ? 'expectation' : 'check'} "${name}"`;
   const status = statusOf(check);
   const word = colourOfCheck(check, colours)(formatStatus(status));
-  if (status === 'unproven' && !required) return `    ${word} (not required): check "${name}": ${detail}`;
-  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: check "${name}": ${detail}`;
+  if (status === 'unproven' && !required) return `    ${word} (not required): ${subject}: ${detail}`;
+  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: ${subject}: ${detail}`;
 }
 
 function formatFinding({ is, check, text, accept }: Finding, { red, yellow }: Palette): string[] {

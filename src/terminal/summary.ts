@@ -48,25 +48,43 @@ export function formatSummary(
 
 /** The first line has the verdict. */
 export function formatDrill(report: Report, colours: Palette, audience: Audience = EVERYBODY): string[] {
-  const { name, verdict, reason } = report;
+  const { name, verdict } = report;
   const result = formatResult(report, colours);
+  const shown = result.map((line) => audience.show(line, name));
   const forecast = report.stored?.restoreForecast;
   const removed = adviseOnRemovedNodes(report);
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
   return [
-    ...result.map((line) => audience.show(line, name)),
+    ...shown.slice(0, 1),
+    ...(verdict !== 'recovered' && audience === EVERYBODY ? explainMasks(report) : []),
+    ...shown.slice(1),
     ...printed,
     ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
     ...(removed === undefined ? [] : [`    ${removed}`]),
-    ...(verdict !== 'recovered' && reason.includes('…') && audience === EVERYBODY
-      ? [
-          '  the character "…" above replaces text that may be a name, a row or a password: to see that text, run in a terminal outside of CI, or pass --in-full <file>',
-        ]
-      : []),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
     ...formatKept(report),
+  ];
+}
+
+/** The name of an expectation has a hash in place of its values. */
+const HASHED_VALUE = /…[\da-f]{16}/g;
+
+function explainMasks({ reason, checks }: Report): string[] {
+  const names = checks.filter(({ result }) => result !== 'pass').map(({ name }) => name);
+  const [hash] = [reason, ...names].join('\n').match(HASHED_VALUE) ?? [];
+  return [
+    ...(reason.replaceAll(HASHED_VALUE, '').includes('…')
+      ? [
+          '  note: "…" hides text that may be a password or personal data. To see it, run in a terminal outside of CI, or pass --in-full <file>.',
+        ]
+      : []),
+    ...(hash === undefined
+      ? []
+      : [
+          `  note: values from the expectations in the drill file may be sensitive, so they are shown as hashes, such as "${hash}".`,
+        ]),
   ];
 }
 

@@ -670,7 +670,7 @@ test.for([...LAYOUTS, ...UNCLEAR].map((layout) => [layout.tool, layout] as const
     // An expectation with a placeholder is ignored, which may leave the drill without any.
     expect(open.map(({ detail }) => detail)).toEqual([
       ...(unfilled > 0 && unfilled === expectations.length
-        ? ['no expectations and no usable manifest: the drill would be inconclusive']
+        ? ['no expectations and no usable manifest, so the drill would be inconclusive']
         : []),
       ...Array<string>(unfilled).fill(UNFILLED),
     ]);

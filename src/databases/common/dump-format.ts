@@ -99,7 +99,7 @@ async function recognise(bytes: Readable, name: string, hasTerminalLines: boolea
   // One character a byte.
   const start = head.toString('latin1');
   if (start === '')
-    throw finding(`${name}: is empty`, {
+    throw finding(`${name} is empty`, {
       code: 'empty-dump',
       hint: 'Check the log of the backup job: the dump program wrote nothing.',
     });
@@ -131,7 +131,7 @@ function openText(from: (skipped: number) => Readable, start: string, name: stri
   const text = from(hasMark ? BYTE_ORDER_MARK.length : 0);
   if (!hasMark && !start.includes('\r\n')) return text;
   const garbled = (): DrillError =>
-    finding(`${name}: was piped through PowerShell, which corrupted all non-ASCII characters`, {
+    finding(`${name} was piped through PowerShell, which corrupted all non-ASCII characters`, {
       code: 'damaged-dump',
       hint: `${WITHOUT_POWERSHELL} Then make a new backup: the earlier ones are damaged, too.`,
     });
@@ -156,13 +156,13 @@ function explain(name: string, cause: unknown, hasTerminalLines: boolean): unkno
 const isFromTerminal = (bytes: string): boolean => bytes.includes('\r\n') && !/(?<!\r)\n/.test(bytes);
 
 const throughTerminal = (name: string): DrillError =>
-  finding(`${name}: was piped through a terminal, which turned every LF into CRLF`, {
+  finding(`${name} was piped through a terminal, which turned every LF into CRLF`, {
     code: 'damaged-dump',
     hint: 'In the backup job, remove -t from `docker exec` and `ssh`, or add -T to `docker compose exec`. Then make a new backup: the earlier ones are damaged, too.',
   });
 
 export const damagedDump = (name: string, cause: unknown): DrillError =>
-  finding(`${name}: is damaged or truncated (${reasonOf(cause)})`, {
+  finding(`${name} is damaged or truncated (${reasonOf(cause)})`, {
     code: 'damaged-dump',
     hint: 'Make a new backup, or pass --at with an earlier date to restore an older dump. To prevent truncated dumps, make the backup job fail when the disk is full, and have it write each dump under a temporary name until the dump is complete.',
     cause,

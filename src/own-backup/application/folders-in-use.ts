@@ -29,7 +29,8 @@ export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past
 }
 
 function describeNewest(newest: number, compared: number): string {
-  if (!Number.isFinite(newest)) return 'no restored file has its original modification time';
+  if (!Number.isFinite(newest))
+    return 'this check needs the original modification times of the files, which the restore did not keep';
   return compared === 0
     ? 'new files are added too rarely to tell whether a directory is still in use'
     : `the newest restored file is from ${formatDay(newest)}`;

@@ -33,5 +33,5 @@ export function adviseOnLost(files: readonly FileWithCopy[]): string {
 
 function usualAdvice(files: readonly FileWithCopy[]): string {
   const copies = Object.fromEntries(files.map(({ name }) => [name, '<where a copy is>']));
-  return `Add ${files.length === 1 ? files[0]?.name : 'these files'} to the backup, or set \`${yamlLine({ copies })}\` in the drill file`;
+  return `Add ${files.length === 1 ? files[0]?.name : 'these files'} to the backup, or, if you keep a copy elsewhere, record that with \`${yamlLine({ copies })}\` in the drill file`;
 }

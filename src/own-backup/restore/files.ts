@@ -59,7 +59,7 @@ export async function fill(volume: Volume, item: StoredItem): Promise<void> {
   const { kind, stream } = await openDump(await openDecrypted(item), item.path);
   if (kind === 'tar') return unpack(volume, stream);
   stream.destroy();
-  throw finding(`${item.path}: is neither a directory nor a tar archive`, {
+  throw finding(`${item.path} is neither a directory nor a tar archive`, {
     code: 'not-files',
     hint: 'In the drill file, find the entry under `restore` that reads this file. Point it to a directory in the backup, or to a tar archive of the files.',
   });

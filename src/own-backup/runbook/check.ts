@@ -15,6 +15,11 @@ export const runbookWorks = ({ runbook, trouble, worksAgain }: FollowedRunbook):
     if (own.length === 0 && trouble.length > 0)
       return { unproven: trouble.map(({ text }) => text).join('; ') };
     const remark = own.length > 0 && (await worksAgain()) ? `; ${WORKS_AGAIN}` : '';
-    return { compared: 1, differences: own.map(({ text }) => `${text}${remark}`) };
+    const differences = own.map(({ text }) => `${text}${remark}`);
+    return {
+      compared: 1,
+      differences,
+      ...(own.length > 1 && { detail: `${own.length} commands failed; the first one: ${differences[0]}` }),
+    };
   },
 });

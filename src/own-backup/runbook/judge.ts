@@ -104,7 +104,7 @@ function describe(
   const [removes] = (NEVER_THERE.test(said) && REMOVES.exec(own)) || [];
   const advice =
     removes &&
-    `. A new machine does not have it either: if that is fine, add \`${yamlLine({ 'may-fail': [removes] })}\` to \`runbook\``;
+    `. On a new machine, there is nothing to remove or stop. To ignore this error, add \`${yamlLine({ 'may-fail': [removes] })}\` to \`runbook\``;
   // Of a line of Python, reports may show nothing.
   const other = command ?? (where.endsWith(quoteLine('…')) ? ran : undefined);
   const place = inside ?? (other && quoteLine(shownLines([other])[0]));

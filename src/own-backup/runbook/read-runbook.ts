@@ -76,7 +76,7 @@ export function readRunbook(name: string, text: string, { section, values = {} }
   const blocks = all.filter(runs);
   if (blocks.length === 0)
     throw usage(
-      `${name}: has no shell code block`,
+      `${name} has no shell code block`,
       'Start each block of commands with ```sh, ```bash or ```console.',
     );
   const runnable = new Set(all);

@@ -16,9 +16,9 @@ const ASK_PRODUCTION =
 const ASK_RUNBOOK =
   'Run the drill with `--keep`, which leaves the lab running, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
 
-const FIX_RUNBOOK = 'Correct this line of the runbook, and run the drill again.';
+const FIX_RUNBOOK = 'Correct the runbook line that failed, and run the drill again.';
 const FIX_JOB =
-  'Make the backup job save this data, and list the data under `restore` in the drill file. If the data needs no backup, list it there with `{ empty: <reason> }`, which means that it is not restored on purpose.';
+  'Make the backup job save this data, and check that a target under `restore` in the drill file covers it. If the data needs no backup, give it the target `{ empty: <reason> }`, which tells the drill to leave it empty.';
 
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [

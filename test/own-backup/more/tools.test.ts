@@ -312,7 +312,7 @@ describe('a drill', needs('etcd'), () => {
   });
 
   test.for([
-    ['cut', /cut\.ldif\.gz: is damaged or truncated/],
+    ['cut', /cut\.ldif\.gz is damaged or truncated/],
     ['pipe', /^sh: duplicate entry … for password=… \(service people\)$/],
     ['nothing', /equal to 50/],
     ['hangs', /^sleep hangs: for 30\.0 s it has read no input/],

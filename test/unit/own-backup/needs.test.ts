@@ -71,8 +71,8 @@ test('what leaves a drill inconclusive is said before it runs', async () => {
       state === 'ok' ? [] : `${subject}: ${detail}`,
     );
   expect(await open({})).toEqual([
-    'restore: there is no restore target for uploads (used by service web): the drill would be inconclusive',
-    'expect: no expectations and no usable manifest: the drill would be inconclusive',
+    'restore: there is no restore target for uploads (used by service web), so the drill would be inconclusive',
+    'expect: no expectations and no usable manifest, so the drill would be inconclusive',
   ]);
   expect(await open({ restore: { uploads: { empty: 'a cache' } }, expect: [{ tcp: 'web:80' }] })).toEqual([
     'restore: no restore target reads from a backup',

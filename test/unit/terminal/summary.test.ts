@@ -88,7 +88,7 @@ test('counts failed checks, gives expected counts their unit, and names a check 
   expect.soft(lines.filter((line) => line.includes('"formats"'))).toHaveLength(1);
 });
 
-test('lists a failure before checks that did not apply, and prints no text twice', () => {
+test('lists checks that did not apply only if nothing failed, and prints no text twice', () => {
   const report = buildReport(recoveredSample());
   const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const skipped = { ...passed, result: 'unproven', notChecked: true, required: false } as const;
@@ -97,11 +97,25 @@ test('lists a failure before checks that did not apply, and prints no text twice
     { ...skipped, name: 'b', detail: 'unknown format', findings: [{ is: 'remark', text: 'unknown format' }] },
     { ...passed, name: 'c', result: 'fail', findings: [{ is: 'fault', text: 'uploads is missing' }] },
   ];
-  expect(formatDrill({ ...report, checks }, PLAIN).filter((line) => /check "|warning/.test(line))).toEqual([
+  const listed = (some: Report['checks']): string[] =>
+    formatDrill({ ...report, checks: some }, PLAIN).filter((line) => /check "|warning/.test(line));
+  expect(listed(checks)).toEqual([
     '    failed: check "c": uploads is missing',
+    '    not checked: check "b": unknown format',
+  ]);
+  expect(listed(checks.slice(0, 2))).toEqual([
     '    not checked: check "b": unknown format',
     '    not checked: check "a": no files',
   ]);
+});
+
+test.for([
+  ['chown: invalid user: …', /^ {2}note: "…" hides text .* --in-full/],
+  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: .* as hashes, such as "…0123456789abcdef"/],
+  ['the dump is empty', /^ {2}backup: /],
+] as const)('explains only the masks that the verdict has, right below it: %s', ([reason, next]) => {
+  const report = { ...buildReport(recoveredSample()), verdict: 'not-recovered', reason } as const;
+  expect(formatDrill(report, PLAIN)[1]).toMatch(next);
 });
 
 test('lists data loss above the checks, and labels a change that is no loss', () => {

@@ -60,7 +60,7 @@ export class JobOutput {
         hint ??
         (isInit
           ? 'By default, the drill creates the repository before the job runs. If your job creates the repository itself, add `creates-repository: true` under `backup` in the drill file.'
-          : "Read the job's output in the report. The lab has no internet access, so the job must write to the address in `from`, and must tolerate that other servers are unreachable. For example, add `|| true` after a monitoring ping."),
+          : "Read the job's output in the report, and fix the cause. If the job failed because a remote server is unreachable: the lab has no internet access, and provides only the backup destination that `from` names in the drill file. Make other requests optional, e.g. with `|| true` after a monitoring ping."),
     });
   }
 }

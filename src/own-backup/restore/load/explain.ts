@@ -35,6 +35,9 @@ const NOT_LET_IN =
 export const notLoaded = (program: string, exitCode: number, printed: string): DrillError =>
   finding(commandReason(program, exitCode, printed), { code: 'not-loaded', output: printed });
 
+const NOT_LOADED_HINT =
+  'The restore tool could not load the backup. Check in the log of the backup job that the backup was written completely, and that the image of the service is not older than the one in production. To test an older backup, pass --at with its date.';
+
 /** Nothing of what the tool printed is kept but its reason. */
 export function explainTool(error: DrillError, { name, service, by, path }: LoadTarget): DrillError {
   const { code, blame, message, output = '' } = error;
@@ -70,6 +73,6 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
       'In the compose file, give the service its credentials in the environment variables that its image documents. Or, in the drill file, add `with` to the `restore` entry of the service, and set it to your own restore command that logs in. Do not write a production password into the drill file.',
     );
   return blame === 'finding'
-    ? finding(`${message} (service ${name})`, { code, hint })
+    ? finding(`${message} (service ${name})`, { code, hint: hint ?? NOT_LOADED_HINT })
     : new DrillError(`${message} (service ${name})`, { code, blame, hint });
 }

@@ -31,7 +31,7 @@ test.for(PROGRAMS)('opens what %s has compressed, also after gzip, and in two pa
 test.for(PROGRAMS)('says that a file of %s ends too early', async (program) => {
   const packed = pack(program, SQL);
   const reason =
-    /^shop\.dump: is damaged or truncated \(.*(?:unexpected|premature|unfinished|incomplete).*\)$/i;
+    /^shop\.dump is damaged or truncated \(.*(?:unexpected|premature|unfinished|incomplete).*\)$/i;
   for (const end of [packed.length - 40_000, 12]) {
     const read = open(packed.subarray(0, end)).then(({ stream }) => text(stream));
     expect(await failureOf(read)).toMatchObject({
@@ -59,7 +59,7 @@ test('leaves out the byte order mark that some editors write', async () => {
 });
 
 test.for([
-  ['', 'empty-dump', /^shop\.dump: is empty$/],
+  ['', 'empty-dump', /^shop\.dump is empty$/],
   [pack('gzip', ''), 'empty-dump', /is empty/],
   [
     Buffer.from('\ufeffSELECT 1;', 'utf16le'),
@@ -97,7 +97,7 @@ test.for([
 ] as const)('refuses a dump that PowerShell has garbled, with code page %s', async ([, dump]) => {
   expect(await failureOf(open(dump).then(({ stream }) => text(stream)))).toMatchObject({
     ...finding('damaged-dump'),
-    message: 'shop.dump: was piped through PowerShell, which corrupted all non-ASCII characters',
+    message: 'shop.dump was piped through PowerShell, which corrupted all non-ASCII characters',
     hint: expect.stringMatching(/pg_dump --file or mysqldump --result-file/),
   });
 });

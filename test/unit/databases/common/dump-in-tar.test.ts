@@ -33,7 +33,7 @@ test('is not guessed among several', async () => {
   await expect(text(stream)).rejects.toMatchObject({
     blame: 'usage',
     message:
-      "/db.tgz: is a tar archive with several files (blog.sql, shop.sql), so swarm-drill can't tell which one to load",
+      "/db.tgz is a tar archive with several files (blog.sql, shop.sql), so swarm-drill can't tell which one to load",
   });
 });
 
