@@ -17,7 +17,7 @@ import { START_LIMIT } from '../typescript/running-app.ts';
 import { type DataSet, findDataSet } from './baseline/data-set.ts';
 import type { JobDrill } from './read-job.ts';
 import { registerSecrets } from './run/secrets.ts';
-import { awaitApplication } from './services.ts';
+import { awaitApplication, awaitHealthchecks } from './services.ts';
 import { type OpenStorage, openStorage } from './storage/open-storage.ts';
 
 export interface Seeded {
@@ -74,6 +74,7 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
   const reason = await awaitApplication(session);
   if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, START_HINT);
   await awaitServers(swarm, servicesToStart(session).filter(runsSql), START_LIMIT);
+  await awaitHealthchecks(session, START_LIMIT);
 }
 
 const NOT_STARTED = 'the stack does not start on empty volumes';
