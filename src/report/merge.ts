@@ -12,6 +12,9 @@ import { readAccounting } from './accounting.ts';
 import type { Report, Run } from './schema.ts';
 import { JOURNAL_FILE, readDrillReport, requireDrills, toJson, writeRunReport } from './write.ts';
 
+const SAME_INPUT =
+  '--shard divides drills by how long they took in earlier runs, so start every shard with the same drill names, tags and earlier results (the `reports` directory).';
+
 /**
  * Copies the drills of each run into `target`, an empty directory, and writes the reports of the whole. A drill that the runs should
  * have run and did not gets a report that says so, and is inconclusive.
@@ -41,7 +44,7 @@ export async function mergeRuns(
       shards.length > 0
         ? `this drill has no report: ${describeShards(shards)}`
         : 'not run by the merged runs',
-    hint: 'Pass the reports of all shards to --merge. If a drill is still missing then, start every shard with the same drill names and tags, and with a copy of the same `reports` directory: --shard uses the run times in that directory to assign drills to shards.',
+    hint: `Pass the directories of all shards to --merge. If the drill is still missing, the shards divided the drills differently. ${SAME_INPUT}`,
   });
   return writeRunReport(target, approval);
 }
@@ -85,7 +88,7 @@ function requireDisjoint(drills: Awaited<ReturnType<typeof readDrills>>): void {
     if (first && second)
       throw usage(
         `both ${first.directory} and ${second.directory} contain a report of the drill "${name}"`,
-        'Leave one of these directories out of the merge. If you split a run with --shard, give every machine the same drill names and tags, and a copy of the same `reports` directory: --shard uses the run times in that directory to assign drills to machines.',
+        `Leave one of these directories out of the merge. If they are shards of one run, the shards divided the drills differently. ${SAME_INPUT}`,
       );
 }
 

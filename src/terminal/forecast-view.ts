@@ -16,7 +16,10 @@ export const formatRestoreProblems = (
 
 export const formatForecast = (forecast: RestoreForecast, colours: Palette): string[] => [
   ...formatRestoreProblems(forecast, colours),
-  ...formatList('requirements for the new machine', forecast.requirements),
+  ...formatList(
+    'requirements for the target machine of a real restore (not for the drill)',
+    forecast.requirements,
+  ),
   ...formatList('before a real restore', [
     ...forecast.gaps.filter(({ isDeclared }) => isDeclared),
     ...forecast.warnings,

@@ -72,10 +72,11 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
 const HASHED_VALUE = /…[\da-f]{16}/g;
 
 function explainMasks({ reason, checks }: Report): string[] {
-  const names = checks.filter(({ result }) => result !== 'pass').map(({ name }) => name);
-  const [hash] = [reason, ...names].join('\n').match(HASHED_VALUE) ?? [];
+  const printed = checks.filter(({ result }) => result !== 'pass');
+  const text = [reason, ...printed.flatMap(({ name, detail }) => [name, detail])].join('\n');
+  const [hash] = text.match(HASHED_VALUE) ?? [];
   return [
-    ...(reason.replaceAll(HASHED_VALUE, '').includes('…')
+    ...(text.replaceAll(HASHED_VALUE, '').includes('…')
       ? [
           '  note: "…" hides text that may be a password or personal data. To see it, run in a terminal outside of CI, or pass --in-full <file>.',
         ]

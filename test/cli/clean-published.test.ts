@@ -50,7 +50,7 @@ describe('what 3110a09c has published', () => {
     );
     expect(exitCode).toBe(0);
     expect(stdout).toContain(
-      `${UNSIGNED}: the reports may contain passwords or database rows; repeat this command without --dry-run to erase that text from the reports. These lines are affected (here, "…" masks all text that could be sensitive):\n  drill by-hand: line 4 of restore.sh: `,
+      `${UNSIGNED}: the reports may contain passwords or database rows; repeat this command without --dry-run to remove them from the reports. The reports quote the following lines in full. Here, "…" hides anything that might be a password, but not every line contains one:\n  drill by-hand: line 4 of restore.sh: `,
     );
     expect(stdout).toContain('by-hand: line 5 of restore.sh: unzip -q -o -P … uploads.zip -d /srv/uploads');
     expect(stdout).not.toMatch(SECRETS);

@@ -152,7 +152,7 @@ describe('a first night', () => {
     expect(outcome(reports['no-refs'])).toMatch(
       /^not-recovered: 1 of 1 git repositories in media is damaged, according to git fsck/,
     );
-    expect(findings('no-refs')).toContain('remark: media has 1 empty folder at its top: mods');
+    expect(findings('no-refs')).toContain('remark: media has 1 empty folder at the top level: mods');
   });
 
   test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {

@@ -52,6 +52,7 @@ test(
       expect(report).toMatchObject({
         verdict: 'inconclusive',
         reason: expect.stringContaining('the drill was stopped') as string,
+        failure: { hint: expect.stringContaining('--last-failed') as string },
         complete: true,
         cleanup: { after: { containers: 0, networks: 0, volumes: 0 }, leaked: [] },
       });

@@ -32,7 +32,7 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
         ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to remove them from the reports'
         : 'possible passwords and database rows were removed from the reports';
     console.log(
-      `${join(reports, run.directory)}: ${done}. The reports ${run.cover || dryRun ? 'quote' : 'quoted'} the following lines, which are shown here with "…" in place of sensitive text:`,
+      `${join(reports, run.directory)}: ${done}. The reports ${run.cover || dryRun ? 'quote' : 'quoted'} the following lines in full. Here, "…" hides anything that might be a password, but not every line contains one:`,
     );
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }

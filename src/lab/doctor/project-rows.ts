@@ -22,7 +22,7 @@ async function checkCompose(): Promise<DoctorRow> {
     : {
         subject,
         state: 'unproven',
-        detail: 'not installed: only stacks can be drilled',
+        detail: 'not installed, so drills work for Swarm stacks, but not for Compose projects',
         fix: INSTALL_COMPOSE,
       };
 }

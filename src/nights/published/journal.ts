@@ -85,7 +85,8 @@ function cleanEvent(event: JournalEvent, found: Set<string>): JournalEvent {
   const hide = (text: string): string => (OWN_WAIT.test(text) ? text : shownAgain(text));
   const hideAndNote = (text: string): string => {
     const now = hide(text);
-    if (now !== text) found.add(now.split('\n').find((line) => !text.includes(line)) ?? now);
+    if (now !== text)
+      found.add(`error message: ${now.split('\n').find((line) => !text.includes(line)) ?? now}`);
     return now;
   };
   switch (event.event) {

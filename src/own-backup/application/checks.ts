@@ -116,7 +116,7 @@ export const checkOfDatabases = (
 function notMade(error: unknown): Observation {
   currentSignal().throwIfAborted();
   if (!(error instanceof DrillError) || error.blame !== 'finding') return failedItself(error);
-  const text = `not looked at: ${reasonOf(error)}`;
+  const text = `the check could not run: ${reasonOf(error)}`;
   return { unproven: text, isOpen: true, findings: [{ text, is: 'remark' }] };
 }
 

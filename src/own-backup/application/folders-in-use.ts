@@ -82,6 +82,6 @@ function nameEmpty({ name, empty }: SurveyedFolder): Finding[] {
   const tops = empty.filter((path) => path !== '.' && !path.includes('/'));
   if (tops.length === 0) return [];
   const more = tops.length > NAMED ? ` and ${tops.length - NAMED} more` : '';
-  const text = `${name} has ${count(tops.length, 'empty folder')} at its top: ${tops.slice(0, NAMED).join(', ')}${more}`;
+  const text = `${name} has ${count(tops.length, 'empty folder')} at the top level: ${tops.slice(0, NAMED).join(', ')}${more}`;
   return [{ thing: name, text, is: 'remark', number: tops.length }];
 }

@@ -92,7 +92,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `${count(length, 'entry', 'entries')} at its top were restored as symlinks that point outside it, and the backup has only the symlinks. Back up their targets`,
+          unproven: `${count(length, 'entry', 'entries')} at the top level were restored as symlinks that point outside the restored directory, and the backup has only the symlinks. Back up their targets`,
         };
       },
     }));

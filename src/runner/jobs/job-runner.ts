@@ -67,7 +67,11 @@ export class JobRunner {
   /** Starts no more drills, and ends those that run, with logs, cleanup and report. */
   stop(): void {
     this.#isStopping = true;
-    for (const { process } of this.#running) process.stop({ reason: 'the drill was stopped' });
+    for (const { process } of this.#running)
+      process.stop({
+        reason: 'the drill was stopped, because the run was interrupted',
+        hint: 'This result says nothing about the backup. Repeat the `run` command with --last-failed.',
+      });
   }
 
   /** Ends the processes of all drills immediately. */

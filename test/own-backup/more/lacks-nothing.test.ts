@@ -155,7 +155,7 @@ describe('files', needs('root'), () => {
     [
       'that are links to another disk are not proven',
       'links',
-      /^inconclusive: .*symlinks that point outside it/,
+      /^inconclusive: .*symlinks that point outside the restored directory/,
     ],
   ])('%s', ([, name, expected]) => {
     expect(outcome(reports[name] as Report)).toMatch(expected);

@@ -108,7 +108,7 @@ function judgeOne(
   return {
     finding: found(
       'remark',
-      `${reason}; this also happens with empty volumes, so the drill does not blame the backup`,
+      `${reason}; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup`,
     ),
     usual: failsAnyway(service),
   };

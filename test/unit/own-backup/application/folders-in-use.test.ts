@@ -61,6 +61,6 @@ test('does not check a folder that only ever got a file a week', async () => {
 
 test('names each empty folder at the top, whatever it is called', async () => {
   expect(await judge([['region/r.0.mca', 1]], ['mods', 'mods/old', 'region', 'region/tmp'])).toBe(
-    'open: data has 1 empty folder at its top: mods',
+    'open: data has 1 empty folder at the top level: mods',
   );
 });

@@ -78,7 +78,7 @@ describe.each([
     const { night, emptied } = await open(isPage);
     const noMail = { fails: 'no mail server' };
     expect(await night(noMail, { empty: noMail })).toBe(
-      'open: no mail server; this also happens with empty volumes, so the drill does not blame the backup',
+      'open: no mail server; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup',
     );
     expect(await night(noMail)).toBe('open: no mail server');
     expect(emptied.times).toBe(1);
