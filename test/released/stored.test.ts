@@ -295,7 +295,7 @@ describe('what 3110a09c stored:', () => {
   });
 
   test('verify does not miss a night that evidence.yml explained in `pauses`', async () => {
-    const missed = async (at: string, ...options: string[]): Promise<string | undefined> =>
+    const missed = async (at: string): Promise<string | undefined> =>
       /drill shop: .* missing/.exec((await verify('reports', at)).stdout)?.[0];
     expect(await missed('2026-12-26T23:00:00Z')).toBeUndefined();
     expect(await missed('2026-12-28T23:00:00Z')).toMatch(/due recover/);
