@@ -107,7 +107,9 @@ describe('what 3110a09c has published', () => {
     expect(stdout).toContain(
       `${SIGNED}: the reports may contain passwords or database rows, but cannot be edited, because a signature protects this run against changes`,
     );
-    expect(stdout).toContain('crm: cannot send the … of … to …: the server refused the password … (mailer)');
+    expect(stdout).toContain(
+      'crm: error message: cannot send the … of … to …: the server refused the password … (mailer)',
+    );
     expect(signed()).toEqual(before);
     expect(showing(project, 'reports').filter((name) => !name.startsWith(SIGNED))).toEqual([
       'reports/ledger.jsonl',
