@@ -35,6 +35,9 @@ const SHOWN = {
 /** With four, as earlier versions had them, a weaker question with the same digits is found in a second. */
 const DIGITS = 16;
 
+/** Matches what `shown` puts in place of a value. */
+export const HASHED_VALUE = new RegExp(String.raw`…[\da-f]{${DIGITS}}`, 'g');
+
 /** Returns the text. Digits of its digest stand for what is left out: a change of it shows, and two expectations differ. */
 export function shown(kind: keyof typeof SHOWN, text: string): string {
   const [start = ''] = SHOWN[kind].exec(text) ?? [];

@@ -1,5 +1,6 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
+import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
 import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
@@ -67,9 +68,6 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...formatKept(report),
   ];
 }
-
-/** The name of an expectation has a hash in place of its values. */
-const HASHED_VALUE = /…[\da-f]{16}/g;
 
 function explainMasks({ reason, checks }: Report): string[] {
   const printed = checks.filter(({ result }) => result !== 'pass');

@@ -192,7 +192,7 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
   expect((await night('works')).verdict).toBe('recovered');
   const worse = await night('page');
   expect(outcome(worse)).toMatch(
-    /^not-recovered: .*app:3000 has 1 link that fails with status 500 .*; the failing link worked in an earlier drill/,
+    /^not-recovered: .*app:3000 has 1 link that fails with status 500 \(1 link tested\); the failing link worked in an earlier drill/,
   );
   expect(JSON.stringify(worse)).not.toContain('anna-hunter');
   expect(await readFile(join(shop.path, 'full.txt'), 'utf8')).toContain('app:3000/anna-hunter: status 500');

@@ -194,7 +194,6 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
       .map(({ image }) => replacementOf(image, session.swarm.lab.images))
       .find((one) => one !== undefined);
   const differences = reply.holds ? [] : [describeAnswer(question.name, reply)];
-  const isWrongValue = !reply.holds && reply.missing === undefined;
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
   const asked = question.services.map(({ fullName }) => fullName);
@@ -216,15 +215,18 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     covers: [],
     observation:
       doubt === undefined
-        ? { compared: 1, differences, detail: isWrongValue ? `got ${reply.found}` : reply.found }
+        ? { compared: 1, differences, detail: describeReply(reply) }
         : { unproven: `${reply.found}; ${doubt}` },
   });
 }
 
+const describeReply = ({ holds, found, missing }: Reply): string =>
+  holds || missing !== undefined ? found : `got ${found}`;
+
 /** Why a service does not run is the whole reason, whatever it was asked. */
-function describeAnswer(question: string, { found, missing }: Reply): string {
-  if (missing === 'service') return found;
-  return `${labelExpectation(question)} failed: ${missing === 'answer' ? found : `got ${found}`}`;
+function describeAnswer(question: string, reply: Reply): string {
+  if (reply.missing === 'service') return reply.found;
+  return `${labelExpectation(question)} failed: ${describeReply(reply)}`;
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({

@@ -96,3 +96,7 @@ export async function readLastError({ node, inspection }: Container): Promise<st
   const log = await node.engine.containers.logs(inspection.Id, { tail: READ_LINES });
   return errorLine(log.replaceAll(LOGGED_AT, ''));
 }
+
+/** Returns the suffix of a message that quotes what `readLastError` found; empty if it found nothing. */
+export const quoteLastError = (error: string | undefined): string =>
+  error === undefined ? '' : ` (the service logged: ${error})`;

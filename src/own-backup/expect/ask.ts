@@ -4,7 +4,7 @@ import { DrillError, reasonOf } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import { waitUntil } from '../../support/poll.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
-import { readLastError, readLives } from '../deploy/lives.ts';
+import { quoteLastError, readLastError, readLives } from '../deploy/lives.ts';
 import { awaitRunning, findCrash, isNotRunning, withoutTimes } from '../deploy/running.ts';
 import { inUsersWords } from '../compose/names.ts';
 import type { Question, Reply } from './question.ts';
@@ -116,5 +116,5 @@ async function askUntilClear(
 async function withOwnError(swarm: Swarm, { services: [service] }: Question, reply: Reply): Promise<Reply> {
   const { running } = service ? await readLives(swarm, service.fullName) : {};
   const error = running && (await readLastError(running));
-  return error === undefined ? reply : { ...reply, found: `${reply.found} (the service logged: ${error})` };
+  return { ...reply, found: reply.found + quoteLastError(error) };
 }

@@ -44,7 +44,7 @@ export const mostTelling = (services: readonly ServiceFacts[]): ServiceFacts | u
   services.find(runsSql) ?? services.find((one) => addressOfPages(one) !== undefined) ?? services[0];
 
 /** Returns the line of a drill file that asks one of them; empty if there is none. */
-export function proposeLine(services: readonly ServiceFacts[]): string {
+function proposeLine(services: readonly ServiceFacts[]): string {
   const service = mostTelling(services);
   return service ? yamlLine([proposeQuestion(service).value]) : '';
 }

@@ -1,6 +1,7 @@
 // Whether the services run and answer. Those that did in an earlier drill have to, whatever the expectations ask.
 import { count } from '../../../support/count.ts';
 import { sha256 } from '../../../support/sha256.ts';
+import { quoteLastError } from '../../deploy/lives.ts';
 import type { RestoredApplication } from '../application.ts';
 import type { Finding, Judged, Past, Usual } from '../findings.ts';
 import { type Front, isFailure, type Looked, SILENT } from './look.ts';
@@ -140,7 +141,7 @@ function judgePages(
   const text = [
     `the site at ${thing} has ${count(failed.length, 'link')} that ${failed.length === 1 ? 'fails' : 'fail'} with status ${statuses} (${count(pages.length, 'link')} tested)`,
     worse.length > 0 ? `; ${same} worked in an earlier drill` : '',
-    error === undefined ? '' : ` (the service logged: ${error})`,
+    quoteLastError(error),
     lacking === undefined ? '' : `; ${lacking}`,
   ].join('');
   const finding = past.settle({

@@ -5,7 +5,14 @@ import type { Swarm } from '../../../swarm/swarm.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { inUsersWords, nameOf } from '../../compose/names.ts';
 import { type Listener, listListeners } from '../../deploy/listening.ts';
-import { type Container, type Lives, readLastError, readLastWords, readLives } from '../../deploy/lives.ts';
+import {
+  type Container,
+  type Lives,
+  quoteLastError,
+  readLastError,
+  readLastWords,
+  readLives,
+} from '../../deploy/lives.ts';
 import { awaitRunning, ENDS_AGAIN, explainMissing, findCrash, isNotRunning } from '../../deploy/running.ts';
 import { portsOf } from '../../expect/proposal.ts';
 import { asWallTime, type Started } from '../application.ts';
@@ -62,7 +69,7 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const ports = (container ? portsOf(service) : []).map(async (port): Promise<Seen> => {
     const isOpen = listens(listeners, port);
     const error = container && !isOpen ? await readLastError(container) : undefined;
-    const reason = `nothing listens on ${thing}:${port}${error === undefined ? '' : ` (the service logged: ${error})`}`;
+    const reason = `nothing listens on ${thing}:${port}${quoteLastError(error)}`;
     return {
       key: `${key}:${port}`,
       thing: `${thing}:${port}`,

@@ -6,7 +6,7 @@ import { nameOf } from '../../compose/names.ts';
 import { listStarted } from '../../deploy/containers.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { hasTalkedTo } from '../../deploy/listening.ts';
-import { type Container, readLastError, readLives } from '../../deploy/lives.ts';
+import { type Container, quoteLastError, readLastError, readLives } from '../../deploy/lives.ts';
 import { withoutTimes } from '../../deploy/running.ts';
 import { servicesOf, servicesToStart, type Session } from '../../deploy/session.ts';
 import { isLacking } from '../../origins/find-origins.ts';
@@ -150,7 +150,7 @@ async function askFronts(
     for (const [path, ofPage] of Object.entries(pages))
       if (isFailure(ofPage)) noteInFull(`${thing}${path}: status ${ofPage}`);
     const answer = status === null ? `${thing} does not answer` : `${thing} answers / with status ${status}`;
-    const reason = error === undefined ? answer : `${answer} (the service logged: ${error})`;
+    const reason = answer + quoteLastError(error);
     const trouble =
       status === null || isFailure(status)
         ? { reason, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }
