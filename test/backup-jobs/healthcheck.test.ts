@@ -1,4 +1,4 @@
-// The fixtures of a Compose project are loaded only after its healthchecks have a result.
+// In a Compose project, fixtures are loaded and tests are run only after the healthchecks have a result.
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { START_LIMIT } from '../../src/own-backup/typescript/running-app.ts';
@@ -37,4 +37,30 @@ test('`seed` waits for a service that migrates, but not for one that is unhealth
   expect(all).toMatch(/^recovered: shop/m);
   // Waiting for `mail` would take the whole timeout.
   expect(durationMs).toBeLessThan(START_LIMIT * 1000);
+});
+
+test('`tests` waits for a restored service that is still starting', async () => {
+  await write('compose.yml', {
+    name: 'shop',
+    services: {
+      web: {
+        ...idle,
+        // Only the restored service starts slowly.
+        command: ['sh', '-c', 'test -e /data/first && sleep 45; touch /ready; sleep infinity'],
+        healthcheck: { test: 'test -e /ready', interval: '2s', start_period: '3m' },
+        volumes: ['data:/data', 'backups:/backups'],
+      },
+    },
+    volumes: { data: {}, backups: {} },
+  });
+  await write('drills/shop.drill.yml', {
+    compose: '../compose.yml',
+    seed: [{ in: 'web', command: 'cp /etc/passwd /data/first' }],
+    backup: { in: 'web', command: 'cp -a /data /backups/monday' },
+    from: { directory: 'backups' },
+    restore: { data: { files: '/monday' } },
+    tests: { in: 'web', command: 'test -e /ready' },
+  });
+  const { all } = await execa(process.execPath, [MAIN, 'run'], { cwd: home, reject: false, all: true });
+  expect(all).toMatch(/^recovered: shop/m);
 });

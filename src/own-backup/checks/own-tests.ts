@@ -11,6 +11,7 @@ import { asSettings, typedCommand } from '../../support/program/typed-command.ts
 import { noteLastLines } from '../../support/redaction/left-out.ts';
 import { harmlessLines } from '../../support/redaction/sentence.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
+import { awaitHealthchecks } from '../deploy/healthchecks.ts';
 import type { Session, Stacks } from '../deploy/session.ts';
 import type { BackupDrill } from '../drill-file/definition.ts';
 import { findService } from '../places/lookup.ts';
@@ -27,6 +28,7 @@ interface SuiteResult {
 }
 
 const DEFAULT_TIMEOUT = minutes(10);
+const HEALTHCHECK_TIMEOUT = minutes(5);
 /** For each of the two streams. */
 const KEPT = { lines: 24, characters: 65_536 };
 /** The exit codes of a command that is not executable or not found: a mistake in the drill, not in the backup. */
@@ -68,6 +70,7 @@ async function runSuite(session: Session, tests: Suite): Promise<SuiteResult> {
   const { node, id } = await waitUntil(`a container of ${tests.in}`, async () => ({
     done: await session.swarm.taskContainer(fullName),
   }));
+  await awaitHealthchecks(session, HEALTHCHECK_TIMEOUT);
   const { argv, env } = typedCommand(tests.command);
   return retryUnstarted(async () => {
     const running = await node.engine.containers.startProcess(id, argv, { env: asSettings(env) });

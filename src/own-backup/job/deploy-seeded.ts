@@ -13,11 +13,12 @@ import { readExternalValues } from '../deploy/externals.ts';
 import { awaitServers } from '../deploy/running.ts';
 import { servicesToStart, type Session } from '../deploy/session.ts';
 import { addedVolumes, type Target } from '../drill-file/targets.ts';
+import { awaitHealthchecks } from '../deploy/healthchecks.ts';
 import { START_LIMIT } from '../typescript/running-app.ts';
 import { type DataSet, findDataSet } from './baseline/data-set.ts';
 import type { JobDrill } from './read-job.ts';
 import { registerSecrets } from './run/secrets.ts';
-import { awaitApplication, awaitHealthchecks } from './services.ts';
+import { awaitApplication } from './services.ts';
 import { type OpenStorage, openStorage } from './storage/open-storage.ts';
 
 export interface Seeded {

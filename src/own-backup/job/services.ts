@@ -1,8 +1,6 @@
 // Waits for the application of a backup job drill, before the fixtures are loaded and after the restore.
-import { monotonic, type Seconds } from '../../support/clock.ts';
-import { type Answer, isWaitTimeout, waitUntil } from '../../support/poll.ts';
+import { monotonic } from '../../support/clock.ts';
 import { lookAtService } from '../application/services/look-at-service.ts';
-import { readLives } from '../deploy/lives.ts';
 import { servicesOf, servicesToStart, type Session } from '../deploy/session.ts';
 
 /** Backup sidecars are not part of the application: after the disaster they have no repository, and may exit. */
@@ -20,23 +18,4 @@ export async function awaitApplication(whole: Session): Promise<string | undefin
   const looking = { session, startedAt: monotonic(), answered, before: () => 'unknown' as const };
   const all = await Promise.all(services.map((service) => lookAtService(service, looking)));
   return all.flatMap(({ seen: [{ trouble }] }) => trouble?.reason ?? [])[0];
-}
-
-/**
- * Waits until each healthcheck has a result. Swarm does that before a task counts as running, but Compose does not. An unhealthy service or a
- * timeout is no error: a healthcheck may need the fixtures, or the internet.
- */
-export async function awaitHealthchecks(session: Session, limit: Seconds): Promise<void> {
-  const services = servicesToStart(withoutSidecars(session)).filter(({ inProject }) => inProject);
-  const look = async (): Promise<Answer<true>> => {
-    for (const { name, fullName } of services) {
-      const { running } = await readLives(session.swarm, fullName);
-      if (running?.inspection.State.Health?.Status === 'starting')
-        return { notYet: `${name} is not healthy yet` };
-    }
-    return { done: true };
-  };
-  await waitUntil('the healthchecks', look, { limit }).catch((error: unknown) => {
-    if (!isWaitTimeout(error)) throw error;
-  });
 }
