@@ -64,3 +64,9 @@ test('names each empty folder at the top, whatever it is called', async () => {
     'open: data has 1 empty folder at the top level: mods',
   );
 });
+
+test('does not warn about the folder in which a drill keeps its own records', async () => {
+  expect(await judge([['region/r.0.mca', 1]], ['.swarm-drill', 'mods'])).toBe(
+    'open: data has 1 empty folder at the top level: mods',
+  );
+});
