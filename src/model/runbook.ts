@@ -31,7 +31,7 @@ export const RunbookFact = z.object({
         seconds: duration.nullable().describe('all its times together; null if it did not run'),
         times: count.describe('how often it ran'),
         exitCode: z.int().nullable().describe('of a failure, else null'),
-        note: z.string().optional().describe('one sentence, such as "the script went on"'),
+        note: z.string().optional().describe('one sentence, such as "the runbook continued"'),
       }),
     )
     .describe('the whole file, including lines that are no commands'),

@@ -49,19 +49,28 @@ export function mayFail(runbook: PlannedRunbook, line: number): boolean {
   );
 }
 
-/** Returns what went wrong, in the order in which it did: the last one has ended the runbook if `hasEnded` says so. */
-export function findTrouble(runbook: PlannedRunbook, ended: Ended): Trouble[] {
+/**
+ * Returns what went wrong, in the order in which it happened.
+ * @param options.hasFile false for a script that swarm-drill generated, whose name and line numbers mean nothing to the user
+ */
+export function findTrouble(runbook: PlannedRunbook, ended: Ended, { hasFile = true } = {}): Trouble[] {
   const { traced, exitCode, stopped, seconds } = ended;
   const shown = shownRunbook(runbook);
-  const where = (line: number): string => `${runbook.name}, line ${line}: ${quoteLine(shown[line - 1])}`;
+  const where = (line: number): string =>
+    (hasFile ? `${runbook.name}, line ${line}: ` : '') + quoteLine(shown[line - 1]);
   const known = traced.failures.filter(({ line }) => !mayFail(runbook, line));
   const last = traced.last ?? 1;
   const hasFailed = exitCode !== null && exitCode !== 0 && !traced.isComplete;
   const found = known.map((failure, index): Trouble => {
     const isEnd = hasFailed && index === known.length - 1 && failure.line === last;
-    const note = isEnd ? 'the runbook ended here' : 'the script went on';
+    const note = isEnd ? 'the runbook ended here' : 'the runbook continued';
     return {
-      ...describe(runbook, failure, where(failure.line), isEnd ? '' : `, and ${note}`),
+      ...describe(
+        runbook,
+        failure,
+        where(failure.line),
+        isEnd ? '' : '. The runbook continued after this error',
+      ),
       note,
     };
   });
@@ -108,7 +117,7 @@ function describe(
   // Of a line of Python, reports may show nothing.
   const other = command ?? (where.endsWith(quoteLine('…')) ? ran : undefined);
   const place = inside ?? (other && quoteLine(shownLines([other])[0]));
-  const text = `${where} exited with code ${exitCode}${place ? ` (${place})` : ''}${more}${reason === undefined ? '' : `: ${reason}`}${advice ?? ''}`;
+  const text = `${where} exited with code ${exitCode}${place ? ` (${place})` : ''}${reason === undefined ? '' : `: ${reason.replace(/\.$/, '')}`}${more}${advice ?? ''}`;
   return { line, text, exitCode, isOfLab: limit !== undefined };
 }
 
@@ -117,7 +126,8 @@ export const isComplete = (runbook: PlannedRunbook, { exitCode, traced }: Ended)
   exitCode === 0 || traced.isComplete === true || (exitCode !== null && mayFail(runbook, traced.last ?? 1));
 
 /** Something was not ready yet, such as a database server that was still starting. */
-export const WORKS_AGAIN = 'no line fails when the runbook is run a second time';
+export const WORKS_AGAIN =
+  'no line fails when the runbook is run a second time, so it may have to wait for something';
 
 /**
  * For a runbook that did not come to its end: what it would have brought back is not there.
@@ -132,8 +142,8 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'If this command fails only in the lab, and the rest of the runbook works without it, add the command or its first words to the list `runbook.may-fail` in the drill.'
-    : 'Open the report, which shows the runbook line by line, and find the first line that failed. Then fix the runbook or the backup.';
+    ? 'The lab caused this failure, not your runbook. Give the lab what the command needs. If that is not possible, and the runbook works without the command, add the command to the list `runbook.may-fail` in the drill file.'
+    : 'Fix the cause of this error in the runbook or in the backup. The report shows the result of each line of the runbook.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })
     : finding(text, { code: 'runbook-stopped', hint });

@@ -91,12 +91,12 @@ export async function startServices(
   };
   const { swarm } = session;
   await copyFiles(swarm.nodes[0] as Node, [], { [path]: own.script });
-  const trouble = findTrouble(own, await follow(own));
+  const trouble = findTrouble(own, await follow(own), { hasFile: false });
   if (trouble.length > 0) {
     const error = stoppedError(trouble);
     throw reworded(
       error,
-      `the services did not start ${name === 'starts-empty' ? 'before' : 'after'} the runbook: ${error.message.replace(/^[\w-]+, line \d+: /, '')}`,
+      `the services did not start ${name === 'starts-empty' ? 'before' : 'after'} the runbook: ${error.message}`,
     );
   }
   // After the runbook, the expectations wait for the servers, and judge them.

@@ -335,7 +335,7 @@ test('the six steps of a page run in one shell', () => {
 test('a line that fails while the script goes on is the reason, with what the tool says', () => {
   expect(reports.careless).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.careless.reason).toMatch(
-    /line 10: `docker run .* exited with code 2, and the script went on: .*page\.tar: Cannot open/,
+    /line 10: `docker run .* exited with code 2: .*page\.tar: Cannot open.*\. The runbook continued/,
   );
 });
 
@@ -366,7 +366,7 @@ test('a line that never ends is named, with the service that it waits for', () =
 test('a runbook that works only the second time is not recovered, with that remark', () => {
   expect(reports.second).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.second.reason).toMatch(
-    /line 6: `cat \/srv\/new\/node` exited with code 1, .*; no line fails when the runbook is run a second time/,
+    /line 6: `cat \/srv\/new\/node` exited with code 1: .*; no line fails when the runbook is run a second time/,
   );
 });
 

@@ -122,7 +122,7 @@ test('a script that a page starts is blamed once, with its line and its words', 
     expect.stringMatching(/^\S+, line 2: .*\(load\.sh, line 3\): cat: /),
   ]);
   expect(await textsOf('bash ask.sh\ntrue')).toEqual([
-    expect.stringMatching(/^\S+, line 1: .* exited with code 2, and the script went on: usage/),
+    expect.stringMatching(/^\S+, line 1: .* exited with code 2: usage.*\. The runbook continued/),
   ]);
 });
 

@@ -40,9 +40,20 @@ const textsOf = (one: Ended) => findTrouble(runbook, one).map(({ text }) => text
 test('a line that fails while the script goes on is named', () => {
   const one = ended({ failures: [{ line: 3, exitCode: 1 }] });
   expect(textsOf(one)).toEqual([
-    'restore.sh, line 3: `docker exec db pg_restore` exited with code 1, and the script went on',
+    'restore.sh, line 3: `docker exec db pg_restore` exited with code 1. The runbook continued after this error',
   ]);
   expect(isComplete(runbook, one)).toBe(true);
+});
+
+test('quotes the middle of a pipe as a part of a command, without its comment', () => {
+  const lines = ['gzip -dc db.gz \\', '  | docker exec -i db psql  # the rows'];
+  const [trouble] = findTrouble({ ...runbook, lines }, ended({ failures: [{ line: 2, exitCode: 1 }] }));
+  expect(trouble?.text).toMatch(/^restore\.sh, line 2: `… \| docker exec -i db psql` exited/);
+});
+
+test('names no file or line of a script that swarm-drill generated', () => {
+  const [trouble] = findTrouble(runbook, ended({ failures: [{ line: 3, exitCode: 1 }] }), { hasFile: false });
+  expect(trouble?.text).toMatch(/^`docker exec db pg_restore` exited/);
 });
 
 test('a line that may fail is no trouble, also if it is the last one', () => {
@@ -81,7 +92,7 @@ test('what failed first comes first, also if the runbook then waits for a servic
   const one = ended({ exitCode: null, stopped: 'hangs', failures: [{ line: 2, exitCode: 1, said }] });
   const remark = 'ldap runs 0 of 1 tasks';
   expect(stoppedError(findTrouble({ ...runbook, lines }, one), remark).message).toMatch(
-    /^\S+, line 2: `docker run ldap slapadd .*` exited with code 1, and the script went on: slapadd: could not parse entry .*; restore\.sh, line 4: .* did not end: .*; ldap runs 0 of 1 tasks$/,
+    /^\S+, line 2: `docker run ldap slapadd .*` exited with code 1: slapadd: could not parse entry .*\. The runbook continued after this error; restore\.sh, line 4: .* did not end: .*; ldap runs 0 of 1 tasks$/,
   );
 });
 
