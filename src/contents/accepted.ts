@@ -35,5 +35,5 @@ export async function writeAccepted(drillFile: string, changes: readonly Accepte
 /** Returns the command that accepts what a drill has found. @param reports the directory of all runs */
 export function acceptCommand(drill: string, thing: string, reports = DEFAULT_REPORTS): string {
   const options = resolve(reports) === resolve(DEFAULT_REPORTS) ? [] : [`--reports=${reports}`];
-  return `${programFrom(process.cwd())} accept ${commandLine([drill, thing, ...options])} --because "…"`;
+  return `${programFrom(process.cwd())} accept ${commandLine([drill, thing, ...options])} --because "<reason>"`;
 }

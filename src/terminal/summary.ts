@@ -59,7 +59,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
   return [
     ...shown.slice(0, 1),
-    ...(verdict !== 'recovered' && audience === EVERYBODY ? explainMasks(report) : []),
+    ...(verdict !== 'recovered' && audience === EVERYBODY ? explainMasks(result.join('\n')) : []),
     ...shown.slice(1),
     ...printed,
     ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
@@ -69,20 +69,18 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   ];
 }
 
-function explainMasks({ reason, checks }: Report): string[] {
-  const printed = checks.filter(({ result }) => result !== 'pass');
-  const text = [reason, ...printed.flatMap(({ name, detail }) => [name, detail])].join('\n');
+function explainMasks(text: string): string[] {
   const [hash] = text.match(HASHED_VALUE) ?? [];
   return [
     ...(text.replaceAll(HASHED_VALUE, '').includes('…')
       ? [
-          '  note: "…" hides text that may be a password or personal data. To see it, run in a terminal outside of CI, or pass --in-full <file>.',
+          '  note: "…" marks text that is long or may be sensitive. To save sensitive text to a file, run the drill with --in-full <file>.',
         ]
       : []),
     ...(hash === undefined
       ? []
       : [
-          `  note: values from the expectations in the drill file may be sensitive, so they are shown as hashes, such as "${hash}".`,
+          `  note: "${hash}" is a hash. It replaces an expected value or a command from the drill file, which may be sensitive.`,
         ]),
   ];
 }
@@ -108,7 +106,7 @@ function formatChanges(
 ): string[] {
   const otherLabel = hasLoss ? 'other change: ' : '';
   return [
-    `  compared with ${basis}; ${rows.length === 0 ? `nothing changed since ${since}` : `changes since ${since}:`}`,
+    `  compared with ${basis}; ${rows.length === 0 ? `no changes since ${since}` : `changes since ${since}:`}`,
     ...rows.flatMap(({ text, isLoss, accept }) => [
       `    ${isLoss ? `${colours.red('data loss')}: ` : otherLabel}${text}`,
       ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
@@ -136,6 +134,7 @@ function formatFacts(report: Report): string[] {
     ...[backup, recovery, age].map(
       ({ label, value, notes }) => `  ${label.toLowerCase()}: ${[value, ...notes].join(', ')}`,
     ),
+    ...(rows.length > 0 ? ['  data:'] : []),
     ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expectedWithUnit, expectedFrom, newest }) => {
       const notes = [
         size,
@@ -153,7 +152,8 @@ const MOST_ROWS = 12;
 /** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {
   const { basis, verdict, production, checks } = report;
-  const advice = basis?.comparedWith === 'production' ? undefined : production?.advice;
+  // Next to a failure, the advice to record a manifest would read like its remedy.
+  const advice = verdict === 'recovered' && basis?.comparedWith !== 'production' && production?.advice;
   return [
     ...(basis && verdict !== 'recovered' && checks.length > 0
       ? [`  restored data: ${describeBasis(basis)}`]

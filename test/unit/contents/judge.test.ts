@@ -33,7 +33,7 @@ test('a loss names the table, both numbers, both dates, and the command that acc
     {
       text: 'table items (db): 0 rows on 2026-12-11, 59,850 on 2026-12-10',
       isLoss: true,
-      accept: expect.stringMatching(/ accept shop db\/items --because "…"$/) as string,
+      accept: expect.stringMatching(/ accept shop db\/items --because "<reason>"$/) as string,
     },
     { text: 'table orders (db): 20,010 rows on 2026-12-11, 20,009 on 2026-12-10', isLoss: false },
   ]);

@@ -115,6 +115,12 @@ test('another image is only a warning', () => {
     expect(output).toContain('db ran a different image in the drill than in production (bb instead of aa)');
 });
 
+test('keeps the line to add out of the terminal summary of a red drill', () => {
+  const advice = { command: 'swarm-drill manifest --output here', note: '' };
+  const report = { ...reportOf([hasAll('db')], { advice }), verdict: 'not-recovered' } as const;
+  expect(formatDrill(report, createPalette()).join('\n')).not.toContain(advice.command);
+});
+
 test('gives the line to add, unless the job already counts production', () => {
   const advice = { command: 'swarm-drill manifest --output here', note: '' };
   for (const output of outputsOf(reportOf([hasAll('db')], { advice })))

@@ -67,7 +67,7 @@ test('says that no check ran, and then nothing about a comparison', () => {
   expect(lines.join('\n')).not.toContain('restored data:');
 });
 
-test('counts failed checks, gives expected counts their unit, and names a check with a warning once', () => {
+test('counts failed checks, gives expected counts their unit, and represents a check by its warning', () => {
   const report = buildReport(recoveredSample());
   const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const expected = { count: 42, from: 'production' } as const;
@@ -85,10 +85,10 @@ test('counts failed checks, gives expected counts their unit, and names a check 
   expect.soft(lines).toContain('  checks: 0 of 1 passed, 1 failed; 1 more not checked');
   expect.soft(lines.join('\n')).toContain('4 files  40 B; 42 files in production');
   expect.soft(lines).toContain('    warning: 2 files are empty');
-  expect.soft(lines.filter((line) => line.includes('"formats"'))).toHaveLength(1);
+  expect.soft(lines.join('\n')).not.toContain('not checked: check "formats"');
 });
 
-test('lists checks that did not apply only if nothing failed, and prints no text twice', () => {
+test('lists checks that did not apply only if nothing failed or is unproven, and prints no text twice', () => {
   const report = buildReport(recoveredSample());
   const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const skipped = { ...passed, result: 'unproven', notChecked: true, required: false } as const;
@@ -101,21 +101,35 @@ test('lists checks that did not apply only if nothing failed, and prints no text
     formatDrill({ ...report, checks: some }, PLAIN).filter((line) => /check "|warning/.test(line));
   expect(listed(checks)).toEqual([
     '    failed: check "c": uploads is missing',
-    '    not checked: check "b": unknown format',
+    '    warning: check "b": unknown format',
   ]);
   expect(listed(checks.slice(0, 2))).toEqual([
-    '    not checked: check "b": unknown format',
+    '    warning: check "b": unknown format',
     '    not checked: check "a": no files',
   ]);
+  const unproven = { ...passed, name: 'd', result: 'unproven', required: true, detail: 'no dump' } as const;
+  expect(listed([...checks.slice(0, 1), unproven])).toEqual(['    unproven: check "d": no dump']);
 });
 
 test.for([
-  ['chown: invalid user: …', /^ {2}note: "…" hides text .* --in-full/],
-  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: .* as hashes, such as "…0123456789abcdef"/],
+  ['chown: invalid user: …', /^ {2}note: "…" marks text .* --in-full/],
+  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: "…0123456789abcdef" is a hash/],
   ['the dump is empty', /^ {2}backup: /],
 ] as const)('explains only the masks that the verdict has, right below it: %s', ([reason, next]) => {
   const report = { ...buildReport(recoveredSample()), verdict: 'not-recovered', reason } as const;
   expect(formatDrill(report, PLAIN)[1]).toMatch(next);
+});
+
+test('explains no mask of a check that is not printed', () => {
+  const report = buildReport(recoveredSample());
+  const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
+  const checks: Report['checks'] = [
+    { ...passed, result: 'fail' },
+    { ...passed, result: 'unproven', notChecked: true, required: false, detail: 'no user …' },
+  ];
+  expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN).join('\n')).not.toContain(
+    'note:',
+  );
 });
 
 test('lists data loss above the checks, and labels a change that is no loss', () => {
