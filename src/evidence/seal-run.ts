@@ -36,7 +36,11 @@ export async function sealRun(request: SealRequest) {
   if (key) {
     const signed = signPayload(payload, IN_TOTO, key);
     // A token over the signature: the statement, and all that it lists, existed when it was made.
-    const { token, warnings: missing } = await tryStamp(request.authority, signed.signature, 'the signature');
+    const { token, warnings: missing } = await tryStamp(
+      request.authority,
+      signed.signature,
+      'the signature of this run',
+    );
     warnings.push(...missing);
     await writeAtomically(join(directory, BUNDLE_FILE), renderBundle({ ...signed, token }));
     const plan = subjects.find(({ name }) => name === PLAN_FILE);

@@ -19,7 +19,7 @@ export async function tryStamp(authority: TimeStampAuthority | undefined, data: 
     const failure = reasonOf(error);
     const warning =
       `${of} has no time-stamp: ${failure}\n` +
-      'what to do: Check that the authority is up, and that its URL under `time-stamp` in evidence.yml is correct. The run goes on without a time-stamp.';
+      'what to do: Before the next run, check that the authority is up, and that its URL under `time-stamp` in evidence.yml is correct. The evidence of this run is written without that time-stamp.';
     return { token: null, seen: `${NO_OUTSIDE_TIME}: ${authority.url}: ${failure}`, warnings: [warning] };
   }
 }

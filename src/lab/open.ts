@@ -115,6 +115,6 @@ export async function requireAnswer(address: string, host: string): Promise<void
     code: 'no-engine',
     hint:
       howToReach(reason) ??
-      'Start the engine, or correct its address in --engine, DOCKER_HOST or DOCKER_CONTEXT. If none of the three is set, swarm-drill looks for an engine itself.',
+      'Start the engine, or correct its address in --engine, DOCKER_HOST or DOCKER_CONTEXT. To let swarm-drill find an engine itself, set none of them.',
   });
 }

@@ -330,7 +330,7 @@ function describeItem(
     `no recent backup: ${text}, but the RPO is ${formatAge(rpo)}${doubts.length > 0 ? `. Note: ${doubts.join('; ')}` : ''}`,
     {
       code: 'too-old',
-      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}`,
+      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}${doubts.length > 0 ? ' If the job does run, find out why the dates above differ.' : ''}`,
     },
   );
 }

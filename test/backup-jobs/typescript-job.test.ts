@@ -64,7 +64,7 @@ export default drill('our job', {
 async function reportOf(drill: string): Promise<Report> {
   await using project = await VitestProject.create({ 'shop.yml': STACK, 'drills/shop.drill.ts': drill });
   const { printed } = await project.run();
-  expect(printed).not.toContain('not handled');
+  expect(printed).not.toMatch(/unhandled promise rejection|uncaught exception/);
   return JSON.parse(
     await readFile(join(project.home, 'reports/vitest/latest/shop/report.json'), 'utf8'),
   ) as Report;

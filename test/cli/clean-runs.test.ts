@@ -64,7 +64,7 @@ test('refuses to remove runs before the time that evidence.yml promised, also af
     ['400d', '--keep 1d is shorter than the retention period of 400d in evidence.yml'],
     [
       '1d',
-      "can't keep runs for only 1d: the evidence of the last run (2026-11-24T02-15-07Z) promises that runs are kept for 400d",
+      '--keep 1d is shorter than the retention period of 400d that the last run (2026-11-24T02-15-07Z) recorded in its evidence',
     ],
   ]) {
     await writeFile(evidence, `retention: { keep: ${keep} }\n`);

@@ -160,7 +160,7 @@ test('an error that nobody waited for is named before what followed from it', ()
 
 test.for(Object.entries(BROKEN_CONNECTIONS))('%s may break, and ends nothing', ([, statement]) => {
   const { verdict, reason, printed } = outcomeOf(statement);
-  expect(printed).toContain('not handled: Error: read ECONNRESET');
+  expect(printed).toContain('unhandled promise rejection: Error: read ECONNRESET');
   expect(verdict, reason).toBe('recovered');
 });
 
@@ -187,7 +187,7 @@ test('a file that fails after it was read ends no run, and is no result of a bac
     );
     const nowhere = ['--engine', `unix://${home}/no.sock`, '--reports', join(home, 'reports')];
     const { exitCode, stderr } = await swarmDrill('run', file, ...nowhere);
-    expect(stderr).toContain('not handled: Error: no fixture');
+    expect(stderr).toContain('unhandled promise rejection: Error: no fixture');
     expect(stderr).toContain('no.sock does not answer');
     expect(exitCode).toBe(2);
   } finally {

@@ -186,7 +186,7 @@ test('exits with 64 for an invalid address in DOCKER_HOST', async () => {
 
 test('doctor shows nothing of this machine when the engine runs on another', async () => {
   const { stdout } = await swarmDrill('doctor', '--engine', 'tcp://127.0.0.1:9');
-  expect(stdout).toContain('the engine is not known to run on this machine');
+  expect(stdout).toContain('the Docker engine may run on another machine');
   expect(stdout).not.toMatch(/embedded lab|ip_vs/);
 });
 

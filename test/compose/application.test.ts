@@ -160,7 +160,7 @@ describe('a first night', () => {
       /^not-recovered: .*3 of 3 pictures in media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
-      'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 answers / with status 500 (the service logged: Error: the plugin is not compatible)',
+      'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',
     );
   });
 
@@ -179,7 +179,7 @@ test('a page that fails is inconclusive at first, can be accepted, and is red on
     return JSON.parse(await readFile(join(shop.path, 'reports/latest/nights/report.json'), 'utf8')) as Report;
   };
   expect(outcome(await night('fails'))).toMatch(
-    /^inconclusive: .*answers \/ with status 500 \(the service logged: Error: the plugin is not compatible\)$/,
+    /^inconclusive: .*returns status 500 for the page \/ \(the service logged: Error: the plugin is not compatible\)$/,
   );
   expect((await program('accept', drill, 'app:3000', '--because', 'needs single sign-on')).all).toContain(
     'accepted: app:3000',

@@ -46,7 +46,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   const recorded = last?.facts?.retention?.keep;
   if (isShorter(seconds, recorded))
     throw usage(
-      `can't keep runs for only ${keep}: the evidence of the last run (${last?.directory}) promises that runs are kept for ${recorded}`,
+      `--keep ${keep} is shorter than the retention period of ${recorded} that the last run (${last?.directory}) recorded in its evidence`,
       `Pass --keep ${recorded} or longer. Or set a shorter \`retention\` in evidence.yml. The shorter period takes effect with the next drill that you run.`,
     );
   const plan = planRetention(history, seconds, utcNow());

@@ -118,7 +118,9 @@ function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
     facts.checks.some(({ kind, result }) => kind === 'backup-recent' && result === 'fail');
   for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts, format))
     if (measured === null)
-      yield unclear(`${objective} of ${plain(asked, format)} is open: ${name} was ${words}`);
+      yield unclear(
+        `${objective} of ${plain(asked, format)} ${keepsOldWording(facts.basis) ? 'is open' : 'could not be checked'}: ${name} was ${words}`,
+      );
     else if (isMissed)
       yield red(
         `${objective} missed: ${name} is ${words}, ${plain(asked, format)} allowed`,
@@ -154,8 +156,9 @@ export function listObjectives(
 const plain = (seconds: number, format: Format): string =>
   Number.isInteger(seconds) && seconds < 600 ? `${seconds} s` : format(seconds);
 
-function* ofJournal({ cutOff, damagedLines }: VerdictFacts): Generator<Objection> {
-  if (cutOff !== null) yield unclear(`the journal stops ${cutOff}`);
+function* ofJournal({ cutOff, damagedLines, basis }: VerdictFacts): Generator<Objection> {
+  if (cutOff !== null)
+    yield unclear(`${keepsOldWording(basis) ? '' : 'the drill did not finish: '}the journal stops ${cutOff}`);
   if (damagedLines > 0) yield unclear(`${count(damagedLines, 'line')} of the journal can't be read`);
 }
 
@@ -173,7 +176,8 @@ function* ofDisaster({ disaster, proof, basis }: VerdictFacts): Generator<Object
 }
 
 function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generator<Objection> {
-  if (checks.length === 0) yield unclear('no check has run to its end');
+  if (checks.length === 0)
+    yield unclear(keepsOldWording(basis) ? 'no check has run to its end' : 'no check finished');
   for (const { name, required, result, detail } of checks)
     if (required && result === 'unproven')
       yield unclear(

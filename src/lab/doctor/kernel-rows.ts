@@ -8,7 +8,7 @@ export const OTHER_KERNEL: DoctorRow = {
   subject: 'kernel',
   state: 'unproven',
   detail:
-    'not checked, because the engine is not known to run on this machine; each drill checks the kernel features that it needs',
+    'not checked, because the Docker engine may run on another machine; each drill checks the kernel features that it needs',
 };
 
 /** Kernel features that nodes need. */

@@ -203,7 +203,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   const [doubt] = [
     reply.unasked,
     change && `${change.reason}. ${USE_COMPOSE}`,
-    replaced && `it runs ${replaced}`,
+    replaced && `the lab may be at fault: the service runs a ${replaced}`,
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
   ].filter((one) => typeof one === 'string');

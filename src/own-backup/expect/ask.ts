@@ -1,5 +1,5 @@
 // Asks the questions until each is answered as expected, or clearly will not be: while a service starts, its answers may be wrong.
-import { minutes, monotonic, type Seconds, seconds } from '../../support/clock.ts';
+import { formatSeconds, minutes, monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
 import { waitUntil } from '../../support/poll.ts';
@@ -72,6 +72,7 @@ async function askUntilClear(
   let wrong: { readonly found: string; readonly since: number } | undefined;
   let crash: typeof wrong;
   let last: Reply | undefined;
+  let lastResult: string | undefined;
   const ask = async () => {
     let longest = patience;
     let isSilent = false;
@@ -97,7 +98,8 @@ async function askUntilClear(
       return { done: { holds: false, found: crash.found, missing: 'service' } as const };
     const found = isSilent ? 'no answer' : reply.found;
     if (wrong?.found !== found) wrong = { found, since: now };
-    return now - wrong.since >= longest ? { done: reply } : { notYet: crash?.found ?? reply.found };
+    lastResult = crash?.found ?? reply.found;
+    return now - wrong.since >= longest ? { done: reply } : { notYet: lastResult };
   };
   let missing: Reply['missing'] = 'service';
   try {
@@ -108,8 +110,11 @@ async function askUntilClear(
     if (reply instanceof DrillError) throw reply;
     return reply.isServerError ? await withOwnError(swarm, question, reply) : reply;
   } catch (error) {
-    if (isNotRunning(error)) return last?.unasked === undefined ? noAnswer(error, missing) : last;
-    throw error;
+    if (!isNotRunning(error)) throw error;
+    if (last?.unasked !== undefined) return last;
+    if (lastResult === undefined) return noAnswer(error, missing);
+    const found = `retried for ${formatSeconds(limit)}; the last result was: ${lastResult}`;
+    return { holds: false, found: inUsersWords(found, services), missing };
   }
 }
 

@@ -19,9 +19,9 @@ export interface MissingEntry extends PlaceWithoutEntry {
 
 /** The kinds of restore target that swarm-drill proposes. */
 const CHOICES = {
-  files: '{ files: <path in the backup> } to restore the data',
-  project: '{ project: <reason> } to use the files in your project directory',
-  empty: '{ empty: <reason> } to start without data',
+  files: '`{ files: <path in the backup> }` to restore the data',
+  project: '`{ project: <reason> }` to use the files in your project directory',
+  empty: '`{ empty: <reason> }` to start without data',
 };
 
 type Proposal = Readonly<Partial<Record<keyof typeof CHOICES, string>>>;
@@ -58,7 +58,7 @@ export function describeEntry({ line, mend = '', place, proposal }: MissingEntry
   const steps = Object.entries(PLACEHOLDERS)
     .filter(([placeholder]) => Object.values(proposal).includes(placeholder))
     .map(([placeholder, value]) => `, and replace ${placeholder} with ${value}`);
-  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}. Alternatively, replace the part in braces with ${others.join(', or with ')}.`;
+  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}. Or use the value ${others.join(', or ')}.`;
 }
 
 /** @param stored paths in the newest backup, by the names of the places @param taken the keys that `restore` has */

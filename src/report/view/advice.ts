@@ -52,7 +52,7 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'application-answers',
-    'Request the same pages from production. Run the drill with `--in-full <file>` to list the pages, or with `--keep` to open the restored application. If the pages fail only in the lab, run the `accept` command that is shown with the finding.',
+    'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the `accept` command that is shown with the finding.',
   ],
   ['services-run', READ_LOG],
   ['expectation', ASK_PRODUCTION],
@@ -94,7 +94,7 @@ export function adviseOn(report: Report): string {
     return 'The drill could not remove all of its containers, volumes and networks from the lab. Remove them with `swarm-drill clean`, and run the drill again.';
   if (!isRed)
     return complete && stored
-      ? `The drill could not prove that a recovery would work. Do what the verdict above says, and run the drill again.${report.file ? ` The drill file is \`${report.file}\`.` : ''}`
+      ? `The drill could not prove that a recovery would work. Fix the cause that the verdict above names, and run the drill again.${report.file ? ` The drill file is \`${report.file}\`.` : ''}`
       : 'This result says nothing about the backup. Fix the problem that the verdict above describes, and run the drill again.';
   // A loss is why expectations fail, too.
   const failed = checks.filter(({ result }) => result === 'fail');
@@ -136,7 +136,7 @@ function adviseOnRestore(report: Report): string | undefined {
 
 /** While one of these is unproven, nobody knows whether the application is back. */
 const LEFT_OPEN: Readonly<Partial<Record<CheckKind, string>>> = {
-  'services-run': 'a service does not run: ',
+  'services-run': 'not all services run: ',
   'application-answers': 'a page fails: ',
   'services-asked': '',
 };

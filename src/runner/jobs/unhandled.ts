@@ -36,7 +36,7 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
   const thrown: Error[] = [];
   const rejected = new Map<Promise<unknown>, Error>();
   process.on('unhandledRejection', (cause, promise: Traced) => {
-    console.error(`not handled: ${describeError(cause)}`);
+    console.error(`unhandled promise rejection: ${describeError(cause)}`);
     const place = ownPlace(promise[ORIGIN]?.stack, cause);
     if (place !== undefined)
       rejected.set(
@@ -50,7 +50,7 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
   // Somebody waited for it later.
   process.on('rejectionHandled', (promise) => rejected.delete(promise));
   process.on('uncaughtException', (cause) => {
-    console.error(`not handled: ${describeError(cause)}`);
+    console.error(`uncaught exception: ${describeError(cause)}`);
     const place = isOfConnection(cause) ? undefined : ownPlace(cause.stack, cause);
     if (place !== undefined)
       thrown.push(
@@ -76,7 +76,9 @@ export function watchUnhandled(): UnhandledErrors & { readonly forget: () => voi
 export function tolerateDrillFiles(): void {
   process.on('unhandledRejection', (cause) => {
     if (!ofDrillFile.getStore()) throw cause;
-    console.error(`not handled: ${describeError(cause)}`);
+    console.error(
+      `warning: loading a drill file caused an unhandled promise rejection: ${describeError(cause)}`,
+    );
   });
 }
 

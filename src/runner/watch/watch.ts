@@ -74,7 +74,11 @@ async function watchInLab(drill: Drill, request: WatchRequest): Promise<boolean>
       else keys.openShell(message.command);
     },
   });
-  const stop = (): void => watched.stop({ reason: 'the drill was stopped' });
+  const stop = (): void =>
+    watched.stop({
+      reason: 'the drill was stopped',
+      hint: 'This result says nothing about the backup. To continue, start `swarm-drill watch` again.',
+    });
   const keys = followKeys({
     r: { what: 'check again', press: () => watched.ask('again') },
     a: { what: 'start over', press: () => watched.ask('over') },

@@ -106,7 +106,9 @@ export function checkRecipient(word: string, where: string): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
       `${where}: expected a public key (age1…), got a private key`,
-      'Create a new key with `age-keygen -o new-key.txt`, and pass the public key that `age-keygen -y new-key.txt` prints. Stop using the private key that you passed: it may now be in your shell history or in logs.',
+      where === '--recipient'
+        ? 'Create a new key with `age-keygen -o new-key.txt`, and pass the public key that `age-keygen -y new-key.txt` prints. Stop using the private key that you typed: it may now be in your shell history or in logs.'
+        : 'Write the public key to a file with `age-keygen -y <private key file> > recipient.txt`, and pass that file instead.',
     );
   const plugin = pluginOf(word);
   if (plugin !== undefined) {

@@ -23,7 +23,7 @@ test.each([
   [
     'the tables of another version',
     otherSchema,
-    /^(not-recovered|inconclusive): .*mediawiki:80 answers \/ with status 500/,
+    /^(not-recovered|inconclusive): .*mediawiki:80 returns status 500 for the page \//,
   ],
 ])('is not green with %s, and says why', async (_, damage, reason) => {
   expect(await firstNight(MEDIAWIKI, damage)).toMatch(reason);

@@ -313,9 +313,9 @@ describe('a drill', needs('etcd'), () => {
 
   test.for([
     ['cut', /cut\.ldif\.gz is damaged or truncated/],
-    ['pipe', /^sh: duplicate entry … for password=… \(service people\)$/],
+    ['pipe', /^sh: duplicate entry … for password=… \(the restore command failed in service people\)$/],
     ['nothing', /equal to 50/],
-    ['hangs', /^sleep hangs: for 30\.0 s it has read no input/],
+    ['hangs', /^the restore command `sleep` seems to hang: for 30\.0 s it read no input/],
   ] as const)('is not recovered, with the reason: %s', ([name, reason]) => {
     expect(reports[name]).toMatchObject({ verdict: 'not-recovered' });
     expect(reports[name].reason).toMatch(reason);

@@ -105,8 +105,6 @@ const mostUsual = ({ missing, all }: Before, allNow: number): number =>
 
 function describeDates({ newestFile, missing, isDated }: Matched): string {
   if (newestFile === undefined) return '';
-  const row = isDated
-    ? `, but the newest row that lacks its file is from ${formatDay(missing.at(-1) ?? 0)}`
-    : '';
-  return `: the newest restored file of that column is from ${formatDay(newestFile)}${row}`;
+  const row = isDated ? `, although rows were added until ${formatDay(missing.at(-1) ?? 0)}` : '';
+  return `: the restored files end on ${formatDay(newestFile)}${row}`;
 }

@@ -14,16 +14,19 @@ export interface Judging {
 }
 
 const OF_SERVICE: Words = {
+  fails: (thing, reason) => `service ${thing} does not run: ${reason}`,
   worseThanBefore: (thing) => `service ${thing} ran in an earlier drill, but does not run now`,
   worseThanEmpty: (thing) =>
     `${thing} does not run with the restored data, although it runs with empty volumes`,
 };
 const OF_PORT: Words = {
+  fails: (_, reason) => reason,
   worseThanBefore: (thing) => `${thing} was open in an earlier drill`,
   worseThanEmpty: (thing) =>
     `${thing} is closed with the restored data, although it is open when the service starts with empty volumes`,
 };
 const OF_FRONT: Words = {
+  fails: (_, reason) => reason,
   worseThanBefore: (thing) => `${thing} answered in an earlier drill`,
   worseThanEmpty: () =>
     'the service does not answer with the restored data, although it answers with empty volumes',

@@ -149,7 +149,8 @@ async function askFronts(
     if (status === null && before(key) !== 'works') return key;
     for (const [path, ofPage] of Object.entries(pages))
       if (isFailure(ofPage)) noteInFull(`${thing}${path}: status ${ofPage}`);
-    const answer = status === null ? `${thing} does not answer` : `${thing} answers / with status ${status}`;
+    const answer =
+      status === null ? `${thing} does not answer` : `${thing} returns status ${status} for the page /`;
     const reason = answer + quoteLastError(error);
     const trouble =
       status === null || isFailure(status)

@@ -40,6 +40,8 @@ export const beforeOf = (usual: Usual, key: string): Before =>
   usual[key] === RUNS ? 'works' : usual[key]?.startsWith(FAILS) ? 'fails' : 'unknown';
 
 export interface Words {
+  /** `service web does not run: <reason>`. The reason of a port or a page already names it. */
+  readonly fails: (thing: string, reason: string) => string;
   /** `web ran in an earlier drill, but does not run now`. */
   readonly worseThanBefore: (thing: string) => string;
   /** `web does not run with the restored data, although it runs with empty volumes`. */
@@ -93,22 +95,23 @@ function judgeOne(
     );
     return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
   }
+  const text = words.fails(thing, reason);
   if (!onEmpty) {
-    const accepted = found('doubt', reason);
-    const finding = accepted.is === 'remark' ? accepted : found('remark', reason);
+    const accepted = found('doubt', text);
+    const finding = accepted.is === 'remark' ? accepted : found('remark', text);
     return { finding, usual: past.usual[key] ?? FAILS };
   }
   if (!onEmpty.trouble)
     return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS };
   // Only the same failure for the same reason shows that the lab is the cause.
   if (trouble.usesDatabase === true)
-    return { finding: found('doubt', `${reason}, after it queried its database`), usual: FAILS };
+    return { finding: found('doubt', `${text}, after it queried its database`), usual: FAILS };
   if (onEmpty.trouble.mark !== trouble.mark)
-    return { finding: found('doubt', `${reason}; on empty volumes it fails in another way`), usual: FAILS };
+    return { finding: found('doubt', `${text}; on empty volumes it fails in another way`), usual: FAILS };
   return {
     finding: found(
       'remark',
-      `${reason}; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup`,
+      `${text}; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup`,
     ),
     usual: failsAnyway(service),
   };

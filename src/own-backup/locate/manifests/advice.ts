@@ -50,6 +50,6 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),
-    note: 'The manifest file must be part of the backup, so --output points to a directory that is already backed up. Adjust the path if it differs on the production host.',
+    note: 'The manifest file must be part of the backup. If your backup job does not save this directory on the production host, change the path.',
   };
 }

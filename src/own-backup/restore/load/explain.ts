@@ -36,7 +36,7 @@ export const notLoaded = (program: string, exitCode: number, printed: string): D
   finding(commandReason(program, exitCode, printed), { code: 'not-loaded', output: printed });
 
 const NOT_LOADED_HINT =
-  'The restore tool could not load the backup. Check in the log of the backup job that the backup was written completely, and that the image of the service is not older than the one in production. To test an older backup, pass --at with its date.';
+  'The restore tool could not load the backup. Read the log of the backup job to see whether the backup is complete. Also check that the image in the compose file is not older than the server that made the backup.';
 
 /** Nothing of what the tool printed is kept but its reason. */
 export function explainTool(error: DrillError, { name, service, by, path }: LoadTarget): DrillError {
@@ -46,7 +46,7 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
   const hint =
     error.hint ??
     (known &&
-      `Either the backup or your own restore command (\`restore.${name}.with\` in the drill file) may be at fault. To find out, remove that command: swarm-drill then runs ${known.name} itself.`);
+      `Either the backup or your own restore command (\`restore.${name}.with\` in the drill file) may be at fault. To find out, run the drill once without \`with\`: swarm-drill then runs ${known.name} itself. If that works, fix your command. If not, fix the backup.`);
   if (!isTyped(by) && (NO_SHELL.test(all) || NO_PROGRAM.test(all))) {
     const program = missingProgramIn(all);
     return usage(
@@ -72,7 +72,8 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
       new DrillError(message, { code }),
       'In the compose file, give the service its credentials in the environment variables that its image documents. Or, in the drill file, add `with` to the `restore` entry of the service, and set it to your own restore command that logs in. Do not write a production password into the drill file.',
     );
+  const reason = `${message} (${code === 'not-loaded' ? 'the restore command failed in ' : ''}service ${name})`;
   return blame === 'finding'
-    ? finding(`${message} (service ${name})`, { code, hint: hint ?? NOT_LOADED_HINT })
-    : new DrillError(`${message} (service ${name})`, { code, blame, hint });
+    ? finding(reason, { code, hint: hint ?? NOT_LOADED_HINT })
+    : new DrillError(reason, { code, blame, hint });
 }

@@ -41,10 +41,10 @@ export async function endWhenSilent(
     if (monotonic() - last < silence) return;
     stdout.destroy(
       finding(
-        `${program} hangs: for ${formatSeconds(silence)} it has read no input and printed no output, and its container has used under a tenth of a CPU core`,
+        `the restore command \`${program}\` seems to hang: for ${formatSeconds(silence)} it read no input, printed nothing and used almost no CPU`,
         {
           code: 'tool-hangs',
-          hint: `To see what ${program} is waiting for, run it by hand with the same backup on a test copy of the service. If it asks a question, add an option such as --force or --yes to the restore command. In the drill file, you set that command in the \`with\` field of the \`restore\` entry.`,
+          hint: 'To see what the command is waiting for, run it by hand on a test copy of the service. If it asks a question, add an option such as --force or --yes. In the drill file, the command is the field `with` of the restore target.',
         },
       ),
     );

@@ -47,6 +47,8 @@ describe.each([
   ['a front page', true],
 ])('%s', (_, isPage) => {
   const fails = 'the database is newer';
+  // The reason of a page already names the page.
+  const prefix = isPage ? 'open:' : 'open: service web does not run:';
 
   test('that works needs no empty volumes', async () => {
     const { night, emptied } = await open(isPage);
@@ -61,7 +63,7 @@ describe.each([
     );
     expect(await night({ fails })).toMatch(/^unproven/);
     await accept('needs single sign-on');
-    expect(await night({ fails })).toBe('open: the database is newer (accepted: needs single sign-on)');
+    expect(await night({ fails })).toBe(`${prefix} the database is newer (accepted: needs single sign-on)`);
     expect(emptied.times).toBe(2);
   });
 
@@ -78,9 +80,9 @@ describe.each([
     const { night, emptied } = await open(isPage);
     const noMail = { fails: 'no mail server' };
     expect(await night(noMail, { empty: noMail })).toBe(
-      'open: no mail server; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup',
+      `${prefix} no mail server; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup`,
     );
-    expect(await night(noMail)).toBe('open: no mail server');
+    expect(await night(noMail)).toBe(`${prefix} no mail server`);
     expect(emptied.times).toBe(1);
     expect(await night({ ...noMail, image: 'web:2' })).toMatch(/^unproven/);
   });

@@ -54,7 +54,7 @@ test('blames no backup for what a service does that runs another image than the 
     'FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'FATAL: incompatible (db); it runs substitute image: PostgreSQL 17',
+    'FATAL: incompatible (db); the lab may be at fault: the service runs a substitute image: PostgreSQL 17',
   ]);
 });
 

@@ -106,16 +106,22 @@ describe('a failure', () => {
     explainTool(notLoaded(message.split(':')[0] ?? '', 1, message), target).message;
 
   test.for([
-    ['slapadd: bad password very-secret', 'slapadd: bad password … (service people)'],
+    [
+      'slapadd: bad password very-secret',
+      'slapadd: bad password … (the restore command failed in service people)',
+    ],
     [
       'slapadd: str2entry: invalid value "Anna Smith" (line=12)',
-      'slapadd: …: invalid value … (line=12) (service people)',
+      'slapadd: …: invalid value … (line=12) (the restore command failed in service people)',
     ],
     [
       'mongorestore: E11000 duplicate key { email: "anna@shop.example" }',
-      'mongorestore: E11000 duplicate key { email: … } (service people)',
+      'mongorestore: E11000 duplicate key { email: … } (the restore command failed in service people)',
     ],
-    ["slapadd: can't open the database", "slapadd: can't open the database (service people)"],
+    [
+      "slapadd: can't open the database",
+      "slapadd: can't open the database (the restore command failed in service people)",
+    ],
   ] as const)('is told without values: %s', ([message, shown]) => {
     expect(said(message)).toBe(shown);
   });
