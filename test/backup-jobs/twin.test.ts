@@ -9,7 +9,8 @@ import { findChromium, needs } from '../support/needs.ts';
 import { ROOT } from '../support/program.ts';
 import { VitestProject } from '../support/vitest-project.ts';
 
-const TWIN = `import { launch } from 'puppeteer-core';
+// A function, because on a fresh machine `needs` installs Chromium after this module's constants are set.
+const twin = (): string => `import { launch } from 'puppeteer-core';
 import { attach, backupDrill, check } from 'swarm-drill';
 import { expect } from 'vitest';
 export default backupDrill({
@@ -36,8 +37,8 @@ export default backupDrill({
 });`;
 
 test('a twin of 25 lines recovers, and its report shows the screenshot', needs('Chromium'), async () => {
-  expect(TWIN.split('\n').length).toBeLessThanOrEqual(25);
-  await using project = await VitestProject.create({ 'drills/twin.drill.ts': TWIN });
+  expect(twin().split('\n').length).toBeLessThanOrEqual(25);
+  await using project = await VitestProject.create({ 'drills/twin.drill.ts': twin() });
   const { home } = project;
   await cp(join(ROOT, 'src/own-backup/init/example/templates/example'), join(home, 'example'), {
     recursive: true,
