@@ -1,6 +1,5 @@
 // Notices that a repository has lost most of its backups. Retention thins them out or drops the oldest few, and is no finding.
 import type { Accepted, Change, Retained } from '../model/contents.ts';
-import { count } from '../support/count.ts';
 
 /** The name of the finding in `*.accepted.json`. */
 export const OLDER_BACKUPS = 'older backups';
@@ -45,7 +44,7 @@ export const lossOfOlder = ({ had, left }: NonNullable<Retained['lost']>) =>
 
 export function changesOfRetained(retained: Retained | undefined): Change[] {
   if (!retained?.lost) return [];
-  const { lost, backups, oldestAt } = retained;
-  const because = `${lost.gone} are gone; it now has ${count(backups, 'backup')}, the oldest of ${oldestAt.slice(0, 10)}`;
+  const { lost, oldestAt } = retained;
+  const because = `${lost.gone} disappeared; the oldest backup is now from ${oldestAt.slice(0, 10)}`;
   return [{ ...lossOfOlder(lost), since: lost.until, isLoss: true, because }];
 }

@@ -106,13 +106,15 @@ function formatChanges(
 ): string[] {
   const otherLabel = hasLoss ? 'other change: ' : '';
   return [
-    `  compared with ${basis}; ${rows.length === 0 ? `no changes since ${since}` : `changes since ${since}:`}`,
+    since === undefined
+      ? '  problems in this backup:'
+      : `  compared with ${basis}; ${rows.length === 0 ? `no changes since ${since}` : `changes since ${since}:`}`,
     ...rows.flatMap(({ text, isLoss, accept }) => [
       `    ${isLoss ? `${colours.red('data loss')}: ` : otherLabel}${text}`,
       ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
     ]),
     ...(more ? [`    ${more}`] : []),
-    ...(hasLoss
+    ...(hasLoss && since !== undefined
       ? ['    run this drill with --last-good to find the newest backup that still has everything']
       : []),
   ];

@@ -140,7 +140,7 @@ describe('beside a decoy repository', needs('restic'), () => {
       { from: { ...DRILL.from, fetch: `touch ${decoy}/fetched` } },
       'not allowed in a drill that runs a backup job',
     ],
-    ['a compose file in the backup', { compose: 'backup:/compose.yml' }, 'no backup exists'],
+    ['a compose file in the backup', { compose: 'backup:/compose.yml' }, 'makes its own backup'],
   ] as const)('refuses %s', async ([, fields, expected]) => {
     const file = await write('drills/refused.drill.yml', { ...DRILL, ...fields });
     const { exitCode, all } = await swarmDrill('run', file);

@@ -67,6 +67,6 @@ test('runs a service without replicas once, and a global service on each node', 
 
 test('a job that hangs is not recovered, with its output and without its secret', () => {
   expect(reports.hangs.verdict, reports.hangs.reason).toBe('not-recovered');
-  expect(reports.hangs.reason).toContain('timed out after 20 s: waiting with …');
+  expect(reports.hangs.reason).toContain('timed out after 20 s; it printed: waiting with …');
   expect(JSON.stringify(reports.hangs)).not.toContain(TOKEN);
 });

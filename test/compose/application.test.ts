@@ -160,7 +160,7 @@ describe('a first night', () => {
       /^not-recovered: .*3 of 3 pictures in media have zeros instead of their contents/,
     );
     expect(findings(name)).toContain(
-      'doubt: the service does not answer with the restored data, although it answers with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',
+      'doubt: the service fails with the restored data, although it works with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',
     );
   });
 

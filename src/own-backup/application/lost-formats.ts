@@ -127,5 +127,5 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
       thing: keyOf(name),
       is: 'remark',
       number: unrecognised,
-      text: `${unrecognised} of ${all} ${sample.weight > 1 ? 'sampled ' : ''}${kind} in ${name} have no recognisable format. The drill cannot tell whether they are damaged or encrypted by the application`,
+      text: `${unrecognised} of ${all} ${sample.weight > 1 ? 'sampled ' : ''}${kind} in ${name} ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
     }));

@@ -111,17 +111,15 @@ async function judgePlace(
     })),
   );
   const name = asWritten(source, session.stacks);
-  const say = ({ service, user = [] }: Use, what: string, { owner }: VolumeFacts): string =>
-    `${service.name} runs as ${user.slice(0, 2).join(':')}, and can ${what} of ${name}, which was restored with the owner ${owner}`;
-  const all = (facts: VolumeFacts): string =>
-    `none of the ${count(facts.entries, 'file or folder', 'files and folders')}`;
+  const say = ({ service, user = [] }: Use, what: 'read' | 'write to', { owner }: VolumeFacts): string =>
+    `${service.name} runs as ${user.slice(0, 2).join(':')}, and cannot ${what} any file or folder of ${name}, which was restored with the owner ${owner}`;
   if (!seen.some(({ facts }) => facts?.entries)) return undefined;
   const [first] = seen;
   if (
     first?.facts &&
     seen.every(({ facts }) => facts && facts.entries > 0 && facts.unreadable === facts.entries)
   )
-    return [{ text: say(first, `read ${all(first.facts)}`, first.facts), is: 'fault' }];
+    return [{ text: say(first, 'read', first.facts), is: 'fault' }];
   if (targets.some((one) => one.kind === 'files' && one.source === source && one.isReadOnly))
     return seen.every(({ facts }) => facts) ? [] : undefined;
   const writers = seen.filter(({ mayWrite }) => mayWrite);
@@ -136,7 +134,7 @@ async function judgePlace(
       },
     ];
   const hasDatabase = targets.some((one) => one.kind === 'dump' && one.file?.volume === source);
-  return [{ text: say(writer, `write to ${all(facts)}`, facts), is: hasDatabase ? 'fault' : 'doubt' }];
+  return [{ text: say(writer, 'write to', facts), is: hasDatabase ? 'fault' : 'doubt' }];
 }
 
 function summarise(objections: readonly Objection[], compared: number): Observation {
@@ -145,7 +143,7 @@ function summarise(objections: readonly Objection[], compared: number): Observat
   const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
   if (faults.length === 0 && doubts.length > 0)
     return {
-      unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If it only reads them, mount them with :ro, or add \`read-only: true\` to their restore target`,
+      unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If the service only reads the files, mount them with :ro, or add \`read-only: true\` to their restore target`,
     };
   return {
     compared,

@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import { runInVolume } from '../../containers/volume.ts';
 import type { Check } from '../../model/check.ts';
-import { count } from '../../support/count.ts';
 import { excuse } from '../application/findings.ts';
 import { nameOf } from '../compose/names.ts';
 import { homeOf, servicesOf } from '../deploy/session.ts';
@@ -92,7 +91,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `${count(length, 'entry', 'entries')} at the top level were restored as symlinks that point outside the restored directory, and the backup has only the symlinks. Back up their targets`,
+          unproven: `the backup has symlinks that point outside the restored directory (${length} at its top level), but not the data that they point to. Add that data to the backup job`,
         };
       },
     }));

@@ -317,7 +317,7 @@ export const BackupDrill = Fields.superRefine(
     )
       refuse(
         'backup',
-        'expected files of the project instead of backup:/…: no backup exists before the job has run',
+        'a drill with this field makes its own backup, so `stack`, `compose` and `env` must name files in your project, not paths that start with `backup:`',
       );
     if (runbook !== undefined && written.some(isInBackup))
       refuse(

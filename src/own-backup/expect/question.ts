@@ -87,7 +87,8 @@ export function compareValue(value: string | null, bounds: Bounds, { backupAt }:
     const at = parseTime(value);
     if (at === undefined) return { holds: false, found: 'a value that is not a time' };
     const seconds = (backupAt.getTime() - at.getTime()) / 1000;
-    const found = seconds <= 0 ? 'as new as the backup' : `${formatAge(seconds)} older than the backup`;
+    const found =
+      seconds <= 0 ? 'a time as new as the backup' : `a time ${formatAge(seconds)} older than the backup`;
     return { holds: seconds <= age, found };
   }
   return { holds: true, found: least !== undefined || most !== undefined ? value : 'a value' };

@@ -132,7 +132,7 @@ function askPage(expectation: Of<'http'>, session: Session, { base = '.' }: Meas
       };
     if (contains === undefined || answer.body.includes(contains))
       return { holds: true, found: `status ${status}` };
-    return { holds: false, found: `status ${status}, without that text` };
+    return { holds: false, found: `status ${status}, but the response does not contain the expected text` };
   };
   return {
     name: `${shown('address', http)} answers with status ${status}${describeText(contains)}${describeHeaders(headers)}`,
@@ -336,7 +336,7 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
       );
       const total = own.reduce((sum, [, number]) => sum + number, 0);
       const reply = compareCount(String(total), expected, measured);
-      return reply.holds ? reply : { ...reply, found: `a count of ${total} in the service ${name}` };
+      return reply.holds ? reply : { ...reply, found: `${total} when counting in the service "${name}"` };
     },
   };
 }

@@ -126,7 +126,7 @@ async function dumpsBeside(
     // A copy of one that is restored.
     if (names.includes(names[index] ?? '', paths.length)) return [];
     if (/roles|globals/i.test(posix.basename(path))) {
-      const advice = `add \`roles: ${pattern}\` to the restore target ${entry} if they belong to its server`;
+      const advice = `add \`roles: ${pattern}\` to the restore target ${entry} if the roles belong to that database server`;
       const isOfUse = DUMPS[database].hasRolesApart && roles === undefined;
       return isOfUse ? [{ path, pattern, what: 'a file with roles', advice, isNeeded: false }] : [];
     }

@@ -122,7 +122,7 @@ export function adviseOnRemovedNodes({ failure, stored, job, cleanup }: Report):
   const wasRemoved = cleanup.shellCommand === undefined && cleanup.leaked.length === 0;
   const hadNodes = Object.values(cleanup.before).some((number) => number > 0);
   return wasRemoved && hadNodes
-    ? "The nodes and the vault of this drill have been removed. To inspect them, run the drill again with `--keep`. To change what happens on them, edit the drill's code."
+    ? 'The nodes and the vault of this drill have been removed. To inspect them, run the drill again with `--keep`.'
     : undefined;
 }
 

@@ -78,7 +78,11 @@ describe('a database', () => {
       'one',
       /^inconclusive: .*no restore target covers the dump of the database wiki/,
     ],
-    ['of a replica that has stopped is too old', 'stale', /^not-recovered: .*got 21 d older than the backup/],
+    [
+      'of a replica that has stopped is too old',
+      'stale',
+      /^not-recovered: .*got a time 21 d older than the backup/,
+    ],
     [
       'lets nobody in whose password was left out',
       'passwords',
@@ -143,7 +147,7 @@ describe('files', needs('root'), () => {
     [
       'of root are not proven',
       'root',
-      /^inconclusive: .*web runs as 1000:1000, and can write to none.*read-only: true/,
+      /^inconclusive: .*web runs as 1000:1000, and cannot write to any file.*read-only: true/,
     ],
     ['of root are fine if the service only reads them', 'read', /^recovered/],
     ['of root with a database among them are of no use', 'sqlite', /^not-recovered: web runs as 1000:1000/],

@@ -111,7 +111,7 @@ test('a service that ignores its restored files is not green, and the reason has
 test('that line shows that the service has none of its data', () => {
   expect(reports.asked).toMatchObject({
     verdict: 'not-recovered',
-    reason: 'expectation "keys: all keys: at least 1" failed: got a count of 0 in the service keys',
+    reason: 'expectation "keys: all keys: at least 1" failed: got 0 when counting in the service "keys"',
   });
 });
 

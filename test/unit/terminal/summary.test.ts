@@ -138,6 +138,29 @@ test('lists data loss above the checks, and labels a change that is no loss', ()
   expect(text).toMatch(/data loss: table order_items .*other change: table orders .*\n {2}checks: /s);
 });
 
+test('lists the problems of a first backup without speaking of changes or older backups', () => {
+  const sample = new URL('../../../reports/sample/shop/report.json', import.meta.url);
+  const report = JSON.parse(readFileSync(sample, 'utf8')) as Report;
+  const checks = report.checks.map((check) =>
+    check.comparison ? { ...check, comparison: { ...check.comparison, backups: 0, last: undefined } } : check,
+  );
+  const text = formatDrill({ ...report, checks } as Report, PLAIN).join('\n');
+  expect(text).toMatch(/ {2}problems in this backup:\n {4}data loss: /);
+  expect(text).not.toMatch(/changes since|run this drill with --last-good/);
+});
+
+test('has one row for a volume that a TypeScript drill has counted twice', () => {
+  const report = buildReport(recoveredSample());
+  const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
+  const data = { name: 'uploads', restored: 2, unit: 'files' };
+  const checks: Report['checks'] = [
+    { ...passed, data },
+    { ...passed, data: { ...data, expected: { count: 2, from: 'fixtures' } } },
+  ];
+  const rows = formatDrill({ ...report, checks }, PLAIN).filter((line) => line.startsWith('    uploads'));
+  expect(rows).toEqual(['    uploads  2 files  2 files in the fixtures']);
+});
+
 test('says what running side by side gained, if anything', () => {
   const report = buildReport(recoveredSample());
   const summary = (...names: string[]): string =>

@@ -28,8 +28,7 @@ const OF_PORT: Words = {
 const OF_FRONT: Words = {
   fails: (_, reason) => reason,
   worseThanBefore: (thing) => `${thing} answered in an earlier drill`,
-  worseThanEmpty: () =>
-    'the service does not answer with the restored data, although it answers with empty volumes',
+  worseThanEmpty: () => 'the service fails with the restored data, although it works with empty volumes',
 };
 
 const isService = ({ key, service }: Seen): boolean => key === service.fullName;

@@ -51,7 +51,7 @@ export class JobOutput {
       .trim()
       .slice(0, LONGEST_REASON);
     const isInit = lines.some((line) => INITIALISED.test(line) && /repository/i.test(line));
-    return finding(`${this.#title} ${what}${reason && `: ${reason}`}`, {
+    return finding(`${this.#title} ${what}${reason && `; it printed: ${reason}`}`, {
       code: 'backup-job-failed',
       node: this.#node,
       output,

@@ -90,7 +90,7 @@ export function explainEmpty(
   const paths = excluded.map(({ what }) => what);
   // The checks of acknowledged writes fail if this volume is not restored.
   if (paths.includes(RECORDS_DIRECTORY))
-    return { reason: 'had only the records of the drill to compare', isAccepted: true };
+    return { reason: 'contained nothing but the test writes of the drill', isAccepted: true };
   if (!mount.isWritable) return { reason: 'is read-only and had no files to compare', isAccepted: true };
   const isLeftOut = paths.some((path) => leaveOut.includes(path));
   return {

@@ -22,20 +22,18 @@ export function buildChanges({ checks }: Pick<Report, 'checks'>) {
     counted.length === comparisons.length ? 'production' : `production (${counted.join(', ')})`;
   const backups = Math.max(...comparisons.map((one) => one.backups));
   const days = [...new Set(comparisons.flatMap(({ last }) => last?.slice(0, 10) ?? []))].sort();
+  const sources = [
+    ...(backups > 0 ? [pluralize(backups, 'earlier backup')] : []),
+    ...(counted.length > 0 ? [production] : []),
+  ];
+  if (sources.length === 0 && rows.length === 0) return null;
+  const reference = counted.length > 0 ? "production's data was counted" : undefined;
   return {
     rows: rows.slice(0, MOST),
     hasLoss: rows.some(({ isLoss }) => isLoss),
     more: rows.length > MOST && pluralize(rows.length - MOST, 'more change'),
-    since:
-      days.length > 0
-        ? `the backup of ${days.at(-1)}`
-        : counted.length > 0
-          ? 'production was recorded'
-          : 'the first backup',
-    basis:
-      [
-        ...(backups > 0 ? [pluralize(backups, 'earlier backup')] : []),
-        ...(counted.length > 0 ? [production] : []),
-      ].join(' and ') || 'no earlier backup',
+    /** Undefined if there is nothing to compare with: the rows are then problems that the backup has by itself. */
+    since: days.length > 0 ? `the backup of ${days.at(-1)}` : reference,
+    basis: sources.join(' and '),
   };
 }

@@ -37,7 +37,12 @@ const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> 
 /** Failed rows first. What was read and not counted has only its size. */
 export function listData(report: Report): DataRow[] {
   const { checks, stored, artifacts } = report;
-  const counted = checks.flatMap((check) => (check.data ? rowOf(check, check.data, report) : []));
+  const all = checks.flatMap((check) => (check.data ? rowOf(check, check.data, report) : []));
+  // A TypeScript drill counts a volume twice: when it restores the backup, and when it compares the files with its fixtures.
+  const compared = new Set(all.filter(({ expected }) => expected !== '').map(({ name }) => name));
+  const counted = stored
+    ? all
+    : all.filter(({ name, expected, hasFailed }) => expected !== '' || hasFailed || !compared.has(name));
   const uncounted = (stored ? artifacts : []).flatMap((artifact): DataRow[] => {
     const [name = ''] = artifact.name.split(': ');
     return counted.some((row) => row.name === name)

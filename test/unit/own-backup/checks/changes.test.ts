@@ -278,7 +278,7 @@ test('lost older backups stay red when the same backup is drilled again, also af
     backupTimes: async () => Array.from({ length: backups }, (_, ago) => Date.UTC(2026, 0, day - ago)),
   });
   const differences = [
-    'older backups (uploads): the repository went from 10 backups to 1 (10 are gone; it now has 1 backup, the oldest of 2026-01-11)',
+    'older backups (uploads): the repository went from 10 backups to 1 (10 disappeared; the oldest backup is now from 2026-01-11)',
   ];
   await compare(keeping(10, 10));
   expect(await compare(keeping(11, 1))).toMatchObject({ differences });
