@@ -26,7 +26,7 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven:
           `all files are in the directory ${folder} of the tar archive, so they were restored to ${posix.join(name, folder)}: ` +
-          `write { files: ${path}/${folder} } to restore the contents of that directory, or { files: ${path}/ } if this is right`,
+          `write { files: ${path}/${folder} } to restore only the contents of that directory. If the application expects the extra directory, confirm that with a trailing slash: { files: ${path}/ }`,
       }),
     };
   });

@@ -30,6 +30,6 @@ export async function askRestored(
   const known = [...lacking, ...absent.map(({ question }) => question)];
   const others = questions.filter((one) => !known.includes(one));
   const answered = await askAll(swarm, others, limit, sinceStart(WITH_DATA, startedAt));
-  const reply = { holds: false, found: 'not asked', missing: 'service' } as const;
+  const reply = { holds: false, found: 'the expectation was skipped', missing: 'service' } as const;
   return [...absent, ...answered, ...lacking.map((question) => ({ question, reply, seconds: 0 }))];
 }
