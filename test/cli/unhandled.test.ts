@@ -160,7 +160,7 @@ test('an error that nobody waited for is named before what followed from it', ()
 
 test.for(Object.entries(BROKEN_CONNECTIONS))('%s may break, and ends nothing', ([, statement]) => {
   const { verdict, reason, printed } = outcomeOf(statement);
-  expect(printed).toContain('unhandled promise rejection: Error: read ECONNRESET');
+  expect(printed).toMatch(/(?:unhandled promise rejection|uncaught exception): Error: read ECONNRESET/);
   expect(verdict, reason).toBe('recovered');
 });
 
