@@ -50,7 +50,7 @@ export function renderVerification(verification: Verification): string {
 }
 
 const LEGEND =
-  'The evidence was checked on these points. "Unproven" means that it neither proves nor disproves a point.';
+  'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
   1: 'each run since signing began is signed with a key that you trust (--key)',

@@ -143,11 +143,13 @@ function summarise(objections: readonly Objection[], compared: number): Observat
   const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
   if (faults.length === 0 && doubts.length > 0)
     return {
-      unproven: `${doubts.join('; ')}. Keep the owners in the backup and the restore (cp -a, rsync -a). If the service only reads the files, mount them with :ro, or add \`read-only: true\` to their restore target`,
+      unproven: `${doubts.join('; ')}. Keep the owners and permissions in the backup and the restore (cp -a, rsync -a). If the service only reads the files, mount them with :ro, or add \`read-only: true\` to their restore target`,
     };
   return {
     compared,
-    differences: faults.map((text) => `${text}: keep the owners in the backup (cp -a, rsync -a)`),
+    differences: faults.map(
+      (text) => `${text}: keep the owners and permissions in the backup (cp -a, rsync -a)`,
+    ),
     ...(faults.length === 0 && { detail: `tested as the services' users in ${count(compared, 'volume')}` }),
     excluded: textsOf('remark').map((what) => ({ what, count: 1 })),
   };

@@ -46,7 +46,7 @@ function nothingIsEmpty(restored: RestoredStacks): Check[] {
   );
   if (parts.length === 0) return [];
   const describe = (some: typeof parts): string =>
-    `${some.map(({ name }) => name).join(', ')} is empty after the restore`;
+    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'is' : 'are'} empty after the restore`;
   const check: Check = {
     kind: 'places-have-data',
     name: 'no restored volume is empty',

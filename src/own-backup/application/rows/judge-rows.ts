@@ -105,6 +105,10 @@ const mostUsual = ({ missing, all }: Before, allNow: number): number =>
 
 function describeDates({ newestFile, missing, isDated }: Matched): string {
   if (newestFile === undefined) return '';
-  const row = isDated ? `, although rows were added until ${formatDay(missing.at(-1) ?? 0)}` : '';
-  return `: the restored files end on ${formatDay(newestFile)}${row}`;
+  const lastFile = formatDay(newestFile);
+  const files = `: the restored files end on ${lastFile}`;
+  if (!isDated) return files;
+  const lastRow = formatDay(missing.at(-1) ?? 0);
+  // The dates explain the loss only if the files end before the rows.
+  return lastFile < lastRow ? `${files}, although rows were added until ${lastRow}` : '';
 }
