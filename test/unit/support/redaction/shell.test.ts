@@ -27,10 +27,7 @@ test.for([
   ['psql postgres://shop:tulip@pg.example/shop?token=tulip', 'psql postgres://…/shop'],
   ['curl -H "Authorization: Bearer tulip" https://x', 'curl -H … https://…'],
   ['read -rp "tulip? " answer', 'read -rp … answer'],
-  [
-    'docker exec db sh -c "echo $(cat tulip)"',
-    "docker exec … sh -c '…'",
-  ],
+  ['docker exec db sh -c "echo $(cat tulip)"', "docker exec … sh -c '…'"],
   [
     'docker run --rm alpine sh -c "echo tulip | tar xf /b.tar"',
     "docker run --rm alpine sh -c 'echo … | tar xf /b.tar'",
