@@ -67,7 +67,7 @@ test('says that no check ran, and then nothing about a comparison', () => {
   expect(lines.join('\n')).not.toContain('restored data:');
 });
 
-test('counts failed checks, gives expected counts their unit, and represents a check by its warning', () => {
+test('counts failed checks, gives expected counts their unit, and names a check with a warning once', () => {
   const report = buildReport(recoveredSample());
   const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const expected = { count: 42, from: 'production' } as const;
@@ -85,7 +85,7 @@ test('counts failed checks, gives expected counts their unit, and represents a c
   expect.soft(lines).toContain('  checks: 0 of 1 passed, 1 failed; 1 more not checked');
   expect.soft(lines.join('\n')).toContain('4 files  40 B; 42 files in production');
   expect.soft(lines).toContain('    warning: 2 files are empty');
-  expect.soft(lines.join('\n')).not.toContain('not checked: check "formats"');
+  expect.soft(lines.filter((line) => line.includes('"formats"'))).toHaveLength(1);
 });
 
 test('lists checks that did not apply only if nothing failed or is unproven, and prints no text twice', () => {
