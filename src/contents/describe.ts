@@ -1,5 +1,6 @@
 // Says what changed between two backups: the thing, both numbers and both dates.
 import { AMOUNTS, type Change, type ChangeFact, type Contents, type Numbers } from '../model/contents.ts';
+import { SMALLER } from '../model/released-words.ts';
 import { count } from '../support/count.ts';
 import type { Compared } from './compared.ts';
 import { OLDER_BACKUPS } from './retention.ts';
@@ -86,7 +87,7 @@ export const describeNewer = (older: Contents, newer: Contents): string[] =>
 
 export type Described = Pick<Change, 'kind' | 'name' | 'before' | 'now' | 'since' | 'because'>;
 
-/** `table order_items (db): 0 rows on 2026-12-21, 59,850 on 2026-12-20`. */
+/** `table order_items (db): 0 rows on 2026-12-21, down from 59,850 on 2026-12-20`. */
 export function describeChange(
   of: string,
   change: Described,
@@ -111,9 +112,9 @@ export function describeChange(
     format(number) + (number === 1 ? unit.replace(/s$/, '') : unit);
   const had = before === null ? 'none' : now === null ? withUnit(before) : format(before);
   const has = now === null ? 'gone' : withUnit(now);
-  return since === takenAt
-    ? `${thing}: ${has}, production had ${had}${reason}`
-    : `${thing}: ${has} on ${today}, ${had} on ${then}${reason}`;
+  if (since === takenAt) return `${thing}: ${has}, production had ${had}${reason}`;
+  const trend = now === null ? 'but it had' : now < (before ?? 0) ? 'down from' : 'up from';
+  return `${thing}: ${has} on ${today}, ${trend} ${had} on ${then}${reason}`;
 }
 
 /** Some flaws are counted (`empty files`), and others say what is wrong with one object. */
@@ -126,7 +127,7 @@ const THINGS: Readonly<Record<Exclude<Change['kind'], 'definitions'>, (name: str
   owners: (name) => `files of user and group ${name}`,
   modes: (name) => `files with permissions ${name}`,
   objects: (name) => name,
-  flaws: (name) => name,
+  flaws: (name) => (name === SMALLER ? 'files that became smaller' : name),
 };
 
 /** The size of a dump is compared where its rows were not counted. No folder has a slash in its name. */

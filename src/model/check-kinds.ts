@@ -6,10 +6,15 @@
  */
 export const CHECK_RULES = {
   'rows-match': ['own-backup/typescript/compare/stack-database.ts', 'databases/common/contents.ts'],
-  'schema-matches': ['own-backup/typescript/compare/stack-database.ts', 'databases/common/contents.ts'],
+  'schema-matches': [
+    'own-backup/typescript/compare/stack-database.ts',
+    'databases/postgres/compare/plain-names.ts',
+    'databases/common/contents.ts',
+  ],
   'grants-match': [
     'own-backup/typescript/compare/passwords.ts',
     'own-backup/typescript/compare/stack-database.ts',
+    'databases/postgres/compare/plain-names.ts',
     'databases/common/contents.ts',
   ],
   'files-match': ['check/files/'],

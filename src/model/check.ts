@@ -134,15 +134,10 @@ export type CheckResult = Fact<typeof CheckResult>;
 
 /** Returns the detail of a failed check that has none of its own. */
 export function summariseDifferences({
-  compared,
   mismatched,
   differences: [first],
-}: Pick<CheckResult, 'compared' | 'mismatched' | 'differences'>): string {
-  if (compared === 1 && mismatched === 1 && first !== undefined) return first;
-  // One item can have several differences, and an unexpected item is not among the compared ones.
-  const total =
-    mismatched > compared
-      ? `${mismatched} ${mismatched === 1 ? 'difference' : 'differences'}`
-      : `${mismatched} of ${compared} items ${mismatched === 1 ? 'differs' : 'differ'}`;
-  return first === undefined ? total : `${total}; first difference: ${first}`;
+}: Pick<CheckResult, 'mismatched' | 'differences'>): string {
+  const total = `${mismatched} ${mismatched === 1 ? 'difference' : 'differences'}`;
+  if (first === undefined) return total;
+  return mismatched === 1 ? first : `${total}, for example: ${first}`;
 }

@@ -32,7 +32,7 @@ import { type FindOptions, findTarget, type StoredTarget } from './locate/find-s
 import { requireContainedLinks } from './locate/restored-links.ts';
 import { type Tops, topsOf } from './locate/top-folders.ts';
 import { adviseOnUnused, describeUnused, findUnused, type Unused } from './locate/unused.ts';
-import { findEmptyParts } from './origins/came-back-empty.ts';
+import { adviseOnEmpty, findEmptyParts } from './origins/came-back-empty.ts';
 import { USE_COMPOSE } from './compose/swarm-changes.ts';
 import { adviseOnLost, describeCopy, isLost } from './copies/describe.ts';
 import { findCopies } from './copies/find-copies.ts';
@@ -158,7 +158,7 @@ function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], re
       .flatMap((target) =>
         findEmptyParts(target, listedTops(found.find((one) => one.target === target)), request),
       )
-      .map(({ name, advice }) => unproven(`restore.${name}`, 'is empty in the backup', advice)),
+      .map((name) => unproven(`restore.${name}`, 'is empty in the backup', adviseOnEmpty([name]))),
     ...unused.map((one): CheckedNeed => {
       const detail = `no restore target covers ${describeUnused(one)}`;
       const advice = adviseOnUnused(one);
@@ -324,7 +324,7 @@ function describeItem(
 ): string {
   const age = (Date.now() - Number(changedAt)) / 1000;
   const by = datedIn === undefined ? datedBy : `the newest file in ${datedIn}`;
-  const text = `${path}, ${formatRoughly(bytes)}, is ${formatAge(age)} old according to ${by}`;
+  const text = `${path} (${formatRoughly(bytes)}) is ${formatAge(age)} old, judging by ${by}`;
   if (rpo === undefined || age <= rpo) return [text, ...doubts].join('; ');
   throw finding(
     `no recent backup: ${text}, but the RPO is ${formatAge(rpo)}${doubts.length > 0 ? `. Note: ${doubts.join('; ')}` : ''}`,

@@ -166,11 +166,13 @@ function explainFailure(tool: Tool, error: unknown, doing: 'opening' | 'reading'
       check &&
       `The backup repository is damaged. \`${check}\` lists all damage. Keep your other copies of the backup until that command finds no damage.`,
   };
-  if (DAMAGED.test(reason)) return finding(text, damaged);
+  const damageOf = (said: string): DrillError =>
+    finding(`${program} could not read the backup: ${said} (${store})`, damaged);
+  if (DAMAGED.test(reason)) return damageOf(reason);
   if (doing === 'reading') {
     // A warning may follow it.
     const damage = output.split('\n').find((line) => DAMAGED.test(line) || LOST.test(line));
-    if (damage !== undefined) return finding(`${reasonIn(program, damage) ?? reason} (${store})`, damaged);
+    if (damage !== undefined) return damageOf(reasonIn(program, damage) ?? reason);
     return new DrillError(text, {
       ...detail,
       hint: /permission denied/i.test(reason)

@@ -1,4 +1,5 @@
 // The lines of the terminal summary about checks that did not simply pass.
+import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
 import { formatStatus, isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
 import { listFindings } from '../report/view/drill/findings-view.ts';
@@ -12,25 +13,17 @@ type Finding = ReturnType<typeof listFindings>[number];
  * verdict, because they would bury that check. A check with findings is represented by them. Comparisons with earlier backups are left out.
  */
 export function formatChecks(checks: readonly CheckResult[], colours: Palette): string[] {
-  const listed = checks.filter(
-    ({ result, notChecked, required, comparison, findings = [] }) =>
-      result !== 'pass' &&
-      (notChecked ? required || findings.length === 0 : !comparison && findings.length === 0),
-  );
+  const listed = checks.filter(hasOwnLine);
   const isBlocked = checks.some(
     ({ result, required }) => result === 'fail' || (result === 'unproven' && required),
   );
   const ofChecks = (matches: (check: CheckResult) => boolean): string[] =>
-    listed.filter(matches).map((check) => formatCheck(check, colours));
-  const isRepeated = ({ is, text, accept }: Finding): boolean =>
-    is === 'remark' && accept === undefined && listed.some(({ detail }) => detail === text);
-  const findings = listFindings(checks).filter((finding) => !isRepeated(finding));
-  const isWholeResult = ({ check, text }: Finding): boolean =>
-    checks.some(({ name, detail, notChecked }) => notChecked && name === check && detail === text);
+    listed.filter(matches).map((check) => formatCheck(check, nameCheck(check, checks), colours));
+  const findings = listFindings(checks).filter(
+    (finding) => !(isWholeResult(finding) && hasOwnLine(finding.source) && finding.accept === undefined),
+  );
   const ofFindings = (kind: Finding['is']): string[] =>
-    findings
-      .filter(({ is }) => is === kind)
-      .flatMap((finding) => formatFinding(finding, colours, { namesCheck: isWholeResult(finding) }));
+    findings.filter(({ is }) => is === kind).flatMap((finding) => formatFinding(finding, colours));
   return [
     ...ofChecks(({ result }) => result === 'fail'),
     ...ofFindings('fault'),
@@ -41,25 +34,39 @@ export function formatChecks(checks: readonly CheckResult[], colours: Palette): 
   ];
 }
 
-function formatCheck(check: CheckResult, colours: Palette): string {
-  const { kind, name, required, detail } = check;
-  const subject = `${kind === 'expectation' ? 'expectation' : 'check'} "${name}"`;
+function hasOwnLine(check: CheckResult): boolean {
+  const { result, notChecked, required, comparison, findings = [] } = check;
+  if (notChecked) return required || isNotApplicable(check);
+  return result !== 'pass' && !comparison && findings.length === 0;
+}
+
+/** Most warnings are not the result of their check, which may have passed. */
+const isWholeResult = ({ is, text, source }: Finding): boolean =>
+  is === 'remark' && source.notChecked === true && source.detail === text;
+
+/** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */
+function nameCheck(check: CheckResult, all: readonly CheckResult[]): string {
+  const { kind, name } = check;
+  if (kind !== 'expectation') return `check "${name}"`;
+  const expectations = all.filter((one) => one.kind === kind);
+  const isAmbiguous = expectations.length > 1 && name.search(HASHED_VALUE) >= 0;
+  return `expectation "${name}"${isAmbiguous ? ` (number ${expectations.indexOf(check) + 1} in the drill file)` : ''}`;
+}
+
+function formatCheck(check: CheckResult, subject: string, colours: Palette): string {
+  const { required, detail } = check;
   const status = statusOf(check);
   const word = colourOfCheck(check, colours)(formatStatus(status));
   if (status === 'unproven' && !required) return `    ${word} (not required): ${subject}: ${detail}`;
   return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: ${subject}: ${detail}`;
 }
 
-function formatFinding(
-  { is, check, text, accept }: Finding,
-  { red, yellow }: Palette,
-  { namesCheck }: { readonly namesCheck: boolean },
-): string[] {
+function formatFinding(finding: Finding, { red, yellow }: Palette): string[] {
+  const { is, check, text, accept } = finding;
   const label = {
     fault: `${red('failed')}: check "${check}"`,
     doubt: `${yellow('unproven')}: check "${check}"`,
-    // Most warnings are not the result of their check, which may have passed.
-    remark: namesCheck ? `${yellow('warning')}: check "${check}"` : yellow('warning'),
+    remark: isWholeResult(finding) ? `${yellow('warning')}: check "${check}"` : yellow('warning'),
   }[is];
   return [
     `    ${label}: ${text}`,

@@ -51,7 +51,7 @@ export function formatSummary(
 export function formatDrill(report: Report, colours: Palette, audience: Audience = EVERYBODY): string[] {
   const { name, verdict } = report;
   const result = formatResult(report, colours);
-  const shown = result.map((line) => audience.show(line, name));
+  const shown = result.map((line) => audience.show(line, name).replaceAll(HASHED_VALUE, HIDDEN));
   const forecast = report.stored?.restoreForecast;
   const removed = adviseOnRemovedNodes(report);
   const printed = audience
@@ -59,7 +59,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
   return [
     ...shown.slice(0, 1),
-    ...(verdict !== 'recovered' && audience === EVERYBODY ? explainMasks(result.join('\n')) : []),
+    ...(verdict === 'recovered' ? [] : explainMasks(shown.join('\n'), audience)),
     ...shown.slice(1),
     ...printed,
     ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
@@ -69,19 +69,21 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   ];
 }
 
-function explainMasks(text: string): string[] {
-  const [hash] = text.match(HASHED_VALUE) ?? [];
+/** Stands for the digest that reports have in place of a text of the drill file. */
+const HIDDEN = '<hidden>';
+
+function explainMasks(text: string, audience: Audience): string[] {
   return [
-    ...(text.replaceAll(HASHED_VALUE, '').includes('…')
+    ...(audience === EVERYBODY && text.includes('…')
       ? [
           '  note: "…" marks text that is long or may be sensitive. To save sensitive text to a file, run the drill with --in-full <file>.',
         ]
       : []),
-    ...(hash === undefined
-      ? []
-      : [
-          `  note: "${hash}" is a hash. It replaces an expected value or a command from the drill file, which may be sensitive.`,
-        ]),
+    ...(text.includes(HIDDEN)
+      ? [
+          `  note: ${HIDDEN} replaces text from your drill file, which is not printed because it may contain a password.`,
+        ]
+      : []),
   ];
 }
 
@@ -114,9 +116,6 @@ function formatChanges(
       ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
     ]),
     ...(more ? [`    ${more}`] : []),
-    ...(hasLoss && since !== undefined
-      ? ['    run this drill with --last-good to find the newest backup that still has everything']
-      : []),
   ];
 }
 

@@ -150,7 +150,7 @@ describe('a first night', () => {
 
   test('is red for a repository without refs, and names an empty folder', () => {
     expect(outcome(reports['no-refs'])).toMatch(
-      /^not-recovered: 1 of 1 git repositories in media is damaged, according to git fsck/,
+      /^not-recovered: the only git repository in media is damaged, according to git fsck/,
     );
     expect(findings('no-refs')).toContain('remark: media has 1 empty folder at the top level: mods');
   });

@@ -473,7 +473,7 @@ describe("the checks of a user's own backup", needs('root'), () => {
   test('tool-restored: the same drill is red if its command ends with an error', async () => {
     const [passed, { verdict, reason }] = [reports['tool'] as Report, reports['failing'] as Report];
     const check = passed.checks.find(({ kind }) => kind === 'tool-restored');
-    const isCaught = verdict === 'not-recovered' && reason.includes('exit code 3');
+    const isCaught = verdict === 'not-recovered' && reason.includes('exited with code 3');
     const fault = 'the command ends with an error, which ends the drill as not recovered before any check';
     await recordFault(passed, check?.name ?? '', fault, isCaught);
     expect(check?.result).toBe('pass');

@@ -195,7 +195,7 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
     const check = resultOf('other data');
     expect(check).toMatchObject({ result: 'unproven', required: deploy !== undefined });
     expect(check?.detail).toContain(
-      deploy ? "mounts: { invoices: { empty: '<reason>' } }" : 'invoices is disposable (unused)',
+      deploy ? "mounts: { invoices: { empty: '<reason>' } }" : '"invoices" is disposable (unused)',
     );
   });
 
@@ -216,7 +216,7 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
       'web:/etc/apt: files match': /new was not there before/,
       './site: files match': /^css\/main\.css: /,
       './motd.txt: files match': /^file: /,
-      'sessions: keys match': /1 key missing, 1 with another value/,
+      'sessions: keys match': /1 key is missing, and 1 key has another value/,
       ...(deploy && {
         'inventory matches': /^(?=.*\.Env: )(?=.*\.Networks: )/s,
         'mounted files match': /password in web: its bytes differ/,

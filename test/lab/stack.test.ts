@@ -79,14 +79,14 @@ test.for([
     what: 'an index is missing',
     damage: () => sql(app, 'DROP INDEX orders_of'),
     repair: () => sql(app, 'CREATE INDEX orders_of ON orders (buyer)'),
-    found: { 'db: schema matches': expect.arrayContaining(['schema: pg_class public.orders_of is missing']) },
+    found: { 'db: schema matches': expect.arrayContaining(['schema: relation public.orders_of is missing']) },
   },
   {
     what: 'a role is missing',
     damage: () => sql(app, 'DROP OWNED BY reporting; DROP ROLE reporting'),
     repair: () => sql(app, 'CREATE ROLE reporting; GRANT SELECT ON orders TO reporting'),
     found: {
-      'db: roles and grants match': expect.arrayContaining(['access: pg_authid reporting is missing']),
+      'db: roles and grants match': expect.arrayContaining(['access: role reporting is missing']),
     },
   },
   {

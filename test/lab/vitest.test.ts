@@ -55,7 +55,7 @@ test('each check of a drill is a test, which fails on its own line', async () =>
   expect(red.tests).toMatchObject({
     'tasks running': 'passed',
     'the letters are sealed':
-      'Error: 2 of 3 items differ; first difference: letter 1 is open\nletter 2 is open\n' +
+      'Error: 2 differences, for example: letter 1 is open\nletter 2 is open\n' +
       `    at drills/opened.drill.ts:${lineOf('the letters are sealed')}:7`,
     'the postman knows the way':
       'Error: unproven: nobody has asked him\n' +

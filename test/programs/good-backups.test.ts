@@ -76,7 +76,7 @@ describe('an SQLite file to which nobody has written for days', needs('restic'),
     const from = await backUp();
     for (const path of live)
       expect(await validate({ from, restore: restore(at(`srv/${path}`)) })).toMatch(
-        /ok restore\.notes: .* old according to the snapshot/,
+        /ok restore\.notes: .* old, judging by the snapshot/,
       );
     for (const path of copies)
       expect(await validate({ from, restore: restore(at(`srv/${path}`)) })).toMatch(
@@ -88,7 +88,7 @@ describe('an SQLite file to which nobody has written for days', needs('restic'),
     await write('srv/live/notes.db', await sqliteWith('notes', project), 9);
     const both = { ...restore(at('srv/live/notes.db')), diary_notes: { files: at('srv/live') } };
     expect(await validate({ from: await backUp(), restore: both })).toMatch(
-      /ok restore\.notes: .* old according to the snapshot/,
+      /ok restore\.notes: .* old, judging by the snapshot/,
     );
   });
 
@@ -122,8 +122,8 @@ test('a volume that is called like a service with an entry is advised under its 
 });
 
 test.for([
-  [1, / old according to its name(?! and)/],
-  [5, /is [56](?:\.\d)? d old according to its name, but the RPO is 26 h/],
+  [1, / old, judging by its name(?! and)/],
+  [5, /is [56](?:\.\d)? d old, judging by its name, but the RPO is 26 h/],
 ] as const)(
   'a folder of %i days ago is not newer because its files were copied without their times',
   async ([ago, age]) => {

@@ -1,5 +1,6 @@
 // How files of production differ, in numbers: reports name folders at the top of such a volume, and nothing below them.
 import { groupBy } from '../../support/backports/backports.ts';
+import { count } from '../../support/count.ts';
 import { nameOf } from './entry.ts';
 
 /** Full names of the volumes with such files. A drill runs in a process of its own, and they are forgotten with it. */
@@ -16,8 +17,8 @@ export const areNamesHidden = (name: string): boolean =>
 const WORDS = {
   missing: 'missing',
   extra: 'new',
-  content: 'changed',
-  metadata: 'with other metadata',
+  content: 'different',
+  metadata: 'different only in metadata',
 } as const;
 
 export interface NamedDifference {
@@ -26,14 +27,14 @@ export interface NamedDifference {
   readonly within: number;
 }
 
-/** Returns a sentence for each folder and kind of difference: `folder 2026: 3 missing`. */
+/** Returns a sentence for each folder and kind of difference: `folder 2026: 3 files or directories are missing`. */
 export const countByFolder = (
   differences: Readonly<Record<keyof typeof WORDS, readonly NamedDifference[]>>,
 ): string[] =>
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
-      return `${folder}: ${all} ${WORDS[kind]}`;
+      return `${folder}: ${count(all, 'file or directory is', 'files or directories are')} ${WORDS[kind]}`;
     }),
   );
 

@@ -22,8 +22,8 @@ export interface CleanRunsOptions extends EvidenceOptions {
 }
 
 const UNSIGNED =
-  'warning: the ledger entries that record the removal of these runs are unsigned: `verify` will list them and exit with code 2\n' +
-  'what to do: To sign the entries, repeat this command with --signing-key and the key that signs the runs. This also works after the files are gone.';
+  'warning: without --signing-key, the ledger (the list of runs) records this removal without a signature. `verify` will report that, and exit with code 2\n' +
+  'what to do: Repeat this command with `--signing-key <file>`, using the key that signs your runs. That signs the removal, even though the runs are already gone.';
 
 /** @throws DrillError `usage` without a retention time, and if runs would be removed sooner than promised */
 export async function cleanRuns(options: CleanRunsOptions): Promise<void> {

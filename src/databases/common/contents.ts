@@ -1,4 +1,5 @@
 // The rows and objects of a database as plain values, and how two of them differ.
+import { count } from '../../support/count.ts';
 import { differencesBetween } from '../../swarm/differences.ts';
 import type { Objects } from '../../swarm/inventory.ts';
 
@@ -53,7 +54,7 @@ export function compareDatabases(before: DatabaseObjects, now: DatabaseObjects):
 export function compareRows(before: DatabaseRows, now: DatabaseRows): string[] {
   const tables = Object.entries(before.tables).flatMap(([name, was]) => {
     const is = now.tables[name];
-    if (!is) return [`table ${name}: is missing, with ${was.count} rows`];
+    if (!is) return [`table ${name} is missing: it had ${count(was.count, 'row')}`];
     if (is.count !== was.count) return [`table ${name}: expected ${was.count} rows, got ${is.count}`];
     const isSame = was.hash === null || is.hash === null || was.hash === is.hash;
     return isSame ? [] : [`table ${name}: still has ${was.count} rows, but their contents differ`];

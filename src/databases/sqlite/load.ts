@@ -51,12 +51,16 @@ export async function loadSqlite(
   const input = Readable.from(both(), { objectMode: false });
   const { exitCode, output, stderr } = await runAsRoot(target, '/volume', argv, { input });
   if (exitCode !== 0) {
-    const failed = finding(`${target.path}: ${harmlessOfDatabase(stderr.trim().split('\n').at(-1) ?? '')}`, {
-      code: 'dump-failed',
-      node: target.node.name,
-      output: stderr,
-      hint: 'Restore an older backup. A database file can be inconsistent if it is copied while it is in use. Make your backup job run `sqlite3 app.db ".backup backup.db"`, and back up the file backup.db.',
-    });
+    const reason = harmlessOfDatabase(stderr.trim().split('\n').at(-1) ?? '');
+    const failed = finding(
+      `${target.path}: ${kind === 'sqlite' ? "SQLite's integrity check failed: " : ''}${reason}`,
+      {
+        code: 'dump-failed',
+        node: target.node.name,
+        output: stderr,
+        hint: 'Restore an older backup. A database file can be inconsistent if it is copied while it is in use. Make your backup job run `sqlite3 app.db ".backup backup.db"`, and back up the file backup.db.',
+      },
+    );
     const isOfData = stderr
       .trim()
       .split('\n')

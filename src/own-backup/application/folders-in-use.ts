@@ -1,5 +1,4 @@
 // Whether the job copies the folders that the application writes to: it may go on copying one that nobody uses any longer.
-import { RECORDS_DIRECTORY } from '../../model/own-writes.ts';
 import { DAY } from '../../store/age.ts';
 import { count } from '../../support/count.ts';
 import type { Finding, Judged, Past } from './findings.ts';
@@ -80,7 +79,7 @@ function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Find
 
 /** Applications make many folders that stay empty. Only a person knows whether production has files there. */
 function nameEmpty({ name, empty }: SurveyedFolder): Finding[] {
-  const tops = empty.filter((path) => path !== '.' && path !== RECORDS_DIRECTORY && !path.includes('/'));
+  const tops = empty.filter((path) => path !== '.' && !path.includes('/'));
   if (tops.length === 0) return [];
   const more = tops.length > NAMED ? ` and ${tops.length - NAMED} more` : '';
   const text = `${name} has ${count(tops.length, 'empty folder')} at the top level: ${tops.slice(0, NAMED).join(', ')}${more}`;

@@ -4,6 +4,7 @@ import { noteInFull } from '../../support/redaction/in-full.ts';
 import { formatShare, formatSize } from '../../support/size.ts';
 import { asWallTime, type RestoredApplication } from './application.ts';
 import type { Finding, Judged, Past } from './findings.ts';
+import { describeShare } from './describe-share.ts';
 import { type FileKind, type FormatsRead, type KindRead, readFormats } from './formats/read-formats.ts';
 import {
   findUnreadableKinds,
@@ -177,7 +178,7 @@ function describeBroken(
     zeros === broken
       ? `${isOne ? 'has' : 'have'} zeros instead of ${isOne ? 'its' : 'their'} contents`
       : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} with zeros instead of contents` : ''}`;
-  return `${broken} of ${read} ${NOUNS[kind] ?? kind} in ${folder}${read < all ? ' that were read' : ''} ${wrong}${where}`;
+  return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in ${folder}${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
 }
 
 const NOUNS: Partial<Record<FileKind, string>> = {

@@ -1,5 +1,6 @@
 // Finds files whose format an earlier drill recognised, and this one does not: ransomware leaves such files.
 import { count } from '../../support/count.ts';
+import { describeShare } from './describe-share.ts';
 import type { Finding, Past, Usual } from './findings.ts';
 import type { FormatSample, FormatsRead, TrackedFile } from './formats/read-formats.ts';
 
@@ -127,5 +128,5 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
       thing: keyOf(name),
       is: 'remark',
       number: unrecognised,
-      text: `${unrecognised} of ${all} ${sample.weight > 1 ? 'sampled ' : ''}${kind} in ${name} ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
+      text: `${describeShare(unrecognised, all, `${sample.weight > 1 ? 'sampled ' : ''}${kind}`)} in ${name} ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
     }));

@@ -1,6 +1,7 @@
 // What the lists of the restored folders show: the names of all files, the days on which they came, and the folders that are empty.
 import { folderOf } from '../../contents/count-files.ts';
 import { embeddedDatabaseAt } from '../../databases/recognise.ts';
+import { RECORDS_DIRECTORY } from '../../model/own-writes.ts';
 import { DAY } from '../../store/age.ts';
 import { isWithin } from '../places/project.ts';
 import { asWallTime, type DatabaseFile, type Folder, type RestoredApplication } from './application.ts';
@@ -87,7 +88,7 @@ export function folderCollector({ name, entry, copiedAt }: Pick<Folder, 'name' |
       copiedAt,
       newest,
       days,
-      empty: [...all].filter((folder) => !filled.has(folder)).sort(),
+      empty: [...all].filter((folder) => !filled.has(folder) && folder !== RECORDS_DIRECTORY).sort(),
     }),
   };
 }

@@ -81,7 +81,7 @@ async function compareAll(
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [
       problems.get(of) ?? [],
-      isCut && !hidesFileNames ? `smaller than before (${of}): ${smaller.join(', ')}` : [],
+      isCut && !hidesFileNames ? `files that became smaller (${of}): ${smaller.join(', ')}` : [],
     ].flat();
     const observed =
       whyUnproven(restored, compared, changes, unreadable) ??
@@ -110,7 +110,7 @@ function whyUnproven(
 ): Observation | undefined {
   if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
   if (unreadable !== undefined && !before.some(hasMoreThanSize))
-    return { unproven: `the earlier backups can't be read: ${unreadable}` };
+    return { unproven: `no earlier backup could be used for the comparison: ${unreadable}` };
   const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
   return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))
     ? {

@@ -159,7 +159,7 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
       name: target.name,
       path: item.path,
       at: item.changedAt,
-      by: item.datedBy === NEWEST_FILE ? ` by ${NEWEST_FILE}` : '',
+      by: item.datedBy === NEWEST_FILE ? ` (judging by ${NEWEST_FILE})` : '',
     })),
     ...(swarm
       ? [{ name: 'swarm', path: swarm.item.path, at: new Date(swarm.manifest.createdAt), by: '' }]
@@ -167,7 +167,9 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
   ];
   const differences = files.flatMap(({ name, path, at, by }) => {
     const age = (now - Number(at)) / 1000;
-    return age <= rpo ? [] : [`${name}: ${path} is ${formatAge(age)} old${by}, ${formatAge(rpo)} allowed`];
+    return age <= rpo
+      ? []
+      : [`${name}: ${path} is ${formatAge(age)} old${by}, but the RPO is ${formatAge(rpo)}`];
   });
   const oldest = Math.max(0, ...files.map(({ at }) => (now - Number(at)) / 1000));
   return recorded({
@@ -180,7 +182,8 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
       differences,
       excluded: stored.flatMap(({ item }) => item.doubts.map((what) => ({ what, count: 1 }))),
       detail:
-        differences.join('; ') || `the oldest part is ${formatAge(oldest)} old, ${formatAge(rpo)} allowed`,
+        differences.join('; ') ||
+        `the oldest part is ${formatAge(oldest)} old, and the RPO is ${formatAge(rpo)}`,
     },
   });
 }

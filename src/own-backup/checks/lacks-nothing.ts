@@ -6,7 +6,7 @@ import { excuse } from '../application/findings.ts';
 import { nameOf } from '../compose/names.ts';
 import { homeOf, servicesOf } from '../deploy/session.ts';
 import type { FilesTarget, Target } from '../drill-file/targets.ts';
-import { findEmptyParts } from '../origins/came-back-empty.ts';
+import { adviseOnEmpty, findEmptyParts } from '../origins/came-back-empty.ts';
 import { isPerTask } from '../places/data.ts';
 import { isWithin } from '../places/project.ts';
 import { type Tops, topsOf } from '../locate/top-folders.ts';
@@ -39,14 +39,14 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 function nothingIsEmpty(restored: RestoredStacks): Check[] {
   const { targets, session } = restored;
   const parts = targets.flatMap((target) =>
-    findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }).map((part) => ({
-      ...part,
+    findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }).map((name) => ({
+      name,
       entry: target.name,
     })),
   );
   if (parts.length === 0) return [];
   const describe = (some: typeof parts): string =>
-    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'is' : 'are'} empty after the restore`;
+    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'contains' : 'contain'} no data after the restore`;
   const check: Check = {
     kind: 'places-have-data',
     name: 'no restored volume is empty',
@@ -56,7 +56,8 @@ function nothingIsEmpty(restored: RestoredStacks): Check[] {
     async observe() {
       const matches = await Promise.all(parts.map(({ entry }) => isAsInProduction(restored, entry)));
       const open = parts.filter((_, index) => !matches[index]);
-      if (open[0]) return { unproven: `${describe(open)}. ${open[0].advice}` };
+      if (open.length > 0)
+        return { unproven: `${describe(open)}. ${adviseOnEmpty(open.map(({ name }) => name))}` };
       return { compared: parts.length, differences: [], findings: [excuse(describe(parts))] };
     },
   };

@@ -28,7 +28,6 @@ interface SuiteResult {
 }
 
 const DEFAULT_TIMEOUT = minutes(10);
-const HEALTHCHECK_TIMEOUT = minutes(5);
 /** For each of the two streams. */
 const KEPT = { lines: 24, characters: 65_536 };
 /** The exit codes of a command that is not executable or not found: a mistake in the drill, not in the backup. */
@@ -66,11 +65,12 @@ const lineOf = ({ command }: Suite): string => [command].flat().join(' ');
 
 async function runSuite(session: Session, tests: Suite): Promise<SuiteResult> {
   const { fullName } = findTestService(tests, session);
+  // First, because a container may be replaced during this wait.
+  await awaitHealthchecks(session);
   // No expectation has waited for a service that only hosts the tests.
   const { node, id } = await waitUntil(`a container of ${tests.in}`, async () => ({
     done: await session.swarm.taskContainer(fullName),
   }));
-  await awaitHealthchecks(session, HEALTHCHECK_TIMEOUT);
   const { argv, env } = typedCommand(tests.command);
   return retryUnstarted(async () => {
     const running = await node.engine.containers.startProcess(id, argv, { env: asSettings(env) });
@@ -102,7 +102,7 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => (drill.backup === undefined ? withoutArguments(line, tests) : line));
-  const withLastLine = (text: string): string => [text, ...lines.slice(-1)].join(': ');
+  const withLastLine = (text: string): string => [text, ...lines.slice(-1)].join('; last line of output: ');
   if (exitCode === 0) return { compared: 1, differences: [], detail: withLastLine('the tests passed') };
   const reason =
     exitCode === undefined

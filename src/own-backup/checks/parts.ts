@@ -78,7 +78,7 @@ export function judgeEstimate(
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
-  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, ${formatSeconds(rto)} allowed`;
+  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, and the RTO is ${formatSeconds(rto)}`;
   if (whole > rto * (1 + TOLERANCE)) return { compared: 1, differences: [text], detail: text };
   if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
   return isLowerBound

@@ -108,15 +108,17 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
   const advice = adviseExpectation(withData.length > 0 ? withData : servicesOf(session));
   if (worthless.length === answers.length) {
     const all =
-      answers.length === 1 ? 'the only expectation holds' : `all ${answers.length} expectations hold`;
-    return `${all} without any data: ${worthless.join('; ')}. ${advice}`;
+      answers.length === 1
+        ? 'the only expectation also passes'
+        : `all ${answers.length} expectations also pass`;
+    return `${all} without any data: ${worthless.map((name) => `"${name}"`).join(', ')}. ${advice}`;
   }
   const reasons = answers.map(({ question: { name } }) =>
     worthless.includes(name)
-      ? `expectation "${name}" holds without any data`
-      : `expectation "${name}" only finds files that the restore itself copied`,
+      ? `expectation "${name}" also passes without any data`
+      : `expectation "${name}" shows only that the files exist`,
   );
-  return `no service was queried for its data: ${reasons.join('; ')}. ${advice}`;
+  return `no expectation shows that a service can read the restored data: ${reasons.join('; ')}. ${advice}`;
 }
 
 /** Returns the names of the expectations that are met tonight, and would be without any data. */

@@ -1,15 +1,12 @@
 // Waits for the healthchecks of a Compose project. Swarm does that before a task counts as running, but Compose does not.
-import type { Seconds } from '../../support/clock.ts';
 import { type Answer, isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import { readLives } from './lives.ts';
-import { servicesToStart, type Session } from './session.ts';
+import { servicesToStart, type Session, START_LIMIT, withoutSidecars } from './session.ts';
 
 /** Waits until each healthcheck has a result. An unhealthy service or a timeout is no error: a healthcheck may need fixtures, or the internet. */
-export async function awaitHealthchecks(session: Session, limit: Seconds): Promise<void> {
+export async function awaitHealthchecks(session: Session): Promise<void> {
   // A backup sidecar may stay unhealthy until its first backup.
-  const services = servicesToStart(session).filter(
-    ({ inProject, backsUp }) => inProject && backsUp === undefined,
-  );
+  const services = servicesToStart(withoutSidecars(session)).filter(({ inProject }) => inProject);
   const look = async (): Promise<Answer<true>> => {
     for (const { name, fullName } of services) {
       const { running } = await readLives(session.swarm, fullName);
@@ -18,7 +15,7 @@ export async function awaitHealthchecks(session: Session, limit: Seconds): Promi
     }
     return { done: true };
   };
-  await waitUntil('the healthchecks', look, { limit }).catch((error: unknown) => {
+  await waitUntil('the healthchecks', look, { limit: START_LIMIT }).catch((error: unknown) => {
     if (!isWaitTimeout(error)) throw error;
   });
 }

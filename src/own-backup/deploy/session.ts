@@ -2,7 +2,7 @@
 import type { NamedImage } from '../../lab/lab.ts';
 import type { Volume } from '../../containers/volume.ts';
 import { resolvePath } from '../../store/tool.ts';
-import type { Seconds } from '../../support/clock.ts';
+import { minutes, type Seconds } from '../../support/clock.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { type Swarm, TASK_ANSWER_LIMIT } from '../../swarm/swarm.ts';
@@ -230,3 +230,12 @@ export async function volumesInUse({ swarm, nodes, stacks }: Session, name: stri
     .sort((a, b) => Number(homes.includes(b.name)) - Number(homes.includes(a.name)))
     .map((node) => ({ swarm, node, name: source }));
 }
+
+/** Backup sidecars are not part of the application: after the disaster they have no repository, and may exit. */
+export function withoutSidecars(session: Session): Session {
+  const sidecars = servicesOf(session).filter(({ backsUp }) => backsUp !== undefined);
+  return { ...session, leftOut: new Set([...session.leftOut, ...sidecars.map(({ fullName }) => fullName)]) };
+}
+
+/** How long the services of an application get to start. */
+export const START_LIMIT = minutes(5);

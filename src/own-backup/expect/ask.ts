@@ -72,7 +72,6 @@ async function askUntilClear(
   let wrong: { readonly found: string; readonly since: number } | undefined;
   let crash: typeof wrong;
   let last: Reply | undefined;
-  let lastResult: string | undefined;
   const ask = async () => {
     let longest = patience;
     let isSilent = false;
@@ -98,8 +97,7 @@ async function askUntilClear(
       return { done: { holds: false, found: crash.found, missing: 'service' } as const };
     const found = isSilent ? 'no answer' : reply.found;
     if (wrong?.found !== found) wrong = { found, since: now };
-    lastResult = crash?.found ?? reply.found;
-    return now - wrong.since >= longest ? { done: reply } : { notYet: lastResult };
+    return now - wrong.since >= longest ? { done: reply } : { notYet: (crash ?? reply).found };
   };
   let missing: Reply['missing'] = 'service';
   try {
@@ -112,8 +110,8 @@ async function askUntilClear(
   } catch (error) {
     if (!isNotRunning(error)) throw error;
     if (last?.unasked !== undefined) return last;
-    if (lastResult === undefined) return noAnswer(error, missing);
-    const found = `retried for ${formatSeconds(limit)}; the last result was: ${lastResult}`;
+    if (!last) return noAnswer(error, missing);
+    const found = `retried for ${formatSeconds(limit)}; the last result was: ${(crash ?? last).found}`;
     return { holds: false, found: inUsersWords(found, services), missing };
   }
 }

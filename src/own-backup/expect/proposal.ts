@@ -43,16 +43,13 @@ export const proposeCount = (service: ServiceFacts, least?: number): Proposal =>
 export const mostTelling = (services: readonly ServiceFacts[]): ServiceFacts | undefined =>
   services.find(runsSql) ?? services.find((one) => addressOfPages(one) !== undefined) ?? services[0];
 
-/** Returns the line of a drill file that asks one of them; empty if there is none. */
-function proposeLine(services: readonly ServiceFacts[]): string {
-  const service = mostTelling(services);
-  return service ? yamlLine([proposeQuestion(service).value]) : '';
-}
-
 /** Tells the user to add an expectation for one of these services. */
 export function adviseExpectation(services: readonly ServiceFacts[]): string {
-  const line = proposeLine(services);
-  return `Add this line under \`expect:\` in the drill file${line.includes('TODO') ? ', and replace any TODO in it' : ''}: ${line}`;
+  const service = mostTelling(services);
+  if (!service) return 'Add an expectation under `expect:` in the drill file';
+  const { value, todo } = proposeQuestion(service);
+  const line = yamlLine([value]);
+  return `Add this line under \`expect:\` in the drill file${todo && line.includes('TODO') ? `, and replace TODO with ${todo}` : ''}: ${line}`;
 }
 
 /** Of the container: ssh, mail, directories, databases, queues. */

@@ -299,7 +299,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
       );
       if (ended.exitCode !== 0) {
         // Not from its output, which may be a row.
-        const reason = commandReason(commandName(argv), ended.exitCode, ended.stderr);
+        const reason = commandReason(commandName(argv), ended.exitCode, ended.stderr, { isNamed: true });
         throw withoutTyped(new DrillError(reason, { code: 'command-failed' }), text, 'command');
       }
       const output = ended.stdout.trim();

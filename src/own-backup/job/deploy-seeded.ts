@@ -11,10 +11,9 @@ import { putFoldersOnDisk } from '../deploy/database-folders.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { readExternalValues } from '../deploy/externals.ts';
 import { awaitServers } from '../deploy/running.ts';
-import { servicesToStart, type Session } from '../deploy/session.ts';
+import { servicesToStart, type Session, START_LIMIT } from '../deploy/session.ts';
 import { addedVolumes, type Target } from '../drill-file/targets.ts';
 import { awaitHealthchecks } from '../deploy/healthchecks.ts';
-import { START_LIMIT } from '../typescript/running-app.ts';
 import { type DataSet, findDataSet } from './baseline/data-set.ts';
 import type { JobDrill } from './read-job.ts';
 import { registerSecrets } from './run/secrets.ts';
@@ -75,7 +74,7 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
   const reason = await awaitApplication(session);
   if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, START_HINT);
   await awaitServers(swarm, servicesToStart(session).filter(runsSql), START_LIMIT);
-  await awaitHealthchecks(session, START_LIMIT);
+  await awaitHealthchecks(session);
 }
 
 const NOT_STARTED = 'the stack does not start on empty volumes';

@@ -12,7 +12,8 @@ import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import { RunningApp } from '../typescript/running-app.ts';
 import { baselineChecks, survivingMarkers } from './baseline/checks.ts';
 import type { RestoredJob } from './restore-job.ts';
-import { awaitApplication, withoutSidecars } from './services.ts';
+import { withoutSidecars } from '../deploy/session.ts';
+import { awaitApplication } from './services.ts';
 
 /** Returns further checks of the restored application. They run after the comparison with the baseline. */
 export type Verify = (app: RunningApp) => readonly Check[] | Promise<readonly Check[]>;

@@ -7,12 +7,6 @@ import type { Tops } from '../locate/top-folders.ts';
 import { isPhysical } from '../drill-file/load-target.ts';
 import { nameInDrill } from './missing-entries.ts';
 
-export interface EmptyPart {
-  /** As an entry would call it: `uploads`, `data/media`. */
-  readonly name: string;
-  readonly advice: string;
-}
-
 /** Applications make many folders that stay empty. These are for what people have brought. */
 const OF_PEOPLE =
   /^(?:uploads?|media|attachments|files|photos|pictures|images|documents|originals|library|storage|repositories)$/i;
@@ -22,22 +16,14 @@ interface Drill {
   readonly stacks: readonly StackFacts[];
 }
 
-/** @param tops what a `files` entry restores, or the folder that `load` gets; undefined if that is not known */
-export function findEmptyParts(
-  target: Target,
-  tops: Tops | undefined,
-  { targets, stacks }: Drill,
-): EmptyPart[] {
+/**
+ * Returns the names that their restore targets would have: `uploads`, `data/media`.
+ * @param tops what a `files` entry restores, or the folder that `load` gets; undefined if that is not known
+ */
+export function findEmptyParts(target: Target, tops: Tops | undefined, { targets, stacks }: Drill): string[] {
   const [stack] = stacks;
-  const part = (name: string): EmptyPart => {
-    const written =
-      stack && name.startsWith('/') ? nameInDrill({ name, isOfProject: false, stack }, stacks) : name;
-    const line = yamlLine({ [written]: { empty: '<why>' } });
-    return {
-      name: written,
-      advice: `If this volume or directory has files in production, fix the backup job. If it is empty in production too, set \`${line}\` in \`restore\`.`,
-    };
-  };
+  const part = (name: string): string =>
+    stack && name.startsWith('/') ? nameInDrill({ name, isOfProject: false, stack }, stacks) : name;
   if (target.kind === 'empty') return target.reason === NOTHING_IN_BACKUP ? [part(target.name)] : [];
   if (!tops || (target.kind === 'files' && target.forRunbook)) return [];
   if (!tops.hasData && !tops.areLinks) return [part(target.name)];
@@ -48,6 +34,11 @@ export function findEmptyParts(
     .map((folder) => `${target.name}/${folder}`)
     .filter((name) => !targets.some((one) => one.name === name) && !isMountedOver(target, name, stacks))
     .map(part);
+}
+
+export function adviseOnEmpty(names: readonly string[]): string {
+  const lines = names.map((name) => `\`${yamlLine({ [name]: { empty: '<why>' } })}\``);
+  return `If production has data there, fix the backup job. If production has none either, set ${lines.join(' and ')} under \`restore\` in the drill file.`;
 }
 
 /** The engine makes an empty folder where a service mounts something else into the volume. */

@@ -15,7 +15,11 @@ export function checkManifests(
 ): CheckedNeed[] {
   if (advice)
     return [
-      { subject, state: 'ok', detail: `none found; a manifest is optional. ${describeAdvice(advice)}` },
+      {
+        subject,
+        state: 'ok',
+        detail: `the backup has none. A manifest is an optional list of the files and row counts in production. ${describeAdvice(advice)}`,
+      },
     ];
   const projects = matchProjects(
     usable.map(({ manifest }) => manifest),

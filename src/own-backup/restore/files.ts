@@ -110,7 +110,7 @@ function readEntry(line: string): StoredEntry {
 /** Names that are no text are written in several ways. */
 const nameOf = ({ path }: StoredEntry): string => path.replaceAll(/[?\x80-\uffff]+/g, '?');
 const describe = ({ type, bytes, uid, gid, mode }: StoredEntry): string =>
-  `${type === 'file' ? `${bytes} bytes` : type} of ${uid}:${gid}${type === 'symlink' ? '' : ` with mode ${mode.toString(8)}`}`;
+  `${type === 'file' ? `${bytes} bytes` : type} (owner ${uid}:${gid}${type === 'symlink' ? '' : `, mode ${mode.toString(8)}`})`;
 
 /** Compares size, owner and mode of each entry with what the store lists. */
 export async function compareArrived(volume: Volume, entries: Iterable<StoredEntry>): Promise<Arrived> {

@@ -4,20 +4,16 @@ import { runsSql, sqlServerOf } from '../../databases/recognise.ts';
 import type { PgClient, PgOptions } from '../../databases/sql-server.ts';
 import { requireRun } from '../../drill/current-run.ts';
 import type { ExecOptions } from '../../lab/engine/start-process.ts';
-import { seconds } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import type { Scope } from '../../support/scope.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { awaitServers } from '../deploy/running.ts';
-import { type Session, volumeOf } from '../deploy/session.ts';
+import { type Session, START_LIMIT, volumeOf } from '../deploy/session.ts';
 import { findService } from '../places/lookup.ts';
 import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
 import { runCommand } from './run-command.ts';
 import { ServicePorts } from './service-ports.ts';
-
-/** How long the services may take to start. */
-export const START_LIMIT = seconds(300);
 
 /** The application in the lab. The drill closes the ports and clients that it opens. */
 export class RunningApp {

@@ -17,7 +17,7 @@ import { type Filled, newRestored } from '../checks/restored.ts';
 import { emptyMount } from '../deploy/empty-mount.ts';
 import { readExternalValues, type ReadValue } from '../deploy/externals.ts';
 import { orchestratorOf } from '../deploy/orchestrator.ts';
-import { imagesOf, readStacks, type Session, type Stacks } from '../deploy/session.ts';
+import { imagesOf, readStacks, type Session, type Stacks, START_LIMIT } from '../deploy/session.ts';
 import { type BackupDrillInput, parseRunbook } from '../drill-file/definition.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { findPath } from '../places/lookup.ts';
@@ -33,7 +33,6 @@ import { DeployedStacks } from './deployed-stacks.ts';
 import { imagesForRunbook, type NeededImages } from './images-for-runbook.ts';
 import { findMounted } from './mounted.ts';
 import { findRecordStorage, type RecordCommands, type RecordStorage } from './records.ts';
-import { START_LIMIT } from './running-app.ts';
 import { holdExisting, scenarioDeployment, settle } from './scenario-deployment.ts';
 import {
   findForRunbook,

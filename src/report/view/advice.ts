@@ -1,5 +1,6 @@
 // What to do about the result of a drill, for its page and the terminal.
 import { isDecidedByCleanup, listObjectives } from '../../drill/verdict/verdict.ts';
+import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import { isUnresolved } from '../check-status.ts';
@@ -20,6 +21,12 @@ const FIX_RUNBOOK = 'Correct the runbook line that failed, and run the drill aga
 const FIX_JOB =
   'Make the backup job save this data, and check that a target under `restore` in the drill file covers it. If the data needs no backup, give it the target `{ empty: <reason> }`, which tells the drill to leave it empty.';
 
+const NOTHING_RESTORED =
+  'Check the log of the backup job, and that the drill file names the right path in the backup. Then make a new backup, and run the drill again.';
+
+const FIND_LAST_GOOD =
+  'Do not delete the older backups: you need them if production has lost the data, too. To find the newest complete backup, run this drill with `--last-good`.';
+
 /** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['baseline-rows', FIX_JOB],
@@ -30,8 +37,10 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ],
   [
     'has-all',
-    'Do not delete the older backups. To find the newest complete one, run this drill with `--last-good`. If production still has the data, fix the backup job. If production lost the data, restore it from that backup. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
+    'If production still has the data, fix the backup job. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
   ],
+  ['files-arrived', NOTHING_RESTORED],
+  ['dump-loaded', NOTHING_RESTORED],
   [
     'database-intact',
     'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
@@ -59,9 +68,9 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
 ];
 
 const IN_THE_LAB =
-  'Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
+  'The drill cannot tell whether the backup or the lab makes the service fail. Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
 const OF_FOLDERS =
-  'Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
+  'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
 
 const NEW_DATABASE =
   'Check which database production uses. If the dump belongs in the new database, set `database:` to that name in the restore target of the dump. Otherwise, add the new database to the backup job. If the new database needs no backup, run the `accept` command that is shown with the finding.';
@@ -93,27 +102,50 @@ export function adviseOn(report: Report): string {
   if (isDecidedByCleanup(report))
     return 'The drill could not remove all of its containers, volumes and networks from the lab. Remove them with `swarm-drill clean`, and run the drill again.';
   if (!isRed)
-    return complete && stored
-      ? `The drill could not prove that a recovery would work. Fix the cause that the verdict above names, and run the drill again.${report.file ? ` The drill file is \`${report.file}\`.` : ''}`
+    return complete
+      ? `The drill could not prove that a recovery would work. Fix the cause that the verdict above names, and run the drill again.${stored && report.file ? ` The drill file is \`${report.file}\`.` : ''}`
       : 'This result says nothing about the backup. Fix the problem that the verdict above describes, and run the drill again.';
-  // A loss is why expectations fail, too.
-  const failed = checks.filter(({ result }) => result === 'fail');
-  const [, advice] = OF_FAILED.find(([kind]) => failed.some((check) => isOfKind(check, kind))) ?? [];
-  const isDown = checks.some(
-    (check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check),
-  );
-  if (advice === ASK_PRODUCTION && isDown) return READ_LOG;
-  if (advice === ASK_PRODUCTION && report.runbooks) return ASK_RUNBOOK;
-  if (advice === FIX_JOB && failed.some((check) => isOfKind(check, 'runbook-works'))) return FIX_RUNBOOK;
-  if (advice === ASK_PRODUCTION && report.job)
-    return 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.';
-  if (failed.length > 0) return advice ?? REPAIR;
+  if (checks.some(({ result }) => result === 'fail')) return adviseOnFailedChecks(report);
   const missed = listObjectives(report).find(({ isMissed }) => isMissed)?.objective;
   if (missed === 'RTO')
     return 'The measured recovery time (RTA) is longer than the RTO. Speed up the longest step in the report, or agree on a longer RTO.';
   return stored
     ? BACKUP_JOB
     : 'The measured age of the restored data (RPA) exceeds the RPO. If a TypeScript drill makes the backup itself, shorten the time between the backup and the disaster in its code. Otherwise, back up more often. You can also set a longer `rpo`.';
+}
+
+/** Advises on the failure that most likely causes the others: a loss is why expectations fail, too. */
+function adviseOnFailedChecks(report: Report): string {
+  const failed = report.checks.filter(({ result }) => result === 'fail');
+  const hasFailed = (kind: CheckKind): boolean => failed.some((check) => isOfKind(check, kind));
+  const [kind, advice = REPAIR] = OF_FAILED.find(([one]) => hasFailed(one)) ?? [];
+  if (advice === FIX_JOB && hasFailed('runbook-works')) return FIX_RUNBOOK;
+  const [first, ...others] = failed.filter((check) => kind && isOfKind(check, kind));
+  const hasGoodBackups = failed.some(({ comparison }) => comparison && comparison.backups > 0);
+  return [
+    first && others.length + 1 < failed.length && `Start with ${nameFailure(first)}.`,
+    kind === 'expectation' ? adviseOnExpectation(report) : advice,
+    hasGoodBackups && FIND_LAST_GOOD,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** A comparison is shown as the list of its losses, without its name. */
+const nameFailure = (check: CheckResult): string =>
+  check.comparison
+    ? 'the data loss'
+    : isOfKind(check, 'expectation')
+      ? 'the failed expectation'
+      : `the check "${check.name}"`;
+
+function adviseOnExpectation({ checks, runbooks, job }: Report): string {
+  if (checks.some((check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check)))
+    return READ_LOG;
+  if (runbooks) return ASK_RUNBOOK;
+  return job
+    ? 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.'
+    : ASK_PRODUCTION;
 }
 
 /** The advice for a failed TypeScript drill may name nodes that no longer exist when it is read. */

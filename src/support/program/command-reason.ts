@@ -141,12 +141,19 @@ export function adviceIn(program: string, output: string): string | undefined {
 /**
  * Returns `command: <the tool's own reason>`, or its exit code when it printed nothing or was ended by a signal.
  * @param command program and subcommand, e.g. `docker stack deploy`
+ * @param options.isNamed set if the surrounding message names the command, which may be a script that `command` only starts
  */
-export function commandReason(command: string, exitCode: number, output: string): string {
+export function commandReason(
+  command: string,
+  exitCode: number,
+  output: string,
+  { isNamed = false } = {},
+): string {
   const [program = ''] = command.split(' ');
   const line = isSignal(exitCode) ? undefined : reasonIn(program, output)?.replace(`${program}: `, '');
-  const reason = `${command}: ${line ?? `exit code ${exitCode}`}`;
-  if (line === undefined) noteLastLines(command, reason, output);
+  if (line !== undefined) return `${command}: ${line}`;
+  const reason = isNamed ? `the command exited with code ${exitCode}` : `${command}: exit code ${exitCode}`;
+  noteLastLines(command, reason, output);
   return reason;
 }
 

@@ -8,6 +8,8 @@ export interface Word {
   readonly text: string;
   /** Without its quotes. */
   readonly plain: string;
+  /** Set if it has a command substitution anywhere. */
+  readonly hasCommand?: true;
   /** Set if it has a `$` that begins no variable: `'$ecret'`, `\$ecret`, `$'secret'`. */
   readonly hasPlainDollar?: true;
   /** Set if it is `$(command)`, also with a name in front or a path behind it: `name=$(command)/folder`. */
@@ -39,6 +41,7 @@ export function readWord(script: string, from: number): Word {
     text,
     // What a command inside of a longer word prints is not known. A blank tells that it is no name.
     plain: hasCommand ? ' ' : plain,
+    ...(hasCommand && { hasCommand }),
     ...(hasPlainDollar && { hasPlainDollar }),
     ...(start !== undefined &&
       command !== undefined &&

@@ -160,7 +160,7 @@ function shownOption(plain: string, before: Before): string {
 }
 
 /** A word behind the program. */
-function shownArgument({ text, plain }: Word, before: Before): string {
+function shownArgument({ text, plain, hasCommand }: Word, before: Before): string {
   const { program, option } = before;
   before.option = '';
   if (/^--?[a-z]/i.test(plain)) return shownOption(plain, before);
@@ -173,8 +173,7 @@ function shownArgument({ text, plain }: Word, before: Before): string {
   // `docker run -p 8080:80`
   if (SECRET_OPTION.test(option) && !HAS_NO_PASSWORD.test(program))
     return VARIABLE.test(plain) || /^\d+:\d+$/.test(plain) ? text : HIDDEN;
-  // A word with a command substitution has a blank as its plain text.
-  if (isScript({ program, option })) return `'${plain === ' ' ? HIDDEN : shownScript(plain)}'`;
+  if (isScript({ program, option })) return `'${hasCommand ? HIDDEN : shownScript(plain)}'`;
   if (DECLARES.test(program)) return shownAssignment(plain) ?? (/^\w+$/.test(plain) ? text : HIDDEN);
   if (program === 'read' && option === '' && /^\w+$/.test(plain)) return text;
   if (/^(?:for|case|select)$/.test(program) && /^(?:in|\w)$/.test(plain)) return text;

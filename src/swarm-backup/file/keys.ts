@@ -33,7 +33,8 @@ export function readSealingKey({ recipient = [], recipientFile, ...words }: Seal
       `expected either public keys (age recipients) or a passphrase to encrypt the file with, got ${passphrase === undefined ? 'neither' : 'both'}`,
       'To encrypt with public keys, pass --recipient age1… or --recipient-file. To encrypt with a passphrase instead, pass --passphrase-file or --passphrase-fd.',
     );
-  for (const { word, where } of recipients) checkRecipient(word, where);
+  for (const { word, where } of recipients)
+    checkRecipient(word, where, { isTyped: recipient.includes(word) });
   return passphrase === undefined ? { recipients: recipients.map(({ word }) => word) } : { passphrase };
 }
 

@@ -101,12 +101,15 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
   );
 }
 
-/** @throws DrillError of usage, without the text itself: it may be a secret given by mistake */
-export function checkRecipient(word: string, where: string): void {
+/**
+ * @param options.isTyped whether it was on the command line, and not in a file
+ * @throws DrillError of usage, without the text itself: it may be a secret given by mistake
+ */
+export function checkRecipient(word: string, where: string, { isTyped = false } = {}): void {
   if (/^AGE-SECRET-KEY-/i.test(word))
     throw usage(
       `${where}: expected a public key (age1…), got a private key`,
-      where === '--recipient'
+      isTyped
         ? 'Create a new key with `age-keygen -o new-key.txt`, and pass the public key that `age-keygen -y new-key.txt` prints. Stop using the private key that you typed: it may now be in your shell history or in logs.'
         : 'Write the public key to a file with `age-keygen -y <private key file> > recipient.txt`, and pass that file instead.',
     );

@@ -169,7 +169,7 @@ describe('the store shows that', needs('restic'), () => {
       /\/shop-4\.sql\.age: is encrypted with age, but the drill has no key for it \(directory .*\n.*Set `key`/,
     );
     expect((await validate({ key: '../ops/age.key' })).stdout).toMatch(
-      /ok +restore\.db: \/shop-4\.sql\.age, /,
+      /ok +restore\.db: \/shop-4\.sql\.age \(/,
     );
   });
 });

@@ -42,9 +42,9 @@ describe('a drill is not recovered from', needs('restic'), () => {
     [
       "a dump of last month in last night's snapshot",
       'old-dump',
-      /^db: \S+\/old\/shop-1\.sql is 31 d old, 26 h allowed/,
+      /^db: \S+\/old\/shop-1\.sql is 31 d old, but the RPO is 26 h/,
     ],
-    ["last month's snapshot", 'old-snapshot', /^uploads: \S+\/_data is 31 d old, 26 h allowed/],
+    ["last month's snapshot", 'old-snapshot', /^uploads: \S+\/_data is 31 d old, but the RPO is 26 h/],
     ['a dump that ends too early', 'truncated', /^.*(ends too early|end of file).* \(service db\)$/],
     [
       'a dump without a table that the application needs',

@@ -62,7 +62,10 @@ describe('a night after a store was damaged', needs('restic', 'borg'), () => {
   afterAll(() => undo.disposeAsync());
 
   test.for([
-    ['restic', /^load <snapshot\/(?:\w+>|…): invalid data returned \(restic repository /],
+    [
+      'restic',
+      /^restic could not read the backup: load <snapshot\/(?:\w+>|…): invalid data returned \(restic repository /,
+    ],
     ['borg', /integrity/i],
     ['removed', /^the newest backup is older than snapshot \w{8} of .* UTC, which came back before \(/],
   ] as const)('%s', ([name, reason]) => {

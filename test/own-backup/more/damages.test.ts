@@ -30,8 +30,8 @@ const CASES: Readonly<Record<string, Case>> = {
       for (const name of (await names(folder)).slice(51)) await rm(join(folder, '2026', name));
     },
     finds: [
-      /^table order_items \(db\): 0 rows on \S+, 5,997 on /,
-      /^folder 2026 \(uploads\): 51 files on \S+, 451 on /,
+      /^table order_items \(db\): 0 rows on \S+, down from 5,997 on /,
+      /^folder 2026 \(uploads\): 51 files on \S+, down from 451 on /,
     ],
   },
   'it is the dump of staging, and the pictures are one level off': {
@@ -40,7 +40,10 @@ const CASES: Readonly<Record<string, Case>> = {
       await mkdir(join(folder, '_data'));
       for (const name of ['2025', '2026']) await rename(join(folder, name), join(folder, '_data', name));
     },
-    finds: [/^table orders \(db\): 150 rows on \S+, 1,999 on /, /^folder 2026 \(uploads\): gone on /],
+    finds: [
+      /^table orders \(db\): 150 rows on \S+, down from 1,999 on /,
+      /^folder 2026 \(uploads\): gone on /,
+    ],
   },
   'definitions are missing, and a few pictures are damaged': {
     dump: { without: ['grant', 'view', 'trigger', 'foreign key', 'unique'], nextOrder: 1 },
@@ -58,8 +61,8 @@ const CASES: Readonly<Record<string, Case>> = {
       /order_items_order_id_fkey/,
       /customers_email_key/,
       /orders_id_seq/,
-      /^empty files \(uploads\): 1 on \S+, 0 on /,
-      /^smaller files \(uploads\): 2 on \S+, 0 on /,
+      /^empty files \(uploads\): 1 on \S+, up from 0 on /,
+      /^files that became smaller \(uploads\): 2 on \S+, up from 0 on /,
       /^files of user and group 33:33 \(uploads\): /,
     ],
   },

@@ -81,7 +81,7 @@ describe('a drill', needs('restic'), () => {
   test('shows nothing of what a failed command printed, which may be a row', () => {
     expect(reports.row).toMatchObject({
       verdict: 'not-recovered',
-      reason: expect.stringContaining('sh: exit code 3') as string,
+      reason: expect.stringContaining('the command exited with code 3') as string,
     });
     expect(JSON.stringify(reports.row)).not.toContain('alice');
   });
@@ -90,7 +90,7 @@ describe('a drill', needs('restic'), () => {
     expect(reports.worthless).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringMatching(
-        /all 2 expectations hold without any data: select 1: equal to 1; db:5432 accepts connections\. Add .*sql: /,
+        /all 2 expectations also pass without any data: "select 1: equal to 1", "db:5432 accepts connections"\. Add .*sql: /,
       ) as string,
     });
   });

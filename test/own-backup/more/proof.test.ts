@@ -103,7 +103,7 @@ test('a service that ignores its restored files is not green, and the reason has
   expect(reports.ignored).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /no service was queried for its data: expectation "keys\/\*\.rdb: at least 1" only finds .* - \{ count: "\*", in: keys, /,
+      /no expectation shows that a service can read the restored data: expectation "keys\/\*\.rdb: at least 1" shows only .* - \{ count: "\*", in: keys, /,
     ) as string,
   });
 });
@@ -129,6 +129,6 @@ test('beside another proof, a service that nothing asked is named in the report 
 test('answers that need no data prove nothing', () => {
   expect(reports.worthless).toMatchObject({
     verdict: 'inconclusive',
-    reason: expect.stringContaining('all 7 expectations hold without any data') as string,
+    reason: expect.stringContaining('all 7 expectations also pass without any data') as string,
   });
 });

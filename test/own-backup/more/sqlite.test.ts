@@ -38,7 +38,7 @@ test('rows that all backups of the week had are missed in the first drill', need
     expect: [{ files: 'notes/notes.sqlite', 'at-least': 1 }],
   });
   const reports = await runDrills({ notes: drill });
-  expect(reports.notes.reason).toMatch(/^table notes \(notes\): 100 rows on \S+, 149 on /);
+  expect(reports.notes.reason).toMatch(/^table notes \(notes\): 100 rows on \S+, down from 149 on /);
 });
 
 test(

@@ -207,7 +207,10 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     expect(verdict).toBe('not-recovered');
     const found = checks.flatMap(({ differences }) => differences);
     expect(found).toEqual(
-      expect.arrayContaining(['table customers: is missing, with 1 rows', 'folder 2026: 1 missing']),
+      expect.arrayContaining([
+        'table customers is missing: it had 1 row',
+        'folder 2026: 1 file or directory is missing',
+      ]),
     );
     expect(naming).toBe('');
   });

@@ -56,7 +56,7 @@ afterAll(() => shop[Symbol.asyncDispose]());
 test('on the first night, the tars before show that most pictures are gone', () => {
   expect(reports.lost).toMatchObject({
     verdict: 'not-recovered',
-    reason: expect.stringMatching(/^folder uploads \(uploads\): 2 files on .*, 30 on /) as string,
+    reason: expect.stringMatching(/^folder uploads \(uploads\): 2 files on .*, down from 30 on /) as string,
   });
 });
 

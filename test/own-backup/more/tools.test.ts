@@ -313,7 +313,7 @@ describe('a drill', needs('etcd'), () => {
 
   test.for([
     ['cut', /cut\.ldif\.gz is damaged or truncated/],
-    ['pipe', /^sh: duplicate entry … for password=… \(the restore command failed in service people\)$/],
+    ['pipe', /^the restore command failed in service people: sh: duplicate entry … for password=…$/],
     ['nothing', /equal to 50/],
     ['hangs', /^the restore command `sleep` seems to hang: for 30\.0 s it read no input/],
   ] as const)('is not recovered, with the reason: %s', ([name, reason]) => {

@@ -247,7 +247,7 @@ describe('a directory copy without a date', () => {
     expect((await plan.check?.())?.find(({ subject }) => subject === 'restore.keys')).toMatchObject({
       state: 'ok',
       detail: expect.stringContaining(
-        'according to the newest file in /uploads; /keys is unchanged since',
+        'judging by the newest file in /uploads; /keys is unchanged since',
       ) as string,
     });
     // Only with this evidence may the date go back, when the newest upload is deleted.

@@ -122,7 +122,7 @@ export const NO_WEB_SERVER = {
   detail: 'no service has a port that speaks HTTP',
 } as const;
 
-const LOSS = 'table orders (db): 9 rows on 2026-12-20, 20,090 on 2026-12-19';
+const LOSS = 'table orders (db): 9 rows on 2026-12-20, down from 20,090 on 2026-12-19';
 
 /** The same drill with its source, and with a counted database. @param rows 9 are a loss */
 export function countedSample(rows = 20_120): JournalEvent[] {

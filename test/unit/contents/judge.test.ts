@@ -26,16 +26,16 @@ function judge(now: Contents, more: Partial<Compared> = {}) {
 test('a loss names the table, both numbers, both dates, and the command that accepts it', () => {
   const observed = judge(night(11, { orders: 20_010, items: 0 }));
   expect(observed).toMatchObject({
-    differences: ['table items (db): 0 rows on 2026-12-11, 59,850 on 2026-12-10'],
+    differences: ['table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10'],
     comparison: { backups: 10, last: nights.at(-1)?.takenAt, production: false },
   });
   expect('comparison' in observed && observed.comparison?.changes).toEqual([
     {
-      text: 'table items (db): 0 rows on 2026-12-11, 59,850 on 2026-12-10',
+      text: 'table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10',
       isLoss: true,
       accept: expect.stringMatching(/ accept shop db\/items --because "<reason>"$/) as string,
     },
-    { text: 'table orders (db): 20,010 rows on 2026-12-11, 20,009 on 2026-12-10', isLoss: false },
+    { text: 'table orders (db): 20,010 rows on 2026-12-11, up from 20,009 on 2026-12-10', isLoss: false },
   ]);
 });
 
@@ -139,7 +139,7 @@ test('a backup that nobody has counted is not taken for an empty one, and a new 
   };
   expect(texts([sized])).toEqual([]);
   expect(texts([night(10, {}, { flaws: { 'invalid indexes': 0 } })])).toEqual([
-    'table orders (db): 5 rows on 2026-12-11, none on 2026-12-10',
+    'table orders (db): 5 rows on 2026-12-11, up from none on 2026-12-10',
   ]);
 });
 
@@ -159,7 +159,7 @@ test('an accepted change says why it was accepted', () => {
   const observed = judge(now, { accepted: [accepted] });
   expect(observed).toMatchObject({ differences: [] });
   expect('comparison' in observed && observed.comparison?.changes[0]?.text).toBe(
-    'table items (db): 0 rows on 2026-12-11, 59,850 on 2026-12-10 (accepted: moved to the archive)',
+    'table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10 (accepted: moved to the archive)',
   );
 });
 

@@ -143,7 +143,11 @@ test('parts that are all of the backup add up to its time, with one start', () =
 test.for([
   [90, false, { differences: [] }],
   [110, false, { unproven: expect.stringContaining('not exact enough') }],
-  [130, false, { differences: [expect.stringMatching(/would take about 2 min 10.* allowed/)] }],
+  [
+    130,
+    false,
+    { differences: [expect.stringMatching(/would take about 2 min 10.*, and the RTO is 1 min 40 s/)] },
+  ],
   [90, true, { unproven: expect.stringContaining('at least') }],
 ] as const)('an estimate of %i s beside an RTO of 100 s', ([whole, isLowerBound, observed]) => {
   const fact = { estimate: { seconds: whole - 10, isLowerBound, method: '' } };

@@ -83,7 +83,7 @@ test.concurrent(
     });
     expect(report.actual.lostBeforeBackup).toBe(10);
     expect(report.verdict).toBe('not-recovered');
-    expect(report.reason).toContain('10 of 11 items differ; first difference: early-');
+    expect(report.reason).toContain('10 differences, for example: early-');
   },
 );
 

@@ -112,7 +112,7 @@ test('a backup that is older than the RPO is found before a drill fails because 
       subject: 'restore.db',
       state: 'missing',
       detail:
-        'no recent backup: /shop.dump, 1 kB, is 31 d old according to its modification time, but the RPO is 26 h',
+        'no recent backup: /shop.dump (1 kB) is 31 d old, judging by its modification time, but the RPO is 26 h',
       fix: 'Check that the backup job still runs, and look for errors in its log.',
     });
   });

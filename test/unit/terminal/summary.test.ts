@@ -113,7 +113,7 @@ test('lists checks that did not apply only if nothing failed or is unproven, and
 
 test.for([
   ['chown: invalid user: …', /^ {2}note: "…" marks text .* --in-full/],
-  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: "…0123456789abcdef" is a hash/],
+  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: <hidden> replaces text/],
   ['the dump is empty', /^ {2}backup: /],
 ] as const)('explains only the masks that the verdict has, right below it: %s', ([reason, next]) => {
   const report = { ...buildReport(recoveredSample()), verdict: 'not-recovered', reason } as const;
@@ -146,7 +146,7 @@ test('lists the problems of a first backup without speaking of changes or older 
   );
   const text = formatDrill({ ...report, checks } as Report, PLAIN).join('\n');
   expect(text).toMatch(/ {2}problems in this backup:\n {4}data loss: /);
-  expect(text).not.toMatch(/changes since|run this drill with --last-good/);
+  expect(text).not.toMatch(/changes since|--last-good/);
 });
 
 test('has one row for a volume that a TypeScript drill has counted twice', () => {
@@ -159,6 +159,37 @@ test('has one row for a volume that a TypeScript drill has counted twice', () =>
   ];
   const rows = formatDrill({ ...report, checks }, PLAIN).filter((line) => line.startsWith('    uploads'));
   expect(rows).toEqual(['    uploads  2 files  2 files in the fixtures']);
+});
+
+test('gives the position of an expectation whose text is hidden', () => {
+  const report = buildReport(recoveredSample());
+  const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
+  const checks: Report['checks'] = [
+    { ...passed, kind: 'expectation', name: 'web: cat …fedcba9876543210: succeeds' },
+    {
+      ...passed,
+      kind: 'expectation',
+      name: 'web: cat …0123456789abcdef: succeeds',
+      result: 'fail',
+      detail: 'no',
+    },
+  ];
+  expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN)).toContain(
+    '    failed: expectation "web: cat <hidden>: succeeds" (number 2 in the drill file): no',
+  );
+});
+
+test('says which of several failures its advice is about', () => {
+  const report = buildReport(recoveredSample());
+  const failed = { ...report.checks[0], result: 'fail' } as Report['checks'][number];
+  const old = { ...failed, kind: 'backup-recent', name: 'the backup is recent' };
+  const empty = { ...failed, kind: 'dump-loaded', name: 'db: the dump is loaded' };
+  const adviceOn = (...checks: Report['checks']): string | undefined =>
+    formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN).find((line) =>
+      line.includes('what to do'),
+    );
+  expect(adviceOn(old, empty)).toContain('Start with the check "db: the dump is loaded".');
+  expect(adviceOn(old)).not.toContain('Start with');
 });
 
 test('says what running side by side gained, if anything', () => {

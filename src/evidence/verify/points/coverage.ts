@@ -36,7 +36,7 @@ export function checkCoverage(run: StoredRun, drills: readonly RenderedDrill[], 
   });
   if (!facts?.exclusions && uncovered.length > 0)
     return findings.cannotShow(
-      `these kinds of objects were not checked after the restore: ${uncovered.map(([object]) => object).join(', ')}. If that is intended, list them under \`exclusions\` in evidence.yml`,
+      `no drill checked that the following were restored: ${uncovered.map(([object]) => object).join(', ')}. If they need no check, list them under \`exclusions\` in evidence.yml`,
     );
   for (const [object, reason] of uncovered)
     findings.fail({

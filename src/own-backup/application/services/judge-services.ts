@@ -20,13 +20,11 @@ const OF_SERVICE: Words = {
     `${thing} does not run with the restored data, although it runs with empty volumes`,
 };
 const OF_PORT: Words = {
-  fails: (_, reason) => reason,
   worseThanBefore: (thing) => `${thing} was open in an earlier drill`,
   worseThanEmpty: (thing) =>
     `${thing} is closed with the restored data, although it is open when the service starts with empty volumes`,
 };
 const OF_FRONT: Words = {
-  fails: (_, reason) => reason,
   worseThanBefore: (thing) => `${thing} answered in an earlier drill`,
   worseThanEmpty: () => 'the service fails with the restored data, although it works with empty volumes',
 };

@@ -40,8 +40,8 @@ export const beforeOf = (usual: Usual, key: string): Before =>
   usual[key] === RUNS ? 'works' : usual[key]?.startsWith(FAILS) ? 'fails' : 'unknown';
 
 export interface Words {
-  /** `service web does not run: <reason>`. The reason of a port or a page already names it. */
-  readonly fails: (thing: string, reason: string) => string;
+  /** `service web does not run: <reason>`. Default: the reason alone, which already names a port or a page. */
+  readonly fails?: (thing: string, reason: string) => string;
   /** `web ran in an earlier drill, but does not run now`. */
   readonly worseThanBefore: (thing: string) => string;
   /** `web does not run with the restored data, although it runs with empty volumes`. */
@@ -95,7 +95,7 @@ function judgeOne(
     );
     return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
   }
-  const text = words.fails(thing, reason);
+  const text = words.fails?.(thing, reason) ?? reason;
   if (!onEmpty) {
     const accepted = found('doubt', text);
     const finding = accepted.is === 'remark' ? accepted : found('remark', text);

@@ -33,7 +33,10 @@ const NOT_LET_IN =
 
 /** @param printed standard output and error: some tools say there why they failed */
 export const notLoaded = (program: string, exitCode: number, printed: string): DrillError =>
-  finding(commandReason(program, exitCode, printed), { code: 'not-loaded', output: printed });
+  finding(commandReason(program, exitCode, printed, { isNamed: true }), {
+    code: 'not-loaded',
+    output: printed,
+  });
 
 const NOT_LOADED_HINT =
   'The restore tool could not load the backup. Read the log of the backup job to see whether the backup is complete. Also check that the image in the compose file is not older than the server that made the backup.';
@@ -72,7 +75,10 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
       new DrillError(message, { code }),
       'In the compose file, give the service its credentials in the environment variables that its image documents. Or, in the drill file, add `with` to the `restore` entry of the service, and set it to your own restore command that logs in. Do not write a production password into the drill file.',
     );
-  const reason = `${message} (${code === 'not-loaded' ? 'the restore command failed in ' : ''}service ${name})`;
+  const reason =
+    code === 'not-loaded'
+      ? `the restore command failed in service ${name}: ${message}`
+      : `${message} (service ${name})`;
   return blame === 'finding'
     ? finding(reason, { code, hint: hint ?? NOT_LOADED_HINT })
     : new DrillError(reason, { code, blame, hint });

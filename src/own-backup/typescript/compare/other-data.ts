@@ -31,7 +31,7 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
       ),
     );
     const open = all.flatMap(([mount, { isAccepted }]) => (isAccepted ? [] : mount));
-    const text = `not compared: ${all.map(([{ name }, { reason }]) => `${name} ${reason}`).join('; ')}`;
+    const text = `not compared: ${all.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ')}`;
     return open.length > 0 ? { unproven: `${text}. ${adviceFor(open)}` } : notChecked(text);
   },
 });
@@ -44,7 +44,7 @@ export const withDisposableHint = (mounts: readonly DataMount[], check: Check): 
     if ('unproven' in seen) return seen;
     const { compared, differences, mismatched = differences.length } = seen;
     if (mismatched === 0 || mismatched < compared) return seen;
-    const detail = `${summariseDifferences({ compared, mismatched, differences })}. ${adviceFor(mounts)}`;
+    const detail = `${summariseDifferences({ mismatched, differences })}. ${adviceFor(mounts)}`;
     return { ...seen, detail };
   },
 });

@@ -6,6 +6,7 @@ import {
   type DatabaseObjects,
   type DatabaseRows,
 } from '../../../databases/common/contents.ts';
+import { withPlainNames } from '../../../databases/postgres/compare/plain-names.ts';
 import type { SqlAccount, SqlServer } from '../../../databases/sql-server.ts';
 import type { Check, Exclusion, Observation } from '../../../model/check.ts';
 import { comparedWithFixtures } from '../../../model/data.ts';
@@ -91,8 +92,8 @@ export function databaseChecks(
     };
   const hasNewSalts = hasNewAccounts || isRebuilt;
   const comparable = ({ schema, grants }: DatabaseObjects): DatabaseObjects => ({
-    schema,
-    grants: hasNewSalts ? server.withoutPasswords(grants) : grants,
+    schema: withPlainNames(schema),
+    grants: withPlainNames(hasNewSalts ? server.withoutPasswords(grants) : grants),
   });
   const ofObjects = (part: 'schema' | 'grants') =>
     observe(({ objects }, { passwords = {} }) => {

@@ -1,6 +1,7 @@
 // The table of restored data: a row for each database and volume, with what was expected, the newest record and a trend.
 import type { CheckResult } from '../../../model/check.ts';
 import type { DataFact } from '../../../model/data.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
 import { formatSize } from '../../../support/size.ts';
 import type { Report } from '../../schema.ts';
 import { formatInteger, formatMinute, pluralize } from '../format.ts';
@@ -37,12 +38,15 @@ const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> 
 /** Failed rows first. What was read and not counted has only its size. */
 export function listData(report: Report): DataRow[] {
   const { checks, stored, artifacts } = report;
-  const all = checks.flatMap((check) => (check.data ? rowOf(check, check.data, report) : []));
-  // A TypeScript drill counts a volume twice: when it restores the backup, and when it compares the files with its fixtures.
-  const compared = new Set(all.filter(({ expected }) => expected !== '').map(({ name }) => name));
-  const counted = stored
-    ? all
-    : all.filter(({ name, expected, hasFailed }) => expected !== '' || hasFailed || !compared.has(name));
+  const withData = checks.flatMap(({ data, ...check }) => (data ? { ...check, data } : []));
+  // Several checks may count the same database or volume.
+  const counted = [...groupBy(withData, ({ subject, data }) => subject ?? data.name).values()].flatMap(
+    (own) =>
+      own
+        .toSorted((a, b) => rankOf(a) - rankOf(b))
+        .slice(0, 1)
+        .map((check) => rowOf(check, check.data, report)),
+  );
   const uncounted = (stored ? artifacts : []).flatMap((artifact): DataRow[] => {
     const [name = ''] = artifact.name.split(': ');
     return counted.some((row) => row.name === name)
@@ -57,6 +61,9 @@ export function listData(report: Report): DataRow[] {
   const rows = [...restored, ...skipped];
   return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
 }
+
+/** The count of a failed check says most, then one that has an expected count. */
+const rankOf = ({ result, data }: CheckResult): number => (result === 'fail' ? 0 : data?.expected ? 1 : 2);
 
 function emptyRow(name: string, { stored, checks }: Report, subject = name): DataRow {
   const record = stored?.newestRecords?.find(({ of }) => of === subject);

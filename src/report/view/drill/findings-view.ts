@@ -16,7 +16,9 @@ export const isAboutProduction = ({ kind }: CheckResult): boolean => kind === 'm
 /** Faults come first. */
 export const listFindings = (checks: readonly CheckResult[]) =>
   checks
-    .flatMap(({ name, findings = [] }) => findings.map((one) => ({ ...one, ...SIGNS[one.is], check: name })))
+    .flatMap((source) =>
+      (source.findings ?? []).map((one) => ({ ...one, ...SIGNS[one.is], check: source.name, source })),
+    )
     .sort((a, b) => a.rank - b.rank);
 
 /** Null if the drill has made none of these checks. */

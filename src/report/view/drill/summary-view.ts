@@ -108,7 +108,9 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const estimates = (report.stored?.parts ?? []).flatMap((part) =>
-    part.estimate ? `restoring all files of ${part.of} would take ${describeEstimate(part)}` : [],
+    part.estimate
+      ? `only a part of "${part.of}" was restored (copying all of its files would take ${describeEstimate(part)})`
+      : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
   return { label: 'Recovery time', value, notes: [...notes, ...estimates], ...state };

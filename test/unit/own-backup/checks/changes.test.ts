@@ -105,7 +105,7 @@ test('a store that can’t say what the nights before had leaves a drill inconcl
   expect(await compare(nightOf(2, 40, silent))).toMatchObject({
     result: 'unproven',
     required: true,
-    detail: "the earlier backups can't be read: repository is locked",
+    detail: 'no earlier backup could be used for the comparison: repository is locked',
   });
   expect(await compare(nightOf(3, 40, silent))).toMatchObject({
     result: 'pass',

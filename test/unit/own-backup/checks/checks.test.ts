@@ -74,7 +74,7 @@ test('says on the first screen what a server or a dump warns of, and recovers', 
 test('finds an old backup of the swarm, also where nothing else is restored', async () => {
   const swarm = { item: { path: '/swarm.age' }, manifest: { createdAt: daysAgo(31).toISOString() } };
   expect(await findFaults({ found: { stored: [], swarm } })).toEqual([
-    'swarm: /swarm.age is 31 d old, 26 h allowed',
+    'swarm: /swarm.age is 31 d old, but the RPO is 26 h',
   ]);
 });
 
@@ -83,7 +83,7 @@ test('finds nothing in a complete backup', async () => {
 });
 
 test.for<[string, Parameters<typeof findFaults>[0], string]>([
-  ['an old dump', { daysOld: 31 }, 'db: /dumps/shop-1.sql is 31 d old, 26 h allowed'],
+  ['an old dump', { daysOld: 31 }, 'db: /dumps/shop-1.sql is 31 d old, but the RPO is 26 h'],
   [
     'a file that did not arrive',
     { uploads: { compared: 2, differences: ['a.jpg: is missing'] } },
@@ -113,7 +113,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'no expectation',
     { answers: [] },
-    'the drill has no expectation that tests the restored application. Add this line under `expect:` in the drill file, and replace any TODO in it: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
+    'the drill has no expectation that tests the restored application. Add this line under `expect:` in the drill file, and replace TODO with a table, and its minimum number of rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
   ],
 ])('finds %s', async ([, restored, fault]) => {
   expect(await findFaults(restored)).toEqual([fault]);

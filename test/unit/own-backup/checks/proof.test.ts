@@ -128,8 +128,8 @@ test('files that the restore has put there prove nothing, and the reason has a l
     result: 'unproven',
     required: true,
     detail:
-      'no service was queried for its data: expectation "data/*.db: at least 1" only finds files that the restore itself copied. ' +
-      'Add this line under `expect:` in the drill file, and replace any TODO in it: - { http: ":8080/TODO-page", contains: TODO-text }',
+      'no expectation shows that a service can read the restored data: expectation "data/*.db: at least 1" shows only that the files exist. ' +
+      'Add this line under `expect:` in the drill file, and replace TODO with a page that shows some of the data, and a text on it: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
     result: 'pass',
@@ -142,7 +142,7 @@ test('beside them, a port that answers without any data proves nothing, either',
   expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
-      'only finds files that the restore itself copied; expectation ":8080/ answers with status 200" holds without any data. Add',
+      'shows only that the files exist; expectation ":8080/ answers with status 200" also passes without any data. Add',
     ) as string,
   });
 });

@@ -28,7 +28,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 const LINE =
-  'Add this line under `expect:` in the drill file, and replace any TODO in it: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
+  'Add this line under `expect:` in the drill file, and replace TODO with a table, and its minimum number of rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
 
 /** @param mounts of the service whose dump was loaded */
 async function run(mounts: readonly object[] = []) {
@@ -108,7 +108,7 @@ test('is made again when a merge damaged its result, and only then', async () =>
   await writeFile(kept(), conflict);
   expect(await run()).toMatchObject({
     result: 'unproven',
-    detail: `the only expectation holds without any data: select 1. ${LINE}`,
+    detail: `the only expectation also passes without any data: "select 1". ${LINE}`,
   });
   expect(await readFile(kept(), 'utf8')).not.toContain('<<<');
 });
@@ -126,5 +126,7 @@ test('holds for files that Git checked out with other line ends', async () => {
 
 test('counts, too, where its result can’t be kept', async () => {
   await mkdir(kept());
-  expect(await run()).toMatchObject({ detail: expect.stringContaining('holds without any data') as string });
+  expect(await run()).toMatchObject({
+    detail: expect.stringContaining('also passes without any data') as string,
+  });
 });

@@ -101,3 +101,7 @@ test.for([
 ] as const)('names the command of %j', ([argv, name]) => {
   expect(commandName(argv)).toBe(name);
 });
+
+test('does not name the shell of a command that the message already names', () => {
+  expect(commandReason('sh', 3, '', { isNamed: true })).toBe('the command exited with code 3');
+});

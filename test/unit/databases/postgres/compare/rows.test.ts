@@ -21,7 +21,7 @@ test('names the table that lacks rows, has others, or is missing', () => {
     'table orders: still has 500 rows, but their contents differ',
     'table log.events: expected 90000000 rows, got 3',
   ]);
-  expect(compare({ 'log.events': events })).toEqual(['table orders: is missing, with 500 rows']);
+  expect(compare({ 'log.events': events })).toEqual(['table orders is missing: it had 500 rows']);
 });
 
 test('a sequence that went back would give numbers twice', () => {

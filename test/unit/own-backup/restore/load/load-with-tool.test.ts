@@ -108,19 +108,19 @@ describe('a failure', () => {
   test.for([
     [
       'slapadd: bad password very-secret',
-      'slapadd: bad password … (the restore command failed in service people)',
+      'the restore command failed in service people: slapadd: bad password …',
     ],
     [
       'slapadd: str2entry: invalid value "Anna Smith" (line=12)',
-      'slapadd: …: invalid value … (line=12) (the restore command failed in service people)',
+      'the restore command failed in service people: slapadd: …: invalid value … (line=12)',
     ],
     [
       'mongorestore: E11000 duplicate key { email: "anna@shop.example" }',
-      'mongorestore: E11000 duplicate key { email: … } (the restore command failed in service people)',
+      'the restore command failed in service people: mongorestore: E11000 duplicate key { email: … }',
     ],
     [
       "slapadd: can't open the database",
-      "slapadd: can't open the database (the restore command failed in service people)",
+      "the restore command failed in service people: slapadd: can't open the database",
     ],
   ] as const)('is told without values: %s', ([message, shown]) => {
     expect(said(message)).toBe(shown);

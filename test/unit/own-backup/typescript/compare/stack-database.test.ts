@@ -63,7 +63,9 @@ test.for([
     };
     expect(await differences(withRole(after))).toHaveLength(1);
     expect(await differences(withRole(after), true)).toEqual([]);
-    expect(await differences(withRole(after, 'none'), true)).toEqual([expect.stringContaining(name)]);
+    expect(await differences(withRole(after, 'none'), true)).toEqual([
+      expect.stringContaining(name.replace('pg_authid', 'role')),
+    ]);
   },
 );
 

@@ -1,0 +1,29 @@
+// Differences between two Postgres catalogs, in the words of SQL.
+import { expect, test } from 'vitest';
+import { withPlainNames } from '../../../../../src/databases/postgres/compare/plain-names.ts';
+import { differencesBetween } from '../../../../../src/swarm/differences.ts';
+
+const compare = (before: unknown, after: unknown, key = 'pg_class public.orders'): string[] =>
+  differencesBetween('access', withPlainNames({ [key]: before }), withPlainNames({ [key]: after }));
+
+test('names the role that has lost a privilege', () => {
+  expect(compare({ relacl: ['=r/shop', 'shop=ar/shop'] }, { relacl: ['shop=ar/shop'] })).toEqual([
+    'access: relation public.orders.privileges.public: was "SELECT, granted by shop", is nothing',
+  ]);
+});
+
+test.for([
+  ['the grant option', ['web=r*/shop']],
+  ['the grantor', ['web=r/admin']],
+  ['a second grantor', ['web=r/shop', 'web=r/admin']],
+  ['a privilege of a later version', ['web=rZ/shop']],
+  ['the grantee', ['"web=r/x"=r/shop']],
+  ['all privileges', []],
+] as const)('still finds a difference in %s', ([, relacl]) => {
+  expect(compare({ relacl: ['web=r/shop'] }, { relacl })).not.toEqual([]);
+});
+
+test('leaves the objects of other servers as they are', () => {
+  const objects = { "USER 'shop'@'%'": 'CREATE USER', 'TABLE pg_class x': { relacl: ['=r/shop'] } };
+  expect(withPlainNames(objects)).toEqual(objects);
+});
