@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
+import { countStatus, countSuffix, formatPassed, isUnresolved } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../report/view/advice.ts';
@@ -59,6 +59,9 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
   return [
     ...shown.slice(0, 1),
+    ...(verdict === 'recovered' && forecast?.refusals[0]
+      ? [`  ${colours.yellow('warning')}: ${ONLY_IN_LAB}`]
+      : []),
     ...(verdict === 'recovered' ? [] : explainMasks(shown.join('\n'), audience)),
     ...shown.slice(1),
     ...printed,
@@ -68,6 +71,9 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...formatKept(report),
   ];
 }
+
+const ONLY_IN_LAB =
+  'the restore worked in the lab, but `swarm-drill restore` would refuse to restore this backup on a new machine. The reason is at the end of this summary.';
 
 /** Stands for the digest that reports have in place of a text of the drill file. */
 const HIDDEN = '<hidden>';
@@ -110,7 +116,7 @@ function formatChanges(
   return [
     since === undefined
       ? '  problems in this backup:'
-      : `  compared with ${basis}; ${rows.length === 0 ? `no changes since ${since}` : `changes since ${since}:`}`,
+      : `  compared with ${basis}; ${rows.length === 0 ? `no row or file count has changed since ${since}` : `changes since ${since}:`}`,
     ...rows.flatMap(({ text, isLoss, accept }) => [
       `    ${isLoss ? `${colours.red('data loss')}: ` : otherLabel}${text}`,
       ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
@@ -121,9 +127,12 @@ function formatChanges(
 
 function formatCounts(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'none ran';
-  const notChecked = countStatus(checks, 'not checked');
+  const warned = checks
+    .filter(({ notChecked, required }) => notChecked && !required)
+    .filter(isUnresolved).length;
+  const notChecked = countStatus(checks, 'not checked') - warned;
   const others = `${countSuffix(checks, 'fail')}${countSuffix(checks, 'unproven')}`;
-  return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
+  return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}${warned > 0 ? `; ${warned} more gave only a warning` : ''}`;
 }
 
 /** The same as on the first screen of the report. */

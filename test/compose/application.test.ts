@@ -131,7 +131,7 @@ describe('a first night', () => {
 
   test('is inconclusive if a port opens only on empty volumes', () => {
     expect(outcome(reports.hangs)).toMatch(
-      /^inconclusive: .*app:3000 is closed with the restored data, although it is open when the service starts with empty volumes/,
+      /^inconclusive: .*app:3000 stays closed after the restore, although it opens when the service starts with empty volumes/,
     );
   });
 

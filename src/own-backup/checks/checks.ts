@@ -205,7 +205,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   const change = isBroken && findBreaking(session.stacks, asked);
   const [doubt] = [
     reply.unasked,
-    change && `${change.reason}. ${USE_COMPOSE}`,
+    change && `probable cause: ${change.reason}. ${USE_COMPOSE}`,
     replaced && `the lab may be at fault: the service runs a ${replaced}`,
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),

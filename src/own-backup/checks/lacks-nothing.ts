@@ -46,7 +46,7 @@ function nothingIsEmpty(restored: RestoredStacks): Check[] {
   );
   if (parts.length === 0) return [];
   const describe = (some: typeof parts): string =>
-    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'contains' : 'contain'} no data after the restore`;
+    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'has' : 'have'} no files, or only empty files, after the restore`;
   const check: Check = {
     kind: 'places-have-data',
     name: 'no restored volume is empty',
@@ -129,7 +129,7 @@ const replicasHaveData = ({ session, targets }: RestoredStacks): Check[] =>
       );
       if (!isRestored || !isLocal || !service) return [];
       const each = service.mode === 'global' ? 'each node' : `each of its ${service.replicas} tasks`;
-      const reason = `${service.name} has a separate volume for ${each}, but the drill restored only one of them`;
+      const reason = `${service.name} has a separate volume for ${each}, but the drill restored only one of them. If the volumes differ in production, back up each of them`;
       const subject = nameOf(volume, session.stacks);
       return unproven(
         {

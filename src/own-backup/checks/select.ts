@@ -26,7 +26,7 @@ export function selectChecks(restored: RestoredStacks, { runner, stages, ...cont
       .map((check) => ({
         ...check,
         ruleFiles: ruleFilesOf(row),
-        ...(advice && { adviceIfUnproven: `In TypeScript, ${advice}` }),
+        ...(advice && { adviceIfUnproven: `This is a TypeScript drill, so the syntax differs: ${advice}` }),
       }));
   });
 }

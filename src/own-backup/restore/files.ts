@@ -158,7 +158,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
     .filter(({ type }) => type !== 'other')
     .map((entry) => {
       const found = others.get(nameOf(entry));
-      return `${entry.path}: ${found ? `expected ${describe(entry)}, got ${describe(found)}` : 'is missing'}`;
+      return `${entry.path}: ${found ? `the backup lists ${describe(entry)}, but the restore has ${describe(found)}` : 'is missing'}`;
     });
   return {
     compared,

@@ -152,7 +152,11 @@ export async function startServers(
     await awaitServers(swarm, [...new Set([...withDumps, ...servers.filter(runsSql)])], limit);
   }).catch((error: unknown) => {
     const change = isNotRunning(error) && findBreaking(session.stacks, names);
-    if (change) throw usage(`${change.reason}: ${reasonOf(error)}`, USE_COMPOSE);
+    if (change)
+      throw usage(
+        `${change.reason}. That is probably why the service failed with this error: ${reasonOf(error)}`,
+        USE_COMPOSE,
+      );
     if (!isNotRunning(error) || servers.some((one) => filled.includes(one) || hasRestoredFiles(session, one)))
       throw error;
     throw labFailure(`a database server failed to start before any data was loaded: ${reasonOf(error)}`, {

@@ -76,7 +76,7 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended, { hasFile = t
   });
   if (stopped === 'asks') {
     const note = 'it waits for input';
-    const text = `${where(last)} waits for input: add the answer to \`answers\` in \`runbook\``;
+    const text = `${where(last)} waits for input: add the answer to the list \`runbook.answers\` in the drill file`;
     found.push({ line: last, text, note, exitCode, isOfLab: false });
   }
   if (stopped === 'hangs') {
@@ -127,7 +127,7 @@ export const isComplete = (runbook: PlannedRunbook, { exitCode, traced }: Ended)
 
 /** Something was not ready yet, such as a database server that was still starting. */
 export const WORKS_AGAIN =
-  'no line fails when the runbook is run a second time, so it may have to wait for something';
+  'the drill ran the runbook a second time, and then no line failed, so the runbook probably has to wait for something before this line';
 
 /**
  * For a runbook that did not come to its end: what it would have brought back is not there.
@@ -143,7 +143,7 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const text = texts.join('; ');
   const hint = isOfLab
     ? 'The command needs something that the lab does not have, so this result says nothing about the backup. Check the command for a typo. If it is correct, give the lab what it needs. If that is not possible, and the runbook works without the command, add the command to the list `runbook.may-fail` in the drill file.'
-    : 'Fix the cause of this error in the runbook or in the backup. The report shows the result of each line of the runbook.';
+    : 'Fix the cause that the verdict above names, and run the drill again. The report shows the result of each line of the runbook.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })
     : finding(text, { code: 'runbook-stopped', hint });

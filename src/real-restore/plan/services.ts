@@ -87,7 +87,7 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
         if (isOfCluster || isPerTask(textOf(fields.name).replaceAll(/\{\{\s*\.Task\.Slot\s*\}\}/g, '')))
           return stop(
             `volume ${name}`,
-            'is a cluster volume or has a templated name, so it is not available before a task starts and can’t be restored',
+            `${isOfCluster ? 'is a cluster volume' : 'has a template in its name'}, so it is not available before a task starts, and \`swarm-drill restore\` cannot fill it`,
             'Use an ordinary volume with a fixed name. Or set the restore target of the volume to { empty: <why> } in the drill file, and restore the data yourself.',
           );
         return isPerTask(textOf(fields.name))

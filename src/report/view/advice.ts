@@ -154,7 +154,7 @@ export function adviseOnRemovedNodes({ failure, stored, job, cleanup }: Report):
   const wasRemoved = cleanup.shellCommand === undefined && cleanup.leaked.length === 0;
   const hadNodes = Object.values(cleanup.before).some((number) => number > 0);
   return wasRemoved && hadNodes
-    ? 'The nodes and the vault of this drill have been removed. To inspect them, run the drill again with `--keep`.'
+    ? 'The containers of this drill have been removed. To inspect them, run the drill again with `--keep`.'
     : undefined;
 }
 

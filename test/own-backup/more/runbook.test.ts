@@ -347,7 +347,7 @@ test('nothing that the drills wrote has a password or a row', () => {
 test('a question that nobody answers is the reason', () => {
   expect(reports.unanswered).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.unanswered.reason).toMatch(
-    /^\S+, line 3: `read .*` waits for input: add the answer to `answers`/,
+    /^\S+, line 3: `read .*` waits for input: add the answer to the list `runbook\.answers`/,
   );
 });
 
@@ -366,7 +366,7 @@ test('a line that never ends is named, with the service that it waits for', () =
 test('a runbook that works only the second time is not recovered, with that remark', () => {
   expect(reports.second).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.second.reason).toMatch(
-    /line 6: `cat \/srv\/new\/node` exited with code 1: .*; no line fails when the runbook is run a second time/,
+    /line 6: `cat \/srv\/new\/node` exited with code 1: .*; the drill ran the runbook a second time, and then no line failed/,
   );
 });
 

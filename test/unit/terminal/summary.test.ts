@@ -192,6 +192,20 @@ test('says which of several failures its advice is about', () => {
   expect(adviceOn(old)).not.toContain('Start with');
 });
 
+test('warns below a green verdict if a real restore would refuse to start', () => {
+  const sample = new URL('../../../reports/sample/shop/report.json', import.meta.url);
+  const report = { ...(JSON.parse(readFileSync(sample, 'utf8')) as Report), verdict: 'recovered' } as const;
+  const secondLine = (...refusals: { subject: string; detail: string }[]): string | undefined => {
+    const restoreForecast = { refusals, gaps: [], requirements: [], warnings: [] };
+    return formatDrill(
+      { ...report, stored: { ...report.stored, restoreForecast } } as unknown as Report,
+      PLAIN,
+    )[1];
+  };
+  expect(secondLine({ subject: 'volume media', detail: 'is a cluster volume' })).toContain('would refuse');
+  expect(secondLine()).toMatch(/^ {2}backup: /);
+});
+
 test('says what running side by side gained, if anything', () => {
   const report = buildReport(recoveredSample());
   const summary = (...names: string[]): string =>

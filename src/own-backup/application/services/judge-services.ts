@@ -22,7 +22,7 @@ const OF_SERVICE: Words = {
 const OF_PORT: Words = {
   worseThanBefore: (thing) => `${thing} was open in an earlier drill`,
   worseThanEmpty: (thing) =>
-    `${thing} is closed with the restored data, although it is open when the service starts with empty volumes`,
+    `the port ${thing} stays closed after the restore, although it opens when the service starts with empty volumes`,
 };
 const OF_FRONT: Words = {
   worseThanBefore: (thing) => `${thing} answered in an earlier drill`,

@@ -66,8 +66,8 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
     );
   if (NO_PROGRAM.test(all))
     return usage(
-      `restore.${name}: the \`with\` command calls a program that is not installed in the image ${service.image}`,
-      'In the drill, correct the name of the program in `with`, or use a program that the image has.',
+      `your restore command (\`restore.${name}.with\` in the drill file) calls a program that is not installed in the image ${service.image}`,
+      'Correct the name of the program in that command, or use a program that the image has.',
     );
   if (!isTyped(by) && NOT_LET_IN.test(all))
     return cannotAsk(

@@ -31,7 +31,7 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
       ),
     );
     const open = all.flatMap(([mount, { isAccepted }]) => (isAccepted ? [] : mount));
-    const text = `not compared: ${all.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ')}`;
+    const text = `some mounts could not be compared: ${all.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ')}`;
     return open.length > 0 ? { unproven: `${text}. ${adviceFor(open)}` } : notChecked(text);
   },
 });

@@ -81,7 +81,10 @@ function describeBackup(report: Report): Fact {
     label: report.stored?.earlier === undefined ? 'Backup' : 'Backup (not the newest)',
     value: newest.id ?? formatMinute(newest.takenAt),
     notes: [
-      ...(newest.id === undefined ? [] : [formatMinute(newest.takenAt)]),
+      // A TypeScript drill records the time of the data, which may differ from that of the snapshot.
+      ...(newest.id === undefined
+        ? []
+        : [`${report.stored ? '' : 'data from '}${formatMinute(newest.takenAt)}`]),
       newest.repository,
       ...others
         .slice(0, SHOWN.sources - 1)

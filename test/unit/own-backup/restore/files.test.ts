@@ -28,9 +28,9 @@ test('names each entry that is missing or arrived otherwise', async () => {
   expect(await compare(entries, ...arrived, 'f 5 33 33 640 of the image')).toEqual({
     compared: 5,
     differences: [
-      'b: expected 5 bytes (owner 33:33, mode 640), got 4 bytes (owner 33:33, mode 640)',
-      'c: expected 5 bytes (owner 33:33, mode 640), got 5 bytes (owner 0:33, mode 640)',
-      'd: expected 5 bytes (owner 33:33, mode 640), got 5 bytes (owner 33:33, mode 644)',
+      'b: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 4 bytes (owner 33:33, mode 640)',
+      'c: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 5 bytes (owner 0:33, mode 640)',
+      'd: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 5 bytes (owner 33:33, mode 644)',
       'e: is missing',
     ],
   });

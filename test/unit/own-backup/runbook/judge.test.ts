@@ -78,7 +78,7 @@ test('a runbook that stops at its last line, hangs or asks is not complete, and 
     'restore.sh, line 3: `docker exec db pg_restore` exited with code 1',
     'restore.sh, line 4: `docker service scale web=3` exited with code 3',
     expect.stringMatching(/^\S+, line 4: `docker service scale web=3` did not end: /),
-    expect.stringMatching(/^\S+, line 2: .* waits for input: add the answer to `answers`/),
+    expect.stringMatching(/^\S+, line 2: .* waits for input: add the answer to the list `runbook\.answers`/),
   ]);
 });
 
