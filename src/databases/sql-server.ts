@@ -67,6 +67,8 @@ export interface SqlServer {
   readonly notCompared: string;
   /** Removes the hashes, whose salts differ on each new server. Keeps whether an account has a password. */
   withoutPasswords(grants: Objects): Objects;
+  /** Renames objects and their fields for messages, if the server's own names are cryptic. */
+  readonly withPlainNames?: (objects: Objects) => Objects;
   /** Returns the accounts that have a password, by name. */
   readonly readPasswords: (account: SqlAccount) => Promise<ReadonlyMap<string, PasswordHash>>;
   /** For the records of a drill: its name, and the statements that create it unless it is there. */

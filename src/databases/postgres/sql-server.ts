@@ -4,6 +4,7 @@ import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import type { Loaded } from '../dumps.ts';
 import type { ServerRef, SettingInShell, SqlAccount, SqlClient, SqlServer } from '../sql-server.ts';
 import { CATALOG_LIMITS } from './compare/not-compared.ts';
+import { withPlainNames } from './compare/plain-names.ts';
 import { readPostgres, withoutPasswords } from './compare/read-contents.ts';
 import { countLivePostgres } from './count-live.ts';
 import { countedName, countPostgres } from './counted.ts';
@@ -73,6 +74,7 @@ export const POSTGRES_SERVER: SqlServer = {
   readContents: async (account) => withSnapshot(await findServer(account), readPostgres),
   notCompared: CATALOG_LIMITS,
   withoutPasswords,
+  withPlainNames,
   readPasswords: readPostgresPasswords,
   ownTable: {
     name: `${OWN_SCHEMA}.writes`,

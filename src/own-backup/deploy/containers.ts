@@ -26,7 +26,7 @@ export async function whyEnded(
     for (const { Id, State } of own) {
       if (State === 'running') return `${service} is unhealthy`;
       const { ExitCode } = (await engine.containers.inspect(Id)).State;
-      if (ExitCode !== 0) return `the container of ${service} exited with code ${ExitCode}`;
+      if (ExitCode !== 0) return `${service} has ended: non-zero exit (${ExitCode})`;
     }
   }
   return undefined;

@@ -98,7 +98,10 @@ test('lists checks that did not apply only if nothing failed or is unproven, and
     { ...passed, name: 'c', result: 'fail', findings: [{ is: 'fault', text: 'uploads is missing' }] },
   ];
   const listed = (some: Report['checks']): string[] =>
-    formatDrill({ ...report, checks: some }, PLAIN).filter((line) => /check "|warning/.test(line));
+    formatDrill({ ...report, checks: some }, PLAIN).filter((line) => /check "|warning:/.test(line));
+  expect(formatDrill({ ...report, checks }, PLAIN)).toContain(
+    '  checks: 0 of 1 passed, 1 failed; 1 more not checked; 1 more gave only a warning',
+  );
   expect(listed(checks)).toEqual([
     '    failed: check "c": uploads is missing',
     '    warning: check "b": unknown format',

@@ -31,7 +31,7 @@ const PRIVILEGES: Readonly<Record<string, string>> = {
   X: 'EXECUTE',
 };
 
-/** Returns the same objects with the words of SQL. Objects that differed still differ. Those of other servers stay as they are. */
+/** Returns the same objects with the words of SQL. Objects that differed still differ. */
 export const withPlainNames = (objects: Objects): Objects =>
   Object.fromEntries(
     Object.entries(objects).map(([key, fields]) => {

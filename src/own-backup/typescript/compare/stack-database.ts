@@ -6,7 +6,6 @@ import {
   type DatabaseObjects,
   type DatabaseRows,
 } from '../../../databases/common/contents.ts';
-import { withPlainNames } from '../../../databases/postgres/compare/plain-names.ts';
 import type { SqlAccount, SqlServer } from '../../../databases/sql-server.ts';
 import type { Check, Exclusion, Observation } from '../../../model/check.ts';
 import { comparedWithFixtures } from '../../../model/data.ts';
@@ -78,7 +77,7 @@ interface AccountOptions {
  */
 export function databaseChecks(
   name: string,
-  server: Pick<SqlServer, 'notCompared' | 'withoutPasswords'>,
+  server: Pick<SqlServer, 'notCompared' | 'withoutPasswords' | 'withPlainNames'>,
   baseline: StackDatabase,
   read: () => Promise<StackDatabase>,
   { hasNewAccounts = false, isRebuilt = false }: AccountOptions = {},
@@ -91,6 +90,7 @@ export function databaseChecks(
       return compare(withoutOwn(all), all);
     };
   const hasNewSalts = hasNewAccounts || isRebuilt;
+  const { withPlainNames = (objects) => objects } = server;
   const comparable = ({ schema, grants }: DatabaseObjects): DatabaseObjects => ({
     schema: withPlainNames(schema),
     grants: withPlainNames(hasNewSalts ? server.withoutPasswords(grants) : grants),

@@ -22,8 +22,3 @@ test.for([
 ] as const)('still finds a difference in %s', ([, relacl]) => {
   expect(compare({ relacl: ['web=r/shop'] }, { relacl })).not.toEqual([]);
 });
-
-test('leaves the objects of other servers as they are', () => {
-  const objects = { "USER 'shop'@'%'": 'CREATE USER', 'TABLE pg_class x': { relacl: ['=r/shop'] } };
-  expect(withPlainNames(objects)).toEqual(objects);
-});
