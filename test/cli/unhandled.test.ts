@@ -158,9 +158,11 @@ test('an error that nobody waited for is named before what followed from it', ()
   expect(failure?.reason).toContain(`${place}: the call on this line has no \`await\``);
 });
 
-test.for(Object.entries(BROKEN_CONNECTIONS))('%s may break, and ends nothing', ([, statement]) => {
+test.for(Object.entries(BROKEN_CONNECTIONS))('%s may break, and ends nothing', ([name, statement]) => {
   const { verdict, reason, printed } = outcomeOf(statement);
-  expect(printed).toMatch(/(?:unhandled promise rejection|uncaught exception): Error: read ECONNRESET/);
+  // A library turns the error into a promise. The drill's own socket has no listener.
+  const label = name.includes('library') ? 'unhandled promise rejection' : 'uncaught exception';
+  expect(printed).toContain(`${label}: Error: read ECONNRESET`);
   expect(verdict, reason).toBe('recovered');
 });
 

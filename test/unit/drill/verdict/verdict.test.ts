@@ -227,6 +227,22 @@ test.for<[Partial<VerdictFacts>, string, string]>([
     'the simulated failure did not take effect: there is no proof of it',
     'the disaster did not take hold: there is no proof of it',
   ],
+  [{ checks: [] }, 'no check finished', 'no check has run to its end'],
+  [
+    { cutOff: 'in restore' },
+    'the drill did not finish: the journal stops in restore',
+    'the journal stops in restore',
+  ],
+  [
+    { cleanup: leak },
+    'the clean-up could not remove volume x from the lab',
+    'clean-up left 1 object, first volume x',
+  ],
+  [
+    { actual: { ...actual, rtaSeconds: null } },
+    'RTO of 90 s could not be checked: RTA was not measured',
+    'RTO of 90 s is open: RTA was not measured',
+  ],
 ])(
   'keeps the signed wording of a reason only for journals of older releases: %#',
   ([facts, today, signed]) => {
