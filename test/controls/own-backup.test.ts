@@ -417,7 +417,7 @@ const CONTROLS: readonly Control[] = [
     'growing',
     'a file of the backup is still written while it is restored',
     'fail',
-    /log: expected \d+ bytes/,
+    /log: the backup lists \d+ bytes/,
   ],
   [
     'swarm-of-file',
@@ -426,10 +426,10 @@ const CONTROLS: readonly Control[] = [
     'fail',
     /shop-password is missing/,
   ],
-  ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers: is missing/],
+  ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers is missing/],
   ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],
   ['grants-match', 'typescript', 'the dump lacks a grant', 'fail', /orders/],
-  ['files-match', 'typescript', 'a file has other contents', 'fail', /1 /],
+  ['files-match', 'typescript', 'a file has other contents', 'fail', /1 file or directory is different/],
 ];
 
 describe("the checks of a user's own backup", needs('root'), () => {
