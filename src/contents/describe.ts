@@ -1,8 +1,8 @@
 // Says what changed between two backups: the thing, both numbers and both dates.
 import { AMOUNTS, type Change, type ChangeFact, type Contents, type Numbers } from '../model/contents.ts';
-import { SMALLER } from '../model/released-words.ts';
 import { count } from '../support/count.ts';
 import type { Compared } from './compared.ts';
+import { displayName } from './display-name.ts';
 import { OLDER_BACKUPS } from './retention.ts';
 import { FEW } from './series.ts';
 
@@ -97,14 +97,14 @@ export function describeChange(
   const [then, today] = datesOf(since, takenAt);
   const reason = because === undefined ? '' : ` (${because})`;
   if (kind === 'definitions' && since === takenAt)
-    return `${name} (${of}) is missing: production had it${reason}`;
+    return `${displayName(name)} (${of}) is missing: production had it${reason}`;
   if (kind === 'definitions')
     return now === null
-      ? `${name} (${of}) is gone: it was there on ${then}, but not on ${today}${reason}`
-      : `${name} (${of}) has changed between ${then} and ${today}${reason}`;
+      ? `${displayName(name)} (${of}) is gone: it was there on ${then}, but not on ${today}${reason}`
+      : `${displayName(name)} (${of}) has changed between ${then} and ${today}${reason}`;
   if (kind === 'flaws' && name === OLDER_BACKUPS)
     return `${name} (${of}): the repository went from ${before} backups to ${now}${reason}`;
-  if (kind === 'flaws' && isSentence(name)) return `${name} (${of})${reason}`;
+  if (kind === 'flaws' && isSentence(name)) return `${displayName(name)} (${of})${reason}`;
   const own = kind === 'tables' ? words : undefined;
   const thing = `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;
   const unit = kind === 'flaws' ? '' : ` ${own?.unit ?? AMOUNTS[kind]}`;
@@ -127,7 +127,7 @@ const THINGS: Readonly<Record<Exclude<Change['kind'], 'definitions'>, (name: str
   owners: (name) => `files of user and group ${name}`,
   modes: (name) => `files with permissions ${name}`,
   objects: (name) => name,
-  flaws: (name) => (name === SMALLER ? 'files that became smaller' : name),
+  flaws: displayName,
 };
 
 /** The size of a dump is compared where its rows were not counted. No folder has a slash in its name. */

@@ -8,6 +8,9 @@ import type { Palette } from './palette.ts';
 
 type Finding = ReturnType<typeof listFindings>[number];
 
+const ABOUT_DOUBTS =
+  '    ("unproven" rather than "failed": the drill saw a problem, but cannot tell whether the backup causes it)';
+
 /**
  * Lists failures first, then unproven checks and warnings. Checks that did not apply follow only if no check stands in the way of a green
  * verdict, because they would bury that check. A check with findings is represented by them. Comparisons with earlier backups are left out.
@@ -28,6 +31,7 @@ export function formatChecks(checks: readonly CheckResult[], colours: Palette): 
     ...ofChecks(({ result }) => result === 'fail'),
     ...ofFindings('fault'),
     ...ofFindings('doubt'),
+    ...(findings.some(({ is }) => is === 'doubt') ? [ABOUT_DOUBTS] : []),
     ...ofChecks(isUnresolved),
     ...ofFindings('remark'),
     ...(isBlocked ? [] : ofChecks(isNotApplicable)),

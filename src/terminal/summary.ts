@@ -113,13 +113,15 @@ function formatChanges(
   colours: Palette,
 ): string[] {
   const otherLabel = hasLoss ? 'other change: ' : '';
+  const [label, condition] =
+    since === undefined ? ['failed', 'this is expected'] : ['data loss', 'the data was deleted on purpose'];
   return [
     since === undefined
       ? '  problems in this backup:'
       : `  compared with ${basis}; ${rows.length === 0 ? `no row or file count has changed since ${since}` : `changes since ${since}:`}`,
     ...rows.flatMap(({ text, isLoss, accept }) => [
-      `    ${isLoss ? `${colours.red('data loss')}: ` : otherLabel}${text}`,
-      ...(accept === undefined ? [] : [`      if the data was deleted on purpose, run: ${accept}`]),
+      `    ${isLoss ? `${colours.red(label)}: ` : otherLabel}${text}`,
+      ...(accept === undefined ? [] : [`      if ${condition}, run: ${accept}`]),
     ]),
     ...(more ? [`    ${more}`] : []),
   ];

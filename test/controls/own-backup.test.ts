@@ -424,7 +424,7 @@ const CONTROLS: readonly Control[] = [
     'pruned',
     'a service removes a secret of the restored swarm',
     'fail',
-    /shop-password is missing/,
+    /secret shop-password, but the restored swarm does not have it/,
   ],
   ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers is missing/],
   ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],

@@ -223,12 +223,14 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   });
 }
 
-const describeReply = ({ holds, found, missing }: Reply): string =>
-  holds || missing !== undefined ? found : `got ${found}`;
+function describeReply({ holds, found, missing }: Reply): string {
+  if (missing === 'service') return `a service is not running: ${found}`;
+  return holds || missing !== undefined ? found : `got ${found}`;
+}
 
 /** Why a service does not run is the whole reason, whatever it was asked. */
 function describeAnswer(question: string, reply: Reply): string {
-  if (reply.missing === 'service') return reply.found;
+  if (reply.missing === 'service') return describeReply(reply);
   return `${labelExpectation(question)} failed: ${describeReply(reply)}`;
 }
 

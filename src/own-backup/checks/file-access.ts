@@ -112,7 +112,7 @@ async function judgePlace(
   );
   const name = asWritten(source, session.stacks);
   const say = ({ service, user = [] }: Use, what: 'read' | 'write to', { owner }: VolumeFacts): string =>
-    `${service.name} runs as ${user.slice(0, 2).join(':')}, and cannot ${what} any file or folder of ${name}, which was restored with the owner ${owner}`;
+    `${service.name} runs as ${user.slice(0, 2).join(':')}, and cannot ${what} any file or folder of ${name}, ${owner.split(':')[0] === user[0] ? 'because the restored permissions forbid it' : `which was restored with the owner ${owner}`}`;
   if (!seen.some(({ facts }) => facts?.entries)) return undefined;
   const [first] = seen;
   if (

@@ -10,7 +10,7 @@ import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 const BACKUP_JOB = 'Check the log of the backup job: its last backup is too old.';
 
 const READ_LOG =
-  'Run the drill with `--keep`, which leaves the lab running, and read the log of this service. Its data may be damaged, or from another version. To skip the service in drills, add it to `leave-out` in the drill file. If the failure is expected and an `accept` command is shown with it, run that command.';
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of the service that failed. It may lack a variable or a secret, or its restored data may be damaged or from another version. To skip the service in drills, add it to `leave-out` in the drill file.';
 const ASK_PRODUCTION =
   'Send the query or request of the failed expectation to production. If it fails there too, correct the expectation. If it succeeds there, the backup is probably incomplete: fix the backup job.';
 
@@ -23,6 +23,9 @@ const FIX_JOB =
 
 const NOTHING_RESTORED =
   'Check the log of the backup job, and that the drill file names the right path in the backup. Then make a new backup, and run the drill again.';
+
+const OF_FIRST_BACKUP =
+  'Change the backup job so that it saves what is missing. If the backup already has it, add it to `restore` in the drill file. If a problem is expected, run the `accept` command that is shown with it.';
 
 const FIND_LAST_GOOD =
   'Do not delete the older backups: you need them if production has lost the data, too. To find the newest complete backup, run this drill with `--last-good`.';
@@ -121,10 +124,11 @@ function adviseOnFailedChecks(report: Report): string {
   const [kind, advice = REPAIR] = OF_FAILED.find(([one]) => hasFailed(one)) ?? [];
   if (advice === FIX_JOB && hasFailed('runbook-works')) return FIX_RUNBOOK;
   const [first, ...others] = failed.filter((check) => kind && isOfKind(check, kind));
+  const ofKind = first && isOfFirstBackup(first) ? OF_FIRST_BACKUP : advice;
   const hasGoodBackups = failed.some(({ comparison }) => comparison && comparison.backups > 0);
   return [
-    first && others.length + 1 < failed.length && `Start with ${nameFailure(first)}.`,
-    kind === 'expectation' ? adviseOnExpectation(report) : advice,
+    first && others.length + 1 < failed.length && `Several checks failed. For ${nameFailure(first)}:`,
+    kind === 'expectation' ? adviseOnExpectation(report) : ofKind,
     hasGoodBackups && FIND_LAST_GOOD,
   ]
     .filter(Boolean)
@@ -132,12 +136,14 @@ function adviseOnFailedChecks(report: Report): string {
 }
 
 /** A comparison is shown as the list of its losses, without its name. */
-const nameFailure = (check: CheckResult): string =>
-  check.comparison
-    ? 'the data loss'
-    : isOfKind(check, 'expectation')
-      ? 'the failed expectation'
-      : `the check "${check.name}"`;
+function nameFailure(check: CheckResult): string {
+  if (isOfFirstBackup(check)) return 'the problems in this backup';
+  if (check.comparison) return 'the lines marked "data loss"';
+  return isOfKind(check, 'expectation') ? 'the failed expectation' : `the check "${check.name}"`;
+}
+
+const isOfFirstBackup = ({ comparison }: CheckResult): boolean =>
+  comparison?.backups === 0 && !comparison.production;
 
 function adviseOnExpectation({ checks, runbooks, job }: Report): string {
   if (checks.some((check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check)))

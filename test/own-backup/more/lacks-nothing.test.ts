@@ -86,12 +86,12 @@ describe('a database', () => {
     [
       'lets nobody in whose password was left out',
       'passwords',
-      /^not-recovered: web cannot sign in as web: .*password.*1 more/,
+      /^not-recovered: the service web cannot sign in with the database account "web": .*password.*1 more/,
     ],
     [
       'lets nobody in whose role is not restored',
       'account',
-      /^not-recovered: web cannot sign in as web: no such account/,
+      /^not-recovered: the service web cannot sign in with the database account "web": no such account/,
     ],
     ['whose dump has only rows says so', 'rows', /^not-recovered: the dump has only rows/],
   ])('%s', ([, name, expected]) => {

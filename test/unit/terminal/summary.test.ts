@@ -148,7 +148,7 @@ test('lists the problems of a first backup without speaking of changes or older 
     check.comparison ? { ...check, comparison: { ...check.comparison, backups: 0, last: undefined } } : check,
   );
   const text = formatDrill({ ...report, checks } as Report, PLAIN).join('\n');
-  expect(text).toMatch(/ {2}problems in this backup:\n {4}data loss: /);
+  expect(text).toMatch(/ {2}problems in this backup:\n {4}failed: /);
   expect(text).not.toMatch(/changes since|--last-good/);
 });
 
@@ -191,8 +191,8 @@ test('says which of several failures its advice is about', () => {
     formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN).find((line) =>
       line.includes('what to do'),
     );
-  expect(adviceOn(old, empty)).toContain('Start with the check "db: the dump is loaded".');
-  expect(adviceOn(old)).not.toContain('Start with');
+  expect(adviceOn(old, empty)).toContain('For the check "db: the dump is loaded": ');
+  expect(adviceOn(old)).not.toContain('Several checks');
 });
 
 test('warns below a green verdict if a real restore would refuse to start', () => {

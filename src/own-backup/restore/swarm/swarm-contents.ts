@@ -83,7 +83,8 @@ export const swarmCameBack = (swarm: Swarm, { cluster, objects, createdAt }: Man
     const { engine } = await swarm.manager();
     const [{ ID }, now] = await Promise.all([engine.swarm.inspect(), listObjects(engine)]);
     const missing = missingObjects({ ...objects, nodes: [], services: [] }, now).map(
-      ({ kind, name }) => `${kind}: ${name} is missing`,
+      ({ kind, name }) =>
+        `the backup lists the ${kind.slice(0, -1)} ${name}, but the restored swarm does not have it`,
     );
     const found = KINDS.map((kind) => count(objects[kind].length, kind.slice(0, -1)));
     return {

@@ -12,7 +12,7 @@ export interface Uncompared {
 }
 
 const adviceFor = (mounts: readonly DataMount[]): string =>
-  `If this data needs no backup, add ${disposableLine(...mounts)} to the options of \`${mounts[0]?.place.service.inProject ? 'composeProject' : 'stack'}\``;
+  `If this data needs no backup, add ${disposableLine(...mounts)} to the options of \`${mounts[0]?.place.service.inProject ? 'composeProject' : 'stack'}()\` in the code of the drill`;
 
 const FILLED_LATER: Uncompared = {
   reason: 'was filled after the baseline was read, and restored from its backup',

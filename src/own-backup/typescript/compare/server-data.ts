@@ -73,6 +73,7 @@ export function compareServerData(before: ServerData, now: ServerData): Observat
   return {
     compared: sizeOf(before),
     mismatched: differing.length + shrunk.length,
+    ...(differing.length > 0 && shrunk.length === 0 && { detail: ofKeys }),
     differences: [...(differing.length > 0 ? [ofKeys] : []), ...shrunk],
   };
 }

@@ -112,7 +112,7 @@ function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const estimates = (report.stored?.parts ?? []).flatMap((part) =>
     part.estimate
-      ? `only a part of "${part.of}" was restored (copying all of its files would take ${describeEstimate(part)})`
+      ? `measured with only a part of "${part.of}", as the drill file asks (all of its files would take ${describeEstimate(part)} to copy)`
       : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
@@ -125,9 +125,23 @@ function describeAge(report: Report): Fact {
   return {
     label: 'Data age',
     value: formatRpa(report.actual, NOT_MEASURED),
-    notes: writes === undefined ? notes : [...notes, writes],
+    notes: [
+      ...(hasOlderPart(report) ? ['for the oldest data in the backup'] : []),
+      ...notes,
+      ...(writes === undefined ? [] : [writes]),
+    ],
     ...state,
   };
+}
+
+const HOUR = 3600;
+
+/** Whether the data age would seem to contradict the time of the backup, as with an old dump in a new snapshot. */
+function hasOlderPart(report: Report): boolean {
+  const [newest] = listSources(report);
+  if (!newest || !report.stored) return false;
+  const age = (Date.parse(report.startedAt) - Date.parse(newest.takenAt)) / 1000;
+  return (report.actual.rpaSeconds ?? 0) > age + HOUR;
 }
 
 /** Returns undefined if the drill made no test writes, or could not look for them. */

@@ -1,0 +1,12 @@
+// The names of flaws and definitions are stored in `*.accepted.json` and `reports/contents/`, so they can't change. Messages use clearer ones.
+import { SMALLER } from '../model/released-words.ts';
+
+const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
+  [new RegExp(`^${SMALLER}$`), 'files that became smaller'],
+  [/^unique rule /, 'unique constraint '],
+  [/^(\S+) cannot sign in as (.+?): /, 'the service $1 cannot sign in with the database account "$2": '],
+  [/^nobody can sign in as (.+?): /, 'nobody can sign in with the database account "$1": '],
+];
+
+export const displayName = (stored: string): string =>
+  REWORDINGS.reduce((name, [pattern, shown]) => name.replace(pattern, shown), stored);
