@@ -51,7 +51,7 @@ test('blames no backup for what a service does that runs another image than the 
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
   const source = 'substitute image: PostgreSQL 17';
   expect(await findFaults({ answers, image: { origin: 'archive', source } })).toEqual([
-    'FATAL: incompatible (db)',
+    'a service is not running: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
     'FATAL: incompatible (db); the lab may be at fault: the service runs a substitute image: PostgreSQL 17',
@@ -108,7 +108,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'a service that does not run',
     { answers: [{ holds: false, found: 'KeyError: SHOP_KEY (web)', missing: 'service' }] },
-    'KeyError: SHOP_KEY (web)',
+    'a service is not running: KeyError: SHOP_KEY (web)',
   ],
   [
     'no expectation',
