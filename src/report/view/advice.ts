@@ -138,7 +138,7 @@ function adviseOnFailedChecks(report: Report): string {
 /** A comparison is shown as the list of its losses, without its name. */
 function nameFailure(check: CheckResult): string {
   if (isOfFirstBackup(check)) return 'the problems in this backup';
-  if (check.comparison) return 'the lines marked "data loss"';
+  if (check.comparison) return 'the data that earlier backups had and this one lacks';
   return isOfKind(check, 'expectation') ? 'the failed expectation' : `the check "${check.name}"`;
 }
 
