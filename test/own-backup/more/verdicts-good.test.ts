@@ -137,6 +137,6 @@ describe('a good backup with a manifest', needs('root'), () => {
     await project.restic('forget', '--keep-last', '1');
     const { verdict, reason } = await project.drill(fields);
     expect(verdict, reason).toBe('not-recovered');
-    expect(reason).toMatch(/6 are gone/);
+    expect(reason).toMatch(/6 disappeared/);
   });
 });
