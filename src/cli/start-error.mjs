@@ -17,7 +17,7 @@ export function requireNode() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
   throw new StartError(
-    `expected Node.js 20.19, 22.12 or newer, got ${process.versions.node}\n` +
+    `expected Node.js 20 (from 20.19), or Node.js 22.12 or newer, got ${process.versions.node}\n` +
       'what to do: Install a current Node.js. Debian 13 and Alpine have one as the package `nodejs`; https://nodejs.org has it for other systems.',
   );
 }

@@ -65,7 +65,9 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...(verdict === 'recovered' ? [] : explainMasks(shown.join('\n'), audience)),
     ...shown.slice(1),
     ...printed,
-    ...(verdict === 'recovered' ? [] : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
+    ...(verdict === 'recovered'
+      ? []
+      : [`  what to do: ${asReachedHere(adviseOn(report)).replaceAll('\n', '\n    ')}`]),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
     ...formatKept(report),

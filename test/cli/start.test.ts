@@ -192,7 +192,7 @@ test.each(['18.20.4', '20.18.3', '21.7.3', '22.11.0'])(
       NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(older)}`,
     });
     expect(exitCode).toBe(2);
-    expect(stderr).toContain(`expected Node.js 20.19, 22.12 or newer, got ${node}`);
+    expect(stderr).toContain(`expected Node.js 20 (from 20.19), or Node.js 22.12 or newer, got ${node}`);
     expect(await installs()).toBe(0);
   },
 );

@@ -100,7 +100,7 @@ test('the library can be imported, and refuses a Node.js that is too old in word
   const older = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.18.3' } })`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(older)}`;
   expect((await project.run('node', preload, '-e', program)).stdout).toContain(
-    'expected Node.js 20.19, 22.12 or newer, got 20.18.3',
+    'expected Node.js 20 (from 20.19), or Node.js 22.12 or newer, got 20.18.3',
   );
 });
 

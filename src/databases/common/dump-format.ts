@@ -164,6 +164,6 @@ const throughTerminal = (name: string): DrillError =>
 export const damagedDump = (name: string, cause: unknown): DrillError =>
   finding(`${name} is damaged or truncated (${reasonOf(cause)})`, {
     code: 'damaged-dump',
-    hint: 'Make the backup job fail when the disk is full, and have it write each dump under a temporary name until the dump is complete. Then make a new backup. If you have older backups, you can restore one with --at <date>.',
+    hint: 'The dump was probably cut off while it was written, for example by a full disk. Make the backup job fail on write errors, and have it write each dump under a temporary name until the dump is complete. Then make a new backup. If you have older backups, you can restore one with --at <date>.',
     cause,
   });

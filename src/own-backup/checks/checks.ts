@@ -96,7 +96,7 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
         : {
             compared: tables,
             differences: rows > 0 ? [] : [`${name}: the dump has ${count(tables, 'table')} and no row`],
-            detail: `${count(tables, 'table')} with ${count(rows, 'row')}`,
+            detail: `${rows > 0 ? '' : 'it loaded, but contains no data: '}${count(tables, 'table')} with ${count(rows, 'row')}`,
           },
   });
   return [mayBeEmpty(check, restored, name)];
@@ -210,6 +210,8 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
   ].filter((one) => typeof one === 'string');
+  const notRun =
+    question.isCommand && reply.missing === 'service' ? 'the command could not run, because ' : '';
   return recorded({
     kind: 'expectation',
     subject: question.name,
@@ -218,7 +220,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     covers: [],
     observation:
       doubt === undefined
-        ? { compared: 1, differences, detail: describeReply(reply) }
+        ? { compared: 1, differences, detail: `${notRun}${describeReply(reply)}` }
         : { unproven: `${reply.found}; ${doubt}` },
   });
 }

@@ -9,7 +9,7 @@ import { withoutUnfilledLines } from './placeholders.ts';
 export async function readFields(file: string): Promise<BackupDrill> {
   const name = relative(process.cwd(), file);
   const hint =
-    'Correct the drill file: docs/reference/drill-file.md describes all fields. Nothing was started.';
+    'Correct the drill file. For a description of all fields, see docs/reference/drill-file.md. Nothing was started.';
   return withoutUnfilledLines(
     parseYaml(BackupDrill, await readText(file), { name, hint, texts: TEXT_FIELDS }),
   );

@@ -290,6 +290,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
   const said = [describeBounds(bounds), describeText(contains, '')].filter(Boolean);
   return {
     name: named(`${name}: ${asked}`, said.join(', ') || 'succeeds'),
+    isCommand: true,
     services: [service],
     about: [service.fullName],
     async ask() {

@@ -18,7 +18,7 @@ export function checkManifests(
       {
         subject,
         state: 'ok',
-        detail: `the backup has none. A manifest is an optional list of the files and row counts in production. ${describeAdvice(advice)}`,
+        detail: `the backup has none, and needs none. If you want one: ${describeAdvice(advice)}`,
       },
     ];
   const projects = matchProjects(

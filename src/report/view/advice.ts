@@ -3,6 +3,7 @@ import { isDecidedByCleanup, listObjectives } from '../../drill/verdict/verdict.
 import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
@@ -30,7 +31,6 @@ const OF_FIRST_BACKUP =
 const FIND_LAST_GOOD =
   'Do not delete the older backups: you need them if production has lost the data, too. To find the newest complete backup, run this drill with `--last-good`.';
 
-/** The first that fits a failed check counts. */
 const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
   ['baseline-rows', FIX_JOB],
   ['baseline-files', FIX_JOB],
@@ -67,7 +67,6 @@ const OF_FAILED: readonly (readonly [CheckKind, string])[] = [
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the `accept` command that is shown with the finding.',
   ],
   ['services-run', READ_LOG],
-  ['expectation', ASK_PRODUCTION],
 ];
 
 const IN_THE_LAB =
@@ -117,22 +116,37 @@ export function adviseOn(report: Report): string {
     : 'The measured age of the restored data (RPA) exceeds the RPO. If a TypeScript drill makes the backup itself, shorten the time between the backup and the disaster in its code. Otherwise, back up more often. You can also set a longer `rpo`.';
 }
 
-/** Advises on the failure that most likely causes the others: a loss is why expectations fail, too. */
+/** Returns one line for each remedy, in the order of the checks. */
 function adviseOnFailedChecks(report: Report): string {
   const failed = report.checks.filter(({ result }) => result === 'fail');
-  const hasFailed = (kind: CheckKind): boolean => failed.some((check) => isOfKind(check, kind));
-  const [kind, advice = REPAIR] = OF_FAILED.find(([one]) => hasFailed(one)) ?? [];
-  if (advice === FIX_JOB && hasFailed('runbook-works')) return FIX_RUNBOOK;
-  const [first, ...others] = failed.filter((check) => kind && isOfKind(check, kind));
-  const ofKind = first && isOfFirstBackup(first) ? OF_FIRST_BACKUP : advice;
+  const causes = findCauses(failed);
+  const remedies = [...groupBy(causes, (check) => adviseOnCheck(check, report))];
   const hasGoodBackups = failed.some(({ comparison }) => comparison && comparison.backups > 0);
+  const last = hasGoodBackups ? [FIND_LAST_GOOD] : [];
+  if (remedies.length === 1 && causes.length === failed.length)
+    return [...remedies.map(([advice]) => advice), ...last].join(' ');
   return [
-    first && others.length + 1 < failed.length && `Several checks failed. For ${nameFailure(first)}:`,
-    kind === 'expectation' ? adviseOnExpectation(report) : ofKind,
-    hasGoodBackups && FIND_LAST_GOOD,
-  ]
-    .filter(Boolean)
-    .join(' ');
+    'Several checks failed.',
+    ...remedies.map(
+      ([advice, checks]) => `For ${[...new Set(checks.map(nameFailure))].join(' and ')}: ${advice}`,
+    ),
+    ...(causes.length < failed.length ? ['The other failures are probably a consequence.'] : []),
+    ...last,
+  ].join('\n');
+}
+
+/** A broken runbook explains every other failure, and missing data explains why expectations and tests fail. */
+function findCauses(failed: readonly CheckResult[]): readonly CheckResult[] {
+  const ofRunbook = failed.filter((check) => isOfKind(check, 'runbook-works'));
+  const ofData = failed.filter((check) => !isOfKind(check, 'expectation', 'own-tests', 'backup-recent'));
+  if (ofRunbook.length > 0) return ofRunbook;
+  return ofData.length > 0 ? failed.filter((check) => !isOfKind(check, 'expectation', 'own-tests')) : failed;
+}
+
+function adviseOnCheck(check: CheckResult, report: Report): string {
+  if (isOfKind(check, 'expectation')) return adviseOnExpectation(report);
+  if (isOfFirstBackup(check)) return OF_FIRST_BACKUP;
+  return OF_FAILED.find(([kind]) => isOfKind(check, kind))?.[1] ?? REPAIR;
 }
 
 /** A comparison is shown as the list of its losses, without its name. */

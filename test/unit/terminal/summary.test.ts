@@ -182,17 +182,31 @@ test('gives the position of an expectation whose text is hidden', () => {
   );
 });
 
-test('says which of several failures its advice is about', () => {
+test('advises on each failure that is no consequence of another one', () => {
   const report = buildReport(recoveredSample());
-  const failed = { ...report.checks[0], result: 'fail' } as Report['checks'][number];
-  const old = { ...failed, kind: 'backup-recent', name: 'the backup is recent' };
-  const empty = { ...failed, kind: 'dump-loaded', name: 'db: the dump is loaded' };
-  const adviceOn = (...checks: Report['checks']): string | undefined =>
-    formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN).find((line) =>
-      line.includes('what to do'),
-    );
-  expect(adviceOn(old, empty)).toContain('For the check "db: the dump is loaded": ');
-  expect(adviceOn(old)).not.toContain('Several checks');
+  const failing = (kind: string) =>
+    ({ ...report.checks[0], result: 'fail', kind, name: kind }) as Report['checks'][number];
+  const subjectsOf = (...kinds: string[]): string[] => {
+    const lines = formatDrill({ ...report, verdict: 'not-recovered', checks: kinds.map(failing) }, PLAIN);
+    return lines.join('\n').match(/(?<=^ {4}For )[^:]+/gm) ?? [];
+  };
+  expect(subjectsOf('backup-recent', 'dump-loaded', 'expectation')).toEqual([
+    'the check "backup-recent"',
+    'the check "dump-loaded"',
+  ]);
+  expect(subjectsOf('backup-recent', 'expectation')).toEqual([
+    'the check "backup-recent"',
+    'the failed expectation',
+  ]);
+  expect(subjectsOf('runbook-works', 'dump-loaded')).toEqual(['the check "runbook-works"']);
+  expect(subjectsOf('backup-recent')).toEqual([]);
+});
+
+test('does not show a volume that was not restored as 0 of 0 files', () => {
+  const report = buildReport(recoveredSample());
+  const data = { name: 'uploads', restored: 0, unit: 'files', expected: { count: 0, from: 'fixtures' } };
+  const checks = [{ ...report.checks[0], result: 'fail', data }] as Report['checks'];
+  expect(formatDrill({ ...report, checks }, PLAIN)).toContain('    uploads  not restored');
 });
 
 test('warns below a green verdict if a real restore would refuse to start', () => {

@@ -33,7 +33,12 @@ export async function writeExample(project: string): Promise<string[]> {
 async function requireAbsent(path: string): Promise<void> {
   const obstacle = await lstat(path).then(
     () => 'already exists',
-    (error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? undefined : systemReason(error)),
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return undefined;
+      return error.code === 'ENOTDIR'
+        ? 'cannot be created, because a file has the name of one of its directories'
+        : systemReason(error);
+    },
   );
   if (obstacle === undefined) return;
   throw usage(

@@ -30,9 +30,15 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
         async ([mount, why]) => [mount, (await why.wasFilledLater?.()) ? FILLED_LATER : why] as const,
       ),
     );
-    const open = all.flatMap(([mount, { isAccepted }]) => (isAccepted ? [] : mount));
-    const text = `some mounts could not be compared: ${all.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ')}`;
-    return open.length > 0 ? { unproven: `${text}. ${adviceFor(open)}` } : notChecked(text);
+    const open = all.filter(([, { isAccepted }]) => !isAccepted);
+    const accepted = all.filter(([, { isAccepted }]) => isAccepted);
+    const describe = (some: typeof all): string =>
+      some.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ');
+    if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
+    const others =
+      accepted.length > 0 ? `. Also not compared, but that needs no action: ${describe(accepted)}` : '';
+    const advice = adviceFor(open.map(([mount]) => mount));
+    return { unproven: `some mounts could not be compared: ${describe(open)}. ${advice}${others}` };
   },
 });
 

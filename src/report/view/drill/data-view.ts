@@ -62,8 +62,12 @@ export function listData(report: Report): DataRow[] {
   return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
 }
 
-/** The count of a failed check says most, then one that has an expected count. */
-const rankOf = ({ result, data }: CheckResult): number => (result === 'fail' ? 0 : data?.expected ? 1 : 2);
+/** The count of a failed check says most, then one that is too low, then one that has an expected count. */
+function rankOf({ result, data }: CheckResult): number {
+  if (result === 'fail') return 0;
+  if (!data?.expected) return 3;
+  return data.restored < data.expected.count ? 1 : 2;
+}
 
 function emptyRow(name: string, { stored, checks }: Report, subject = name): DataRow {
   const record = stored?.newestRecords?.find(({ of }) => of === subject);
@@ -92,6 +96,9 @@ function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report)
   const { restored, unit, tables, bytes, expected } = data;
   // A stored backup has the names of the compose file in `data`, and the node's path in `subject`.
   const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
+  // "0 of 0" would look like a match.
+  if (result === 'fail' && restored === 0 && expected?.count === 0)
+    return { ...row, restored: 'not restored', hasFailed: true };
   return {
     ...row,
     restored: formatCount(restored, unit),

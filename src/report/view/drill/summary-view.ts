@@ -112,7 +112,7 @@ function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const estimates = (report.stored?.parts ?? []).flatMap((part) =>
     part.estimate
-      ? `measured with only a part of "${part.of}", as the drill file asks (all of its files would take ${describeEstimate(part)} to copy)`
+      ? `the drill file limits the restore to a part of "${part.of}" (copying all of "${part.of}" would take ${describeEstimate(part)})`
       : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
