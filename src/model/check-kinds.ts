@@ -32,6 +32,7 @@ export type CheckKind =
   | 'dump-without-warning'
   | 'tool-restored'
   | 'expectation'
+  | 'own-tests'
   | 'something-expected'
   | 'part-arrived'
   | 'whole-in-time'
