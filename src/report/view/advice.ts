@@ -138,9 +138,9 @@ function adviseOnFailedChecks(report: Report): string {
 /** A broken runbook explains every other failure, and missing data explains why expectations and tests fail. */
 function findCauses(failed: readonly CheckResult[]): readonly CheckResult[] {
   const ofRunbook = failed.filter((check) => isOfKind(check, 'runbook-works'));
-  const ofData = failed.filter((check) => !isOfKind(check, 'expectation', 'own-tests', 'backup-recent'));
   if (ofRunbook.length > 0) return ofRunbook;
-  return ofData.length > 0 ? failed.filter((check) => !isOfKind(check, 'expectation', 'own-tests')) : failed;
+  const ofBackup = failed.filter((check) => !isOfKind(check, 'expectation', 'own-tests'));
+  return ofBackup.every((check) => isOfKind(check, 'backup-recent')) ? failed : ofBackup;
 }
 
 function adviseOnCheck(check: CheckResult, report: Report): string {
