@@ -39,7 +39,7 @@ export const countStatus = (checks: readonly CheckResult[], status: CheckStatus)
 export const formatPassed = (checks: readonly CheckResult[]): string =>
   `${countStatus(checks, 'pass')} of ${checks.length - countStatus(checks, 'not checked')}`;
 
-export const formatStatus = (status: CheckStatus): string => (status === 'fail' ? 'failed' : status);
+const formatStatus = (status: CheckStatus): string => (status === 'fail' ? 'failed' : status);
 
 /** Returns e.g. `, 2 not checked`, or an empty string if there are none. */
 export function countSuffix(checks: readonly CheckResult[], status: CheckStatus): string {

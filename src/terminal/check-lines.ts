@@ -1,79 +1,124 @@
-// The lines of the terminal summary about checks that did not simply pass.
+// The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import { formatStatus, isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
-import { listFindings } from '../report/view/drill/findings-view.ts';
-import { colourOfCheck } from './check-colour.ts';
+import { isNotApplicable, isUnresolved } from '../report/check-status.ts';
+import type { Report } from '../report/schema.ts';
+import {
+  isNamedByUser,
+  listDoubts,
+  listFaults,
+  type Problem,
+  reportsDataLoss,
+} from '../report/view/drill/problems.ts';
+import { listRemedies } from '../report/view/remedies.ts';
+import { count } from '../support/count.ts';
+import { asReachedHere } from '../support/project.ts';
 import type { Palette } from './palette.ts';
 
-type Finding = ReturnType<typeof listFindings>[number];
+/** For each check. */
+const MOST_PROBLEMS = 10;
 
-const ABOUT_DOUBTS =
-  '    ("unproven" rather than "failed": the drill saw a problem, but cannot tell whether the backup causes it)';
-
-/**
- * Lists failures first, then unproven checks and warnings. Checks that did not apply follow only if no check stands in the way of a green
- * verdict, because they would bury that check. A check with findings is represented by them. Comparisons with earlier backups are left out.
- */
-export function formatChecks(checks: readonly CheckResult[], colours: Palette): string[] {
-  const listed = checks.filter(hasOwnLine);
-  const isBlocked = checks.some(
-    ({ result, required }) => result === 'fail' || (result === 'unproven' && required),
-  );
-  const ofChecks = (matches: (check: CheckResult) => boolean): string[] =>
-    listed.filter(matches).map((check) => formatCheck(check, nameCheck(check, checks), colours));
-  const findings = listFindings(checks).filter(
-    (finding) => !(isWholeResult(finding) && hasOwnLine(finding.source) && finding.accept === undefined),
-  );
-  const ofFindings = (kind: Finding['is']): string[] =>
-    findings.filter(({ is }) => is === kind).flatMap((finding) => formatFinding(finding, colours));
+/** While a check stands in the way of a green verdict, checks that can't change the verdict are left out, because they would bury it. */
+export function formatChecks(report: Report, { red, yellow, dim }: Palette): string[] {
+  const { checks } = report;
+  const unproven = checks.filter((check) => isUnresolved(check) && !isOnlyWarning(check));
+  const required = unproven.filter((check) => check.required);
+  const optional = unproven.filter((check) => !check.required);
+  const isBlocked = required.length > 0 || checks.some(({ result }) => result === 'fail');
+  const ofUnproven = (check: CheckResult): string[] => formatUnproven(check, checks);
   return [
-    ...ofChecks(({ result }) => result === 'fail'),
-    ...ofFindings('fault'),
-    ...ofFindings('doubt'),
-    ...(findings.some(({ is }) => is === 'doubt') ? [ABOUT_DOUBTS] : []),
-    ...ofChecks(isUnresolved),
-    ...ofFindings('remark'),
-    ...(isBlocked ? [] : ofChecks(isNotApplicable)),
+    ...formatList(red('failed'), formatFailures(report)),
+    ...formatList(`${yellow('unproven')} (neither passed nor failed)`, required.flatMap(ofUnproven)),
+    ...(isBlocked
+      ? formatOmitted(optional)
+      : formatList(`${yellow('unproven')}, but not required for the verdict`, optional.flatMap(ofUnproven))),
+    ...formatList(yellow('warnings'), listWarnings(report).map(formatItem)),
+    ...formatList(
+      dim('not checked'),
+      isBlocked ? [] : checks.filter(isNotApplicable).map((check) => formatNamed(check, checks)),
+    ),
   ];
 }
 
-function hasOwnLine(check: CheckResult): boolean {
-  const { result, notChecked, required, comparison, findings = [] } = check;
-  if (notChecked) return required || isNotApplicable(check);
-  return result !== 'pass' && !comparison && findings.length === 0;
+const formatList = (heading: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [`  ${heading}:`, ...lines];
+
+const formatItem = (text: string): string => `    - ${text}`;
+
+const formatOmitted = ({ length }: readonly CheckResult[]): string[] =>
+  length === 0
+    ? []
+    : [`  see the report for ${count(length, 'unproven check')} that cannot change the verdict`];
+
+/** Such a check did not apply, and its findings are in the list of warnings. */
+export const isOnlyWarning = (check: CheckResult): boolean =>
+  check.notChecked === true && !check.required && isUnresolved(check) && listDoubts(check).length === 0;
+
+/** Each remedy follows the failures that it is for. Expectations that fail for the same reason share a line. */
+const formatFailures = (report: Report): string[] =>
+  listRemedies(report).flatMap(({ checks, advice }) => [
+    ...new Set(checks.flatMap((check) => formatFailure(check, report))),
+    `      what to do: ${asReachedHere(advice)}`,
+  ]);
+
+function formatFailure(check: CheckResult, report: Report): string[] {
+  const faults = listFaults(check, report);
+  if (faults.length === 0) return [formatNamed(check, report.checks)];
+  // The difference of a test suite includes its output. The detail has only the last line of it.
+  if (check.kind === 'own-tests') return [formatItem(check.detail)];
+  const [label, condition] = reportsDataLoss(check)
+    ? ['data loss: ', 'the data was deleted on purpose']
+    : ['', undefined];
+  const position = formatPosition(check, report.checks);
+  return formatProblems(
+    faults.map((fault) => ({ ...fault, text: `${label}${fault.text}${position}` })),
+    condition,
+  );
 }
 
-/** Most warnings are not the result of their check, which may have passed. */
-const isWholeResult = ({ is, text, source }: Finding): boolean =>
-  is === 'remark' && source.notChecked === true && source.detail === text;
+function formatUnproven(check: CheckResult, all: readonly CheckResult[]): string[] {
+  const doubts = listDoubts(check);
+  if (doubts.length > 0) return formatProblems(doubts);
+  return isNamedByUser(check)
+    ? [formatNamed(check, all)]
+    : [
+        formatItem(`${check.notChecked ? 'not checked (required): ' : ''}${check.detail}`),
+        `      (name of the check in the report: "${check.name}")`,
+      ];
+}
+
+function formatProblems(problems: readonly Problem[], condition = 'this is expected'): string[] {
+  const more = problems.length - MOST_PROBLEMS;
+  return [
+    ...problems
+      .slice(0, MOST_PROBLEMS)
+      .flatMap(({ text, accept }) => [
+        formatItem(text),
+        ...(accept === undefined ? [] : [`      if ${condition}, run: ${accept}`]),
+      ]),
+    ...(more > 0 ? [formatItem(`the report lists ${count(more, 'more problem')} of this check`)] : []),
+  ];
+}
+
+function formatNamed(check: CheckResult, all: readonly CheckResult[]): string {
+  const { kind, name, detail } = check;
+  const noun = kind === 'expectation' ? 'expectation' : 'check';
+  return formatItem(`${noun} "${name}": ${detail}${formatPosition(check, all)}`);
+}
 
 /** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */
-function nameCheck(check: CheckResult, all: readonly CheckResult[]): string {
-  const { kind, name } = check;
-  if (kind !== 'expectation') return `check "${name}"`;
-  const expectations = all.filter((one) => one.kind === kind);
-  const isAmbiguous = expectations.length > 1 && name.search(HASHED_VALUE) >= 0;
-  return `expectation "${name}"${isAmbiguous ? ` (number ${expectations.indexOf(check) + 1} in the drill file)` : ''}`;
+function formatPosition(check: CheckResult, all: readonly CheckResult[]): string {
+  const expectations = all.filter(({ kind }) => kind === 'expectation');
+  const isAmbiguous =
+    expectations.includes(check) && expectations.length > 1 && check.name.search(HASHED_VALUE) >= 0;
+  return isAmbiguous ? ` (entry ${expectations.indexOf(check) + 1} under \`expect\` in the drill file)` : '';
 }
 
-function formatCheck(check: CheckResult, subject: string, colours: Palette): string {
-  const { required, detail } = check;
-  const status = statusOf(check);
-  const word = colourOfCheck(check, colours)(formatStatus(status));
-  if (status === 'unproven' && !required) return `    ${word} (not required): ${subject}: ${detail}`;
-  return `    ${word}${status === 'not checked' && required ? ' (required)' : ''}: ${subject}: ${detail}`;
-}
-
-function formatFinding(finding: Finding, { red, yellow }: Palette): string[] {
-  const { is, check, text, accept } = finding;
-  const label = {
-    fault: `${red('failed')}: check "${check}"`,
-    doubt: `${yellow('unproven')}: check "${check}"`,
-    remark: isWholeResult(finding) ? `${yellow('warning')}: check "${check}"` : yellow('warning'),
-  }[is];
-  return [
-    `    ${label}: ${text}`,
-    ...(accept === undefined ? [] : [`      if this is expected, run: ${accept}`]),
-  ];
-}
+/** A green summary lists all changes. Any other has only the losses, so it warns of a table or directory that has halved. */
+const listWarnings = ({ checks, verdict }: Report): string[] =>
+  checks.flatMap(({ findings = [], comparison }) =>
+    [
+      ...findings.filter(({ is }) => is === 'remark'),
+      ...(comparison?.changes ?? []).filter(({ isHalved }) => isHalved && verdict !== 'recovered'),
+    ].map(({ text }) => text),
+  );

@@ -2,22 +2,24 @@
 import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import { countStatus, countSuffix, formatPassed, isUnresolved } from '../report/check-status.ts';
+import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
-import { adviseOn, adviseOnRemovedNodes } from '../report/view/advice.ts';
+import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { listData } from '../report/view/drill/data-view.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
-import { formatChecks } from './check-lines.ts';
+import { formatChecks, isOnlyWarning } from './check-lines.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../report/view/drill/production-view.ts';
 import { describeBasis } from '../drill/verdict/basis.ts';
+import { isDecidedByUnproven } from '../drill/verdict/verdict.ts';
+import { count } from '../support/count.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(
@@ -62,12 +64,12 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...(verdict === 'recovered' && forecast?.refusals[0]
       ? [`  ${colours.yellow('warning')}: ${ONLY_IN_LAB}`]
       : []),
-    ...(verdict === 'recovered' ? [] : explainMasks(shown.join('\n'), audience)),
+    ...explainMasks(shown.join('\n'), audience),
     ...shown.slice(1),
     ...printed,
-    ...(verdict === 'recovered'
+    ...(verdict === 'recovered' || hasOnlyRemedies(report)
       ? []
-      : [`  what to do: ${asReachedHere(adviseOn(report)).replaceAll('\n', '\n    ')}`]),
+      : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
     ...formatKept(report),
@@ -99,41 +101,38 @@ function formatResult(report: Report, colours: Palette): string[] {
   const paint = { recovered: colours.green, 'not-recovered': colours.red, inconclusive: colours.yellow }[
     report.verdict
   ];
-  const changes = buildChanges(report);
-  const changed = changes ? formatChanges(changes, colours) : [];
-  const checked = [`  checks: ${formatCounts(report.checks)}`, ...formatChecks(report.checks, colours)];
+  const checked = [`  checks: ${formatCounts(report.checks)}`, ...formatChecks(report, colours)];
   return [
-    `${paint(colours.bold(report.verdict))}: ${report.name}: ${report.reason}`,
+    `${paint(colours.bold(report.verdict))}: ${report.name}: ${formatReason(report)}`,
     ...formatFacts(report),
-    ...(changes?.hasLoss ? [...changed, ...checked] : [...checked, ...changed]),
-    ...formatBasis(report, colours),
+    // Problems come last, next to the prompt.
+    ...(report.verdict === 'recovered'
+      ? [...checked, ...formatChanges(report), ...formatBasis(report, colours)]
+      : [...formatBasis(report, colours), ...checked]),
   ];
 }
 
-function formatChanges(
-  { basis, since, rows, hasLoss, more }: NonNullable<ReturnType<typeof buildChanges>>,
-  colours: Palette,
-): string[] {
-  const otherLabel = hasLoss ? 'other change: ' : '';
-  const [label, condition] =
-    since === undefined ? ['failed', 'this is expected'] : ['data loss', 'the data was deleted on purpose'];
+/** The message of an unproven check includes its advice, and is too long to print twice. */
+function formatReason(report: Report): string {
+  if (!isDecidedByUnproven(report)) return report.reason;
+  const { length } = report.checks.filter(({ required, result }) => required && result === 'unproven');
+  return `no check failed, but ${count(length, 'required check is', 'required checks are')} unproven (see below)`;
+}
+
+function formatChanges(report: Report): string[] {
+  const changes = buildChanges(report);
+  if (changes?.since === undefined) return [];
+  const { basis, since, rows, more } = changes;
   return [
-    since === undefined
-      ? '  problems in this backup:'
-      : `  compared with ${basis}; ${rows.length === 0 ? `no row or file count has changed since ${since}` : `changes since ${since}:`}`,
-    ...rows.flatMap(({ text, isLoss, accept }) => [
-      `    ${isLoss ? `${colours.red(label)}: ` : otherLabel}${text}`,
-      ...(accept === undefined ? [] : [`      if ${condition}, run: ${accept}`]),
-    ]),
+    `  compared with ${basis}; ${rows.length === 0 ? `no row or file count has changed since ${since}` : `changes since ${since}:`}`,
+    ...rows.map(({ text }) => `    ${text}`),
     ...(more ? [`    ${more}`] : []),
   ];
 }
 
 function formatCounts(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'none ran';
-  const warned = checks
-    .filter(({ notChecked, required }) => notChecked && !required)
-    .filter(isUnresolved).length;
+  const warned = checks.filter(isOnlyWarning).length;
   const notChecked = countStatus(checks, 'not checked') - warned;
   const others = `${countSuffix(checks, 'fail')}${countSuffix(checks, 'unproven')}`;
   return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}${warned > 0 ? `; ${warned} more gave only a warning` : ''}`;
@@ -170,7 +169,9 @@ function formatBasis(report: Report, colours: Palette): string[] {
   const advice = verdict === 'recovered' && basis?.comparedWith !== 'production' && production?.advice;
   return [
     ...(basis && verdict !== 'recovered' && checks.length > 0
-      ? [`  restored data: ${describeBasis(basis)}`]
+      ? [
+          `  restored data: ${describeBasis(basis)}${basis.isPartial ? '; the report explains the exceptions' : ''}`,
+        ]
       : []),
     ...(buildProduction(report)?.images ?? []).map((text) => `  ${colours.yellow('warning')}: ${text}`),
     ...(advice

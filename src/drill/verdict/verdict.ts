@@ -178,14 +178,24 @@ function* ofDisaster({ disaster, proof, basis }: VerdictFacts): Generator<Object
 function* ofProofGaps({ checks, basis, stored = false }: VerdictFacts): Generator<Objection> {
   if (checks.length === 0)
     yield unclear(keepsOldWording(basis) ? 'no check has run to its end' : 'no check finished');
-  for (const { name, required, result, detail } of checks)
-    if (required && result === 'unproven')
+  for (const check of checks)
+    if (check.required && check.result === 'unproven')
       yield unclear(
         stored && keepsOldWording(basis)
-          ? `not proven that ${name}: ${detail}`
-          : `required check "${name}" is unproven: ${detail}`,
+          ? `not proven that ${check.name}: ${check.detail}`
+          : describeUnproven(check),
       );
 }
+
+/** Whether `judge` gave an unproven required check as its reason. */
+export const isDecidedByUnproven = ({
+  checks,
+  reason,
+}: Pick<VerdictFacts, 'checks'> & { readonly reason: string }): boolean =>
+  checks.some((check) => describeUnproven(check) === reason);
+
+const describeUnproven = ({ name, detail }: CheckResult): string =>
+  `required check "${name}" is unproven: ${detail}`;
 
 function describeLeaked(leaked: readonly string[], basis: Basis | undefined): string {
   if (keepsOldWording(basis)) return `clean-up left ${count(leaked.length, 'object')}, first ${leaked[0]}`;

@@ -13,6 +13,19 @@ const PLAIN = createPalette({ isTTY: false } as NodeJS.WriteStream);
 const summaryOf = (events: readonly JournalEvent[]): string[] =>
   formatSummary(buildRun([buildReport(events)]), 'reports/x', PLAIN).split('\n');
 
+type Checks = Report['checks'];
+
+/** Returns the lists below the line that counts the checks, without the remedies. */
+function listsOf(report: Report): string[] {
+  const lines = formatDrill(report, PLAIN).filter((line) => !line.includes('what to do: '));
+  return lines.slice(lines.findIndex((line) => line.startsWith('  checks: ')) + 1);
+}
+
+const sampleWithLoss = (): Report =>
+  JSON.parse(
+    readFileSync(new URL('../../../reports/sample/shop/report.json', import.meta.url), 'utf8'),
+  ) as Report;
+
 const lastIs = (event: JournalEvent): JournalEvent[] => [...recoveredSample(), event];
 
 test('says what to do about the error that ended a drill', () => {
@@ -67,7 +80,7 @@ test('says that no check ran, and then nothing about a comparison', () => {
   expect(lines.join('\n')).not.toContain('restored data:');
 });
 
-test('counts failed checks, gives expected counts their unit, and names a check with a warning once', () => {
+test('counts failed checks, gives expected counts their unit, and prints a warning once', () => {
   const report = buildReport(recoveredSample());
   const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
   const expected = { count: 42, from: 'production' } as const;
@@ -84,34 +97,70 @@ test('counts failed checks, gives expected counts their unit, and names a check 
   const lines = formatDrill({ ...report, checks }, PLAIN);
   expect.soft(lines).toContain('  checks: 0 of 1 passed, 1 failed; 1 more not checked');
   expect.soft(lines.join('\n')).toContain('4 files  40 B; 42 files in production');
-  expect.soft(lines).toContain('    warning: 2 files are empty');
-  expect.soft(lines.filter((line) => line.includes('"formats"'))).toHaveLength(1);
+  expect.soft(lines).toContain('    - 2 files are empty');
+  expect.soft(lines.filter((line) => line.includes('2 files are empty'))).toHaveLength(1);
 });
 
-test('lists checks that did not apply only if nothing failed or is unproven, and prints no text twice', () => {
+test('lists checks that cannot change the verdict only if nothing failed or is unproven, and prints no text twice', () => {
   const report = buildReport(recoveredSample());
-  const passed = report.checks.find(({ result }) => result === 'pass') as Report['checks'][number];
+  const passed = report.checks.find(({ result }) => result === 'pass') as Checks[number];
   const skipped = { ...passed, result: 'unproven', notChecked: true, required: false } as const;
-  const checks: Report['checks'] = [
+  const minor: Checks = [
     { ...skipped, name: 'a', detail: 'no files' },
     { ...skipped, name: 'b', detail: 'unknown format', findings: [{ is: 'remark', text: 'unknown format' }] },
-    { ...passed, name: 'c', result: 'fail', findings: [{ is: 'fault', text: 'uploads is missing' }] },
+    { ...passed, name: 'c', kind: undefined, result: 'unproven', required: false, detail: 'not queried' },
   ];
-  const listed = (some: Report['checks']): string[] =>
-    formatDrill({ ...report, checks: some }, PLAIN).filter((line) => /check "|warning:/.test(line));
-  expect(formatDrill({ ...report, checks }, PLAIN)).toContain(
-    '  checks: 0 of 1 passed, 1 failed; 1 more not checked; 1 more gave only a warning',
+  const text = 'uploads is missing';
+  const failed = { ...passed, result: 'fail', differences: [text], findings: [{ is: 'fault', text }] };
+  expect(listsOf({ ...report, checks: minor })).toEqual([
+    '  unproven, but not required for the verdict:',
+    '    - check "c": not queried',
+    '  warnings:',
+    '    - unknown format',
+    '  not checked:',
+    '    - check "a": no files',
+  ]);
+  const red = { ...report, verdict: 'not-recovered', checks: [...minor, failed] } as Report;
+  expect(formatDrill(red, PLAIN)).toContain(
+    '  checks: 0 of 2 passed, 1 failed, 1 unproven; 1 more not checked; 1 more gave only a warning',
   );
-  expect(listed(checks)).toEqual([
-    '    failed: check "c": uploads is missing',
-    '    warning: check "b": unknown format',
+  expect(listsOf(red)).toEqual([
+    '  failed:',
+    '    - uploads is missing',
+    '  see the report for 1 unproven check that cannot change the verdict',
+    '  warnings:',
+    '    - unknown format',
   ]);
-  expect(listed(checks.slice(0, 2))).toEqual([
-    '    warning: check "b": unknown format',
-    '    not checked: check "a": no files',
+});
+
+test('prints the message of an unproven required check once, before the name of the check', () => {
+  const events = recoveredSample().map((event, index, all) =>
+    event.event === 'check' && index === all.findIndex((one) => one.event === 'check')
+      ? {
+          ...event,
+          check: {
+            ...event.check,
+            name: 'd',
+            kind: 'dump-loaded',
+            result: 'unproven',
+            required: true,
+            detail: 'no dump',
+          },
+        }
+      : event,
+  ) as JournalEvent[];
+  const report = buildReport(events);
+  expect(formatDrill(report, PLAIN)[0]).toMatch(/: no check failed, but 1 required check is unproven/);
+  expect(listsOf(report).slice(0, 3)).toEqual([
+    '  unproven (neither passed nor failed):',
+    '    - no dump',
+    '      (name of the check in the report: "d")',
   ]);
-  const unproven = { ...passed, name: 'd', result: 'unproven', required: true, detail: 'no dump' } as const;
-  expect(listed([...checks.slice(0, 1), unproven])).toEqual(['    unproven: check "d": no dump']);
+});
+
+test('explains <hidden> below a green verdict, too', () => {
+  const report = { ...buildReport(recoveredSample()), reason: 'cat …0123456789abcdef passed' };
+  expect(formatDrill(report, PLAIN)[1]).toContain('note: <hidden> replaces');
 });
 
 test.for([
@@ -135,21 +184,32 @@ test('explains no mask of a check that is not printed', () => {
   );
 });
 
-test('lists data loss above the checks, and labels a change that is no loss', () => {
-  const sample = new URL('../../../reports/sample/shop/report.json', import.meta.url);
-  const text = formatDrill(JSON.parse(readFileSync(sample, 'utf8')) as Report, PLAIN).join('\n');
-  expect(text).toMatch(/data loss: table order_items .*other change: table orders .*\n {2}checks: /s);
+test('lists a data loss among the failures, with the command that accepts it and its remedy', () => {
+  const text = formatDrill(sampleWithLoss(), PLAIN).join('\n');
+  expect(text).toMatch(
+    /\n {2}failed:\n( {4}- data loss: .*\n {6}if the data was deleted on purpose, run: .*\n){2} {6}what to do: .*--last-good/,
+  );
+  expect(text).not.toContain('table orders');
 });
 
-test('lists the problems of a first backup without speaking of changes or older backups', () => {
-  const sample = new URL('../../../reports/sample/shop/report.json', import.meta.url);
-  const report = JSON.parse(readFileSync(sample, 'utf8')) as Report;
+test('lists the problems of a first backup without speaking of a loss or of older backups', () => {
+  const report = sampleWithLoss();
   const checks = report.checks.map((check) =>
     check.comparison ? { ...check, comparison: { ...check.comparison, backups: 0, last: undefined } } : check,
   );
   const text = formatDrill({ ...report, checks } as Report, PLAIN).join('\n');
-  expect(text).toMatch(/ {2}problems in this backup:\n {4}failed: /);
-  expect(text).not.toMatch(/changes since|--last-good/);
+  expect(text).toMatch(/ {2}failed:\n {4}- table order_items .*\n {6}if this is expected, run: /);
+  expect(text).not.toMatch(/data loss|--last-good/);
+});
+
+test('lists ten problems of a check, and counts the others', () => {
+  const report = sampleWithLoss();
+  const differences = Array.from({ length: 12 }, (_, index) => `file ${index} is missing`);
+  const checks = [{ ...report.checks[0], kind: 'files-arrived', result: 'fail', differences }] as Checks;
+  expect(listsOf({ ...report, checks }).slice(10, 12)).toEqual([
+    '    - file 9 is missing',
+    '    - the report lists 2 more problems of this check',
+  ]);
 });
 
 test('has one row for a volume that a TypeScript drill has counted twice', () => {
@@ -178,28 +238,32 @@ test('gives the position of an expectation whose text is hidden', () => {
     },
   ];
   expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN)).toContain(
-    '    failed: expectation "web: cat <hidden>: succeeds" (number 2 in the drill file): no',
+    '    - expectation "web: cat <hidden>: succeeds": no (entry 2 under `expect` in the drill file)',
   );
 });
 
-test('advises on each failure that is no consequence of another one', () => {
+test('prints each remedy below its failures, and last those that may be a consequence', () => {
   const report = buildReport(recoveredSample());
   const failing = (kind: string) =>
-    ({ ...report.checks[0], result: 'fail', kind, name: kind }) as Report['checks'][number];
-  const subjectsOf = (...kinds: string[]): string[] => {
-    const lines = formatDrill({ ...report, verdict: 'not-recovered', checks: kinds.map(failing) }, PLAIN);
-    return lines.join('\n').match(/(?<=^ {4}For )[^:]+/gm) ?? [];
-  };
-  expect(subjectsOf('backup-recent', 'dump-loaded', 'expectation')).toEqual([
-    'the check "backup-recent"',
-    'the check "dump-loaded"',
+    ({ ...report.checks[0], result: 'fail', kind, name: kind }) as Checks[number];
+  const outline = (...kinds: string[]): string[] =>
+    formatDrill({ ...report, verdict: 'not-recovered', checks: kinds.map(failing) }, PLAIN)
+      .join('\n')
+      .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )\S+ \S+ \S+/gm) ?? [];
+  expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
+    ...['backup-recent', 'The backup is'],
+    ...['files-arrived', 'dump-loaded', 'Check the log'],
+    ...['expectation', 'Fix the other'],
   ]);
-  expect(subjectsOf('backup-recent', 'expectation')).toEqual([
-    'the check "backup-recent"',
-    'the failed expectation',
+  expect(outline('backup-recent', 'expectation')).toEqual([
+    ...['backup-recent', 'The backup is'],
+    ...['expectation', 'Run the query,'],
   ]);
-  expect(subjectsOf('runbook-works', 'dump-loaded')).toEqual(['the check "runbook-works"']);
-  expect(subjectsOf('backup-recent')).toEqual([]);
+  expect(outline('runbook-works', 'dump-loaded', 'backup-recent')).toEqual([
+    ...['runbook-works', 'Correct the runbook'],
+    ...['backup-recent', 'The backup is'],
+    ...['dump-loaded', 'Fix the runbook'],
+  ]);
 });
 
 test('does not show a volume that was not restored as 0 of 0 files', () => {
@@ -210,8 +274,7 @@ test('does not show a volume that was not restored as 0 of 0 files', () => {
 });
 
 test('warns below a green verdict if a real restore would refuse to start', () => {
-  const sample = new URL('../../../reports/sample/shop/report.json', import.meta.url);
-  const report = { ...(JSON.parse(readFileSync(sample, 'utf8')) as Report), verdict: 'recovered' } as const;
+  const report = { ...sampleWithLoss(), verdict: 'recovered' } as const;
   const secondLine = (...refusals: { subject: string; detail: string }[]): string | undefined => {
     const restoreForecast = { refusals, gaps: [], requirements: [], warnings: [] };
     return formatDrill(

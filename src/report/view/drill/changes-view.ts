@@ -30,7 +30,6 @@ export function buildChanges({ checks }: Pick<Report, 'checks'>) {
   const reference = counted.length > 0 ? "production's data was counted" : undefined;
   return {
     rows: rows.slice(0, MOST),
-    hasLoss: rows.some(({ isLoss }) => isLoss),
     more: rows.length > MOST && pluralize(rows.length - MOST, 'more change'),
     /** Undefined if there is nothing to compare with: the rows are then problems that the backup has by itself. */
     since: days.length > 0 ? `the backup of ${days.at(-1)}` : reference,

@@ -2,6 +2,7 @@
 import type { CheckResult } from '../../../model/check.ts';
 import type { DataFact } from '../../../model/data.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
+import { singularOf } from '../../../support/count.ts';
 import { formatSize } from '../../../support/size.ts';
 import type { Report } from '../../schema.ts';
 import { formatInteger, formatMinute, pluralize } from '../format.ts';
@@ -85,9 +86,6 @@ function emptyRow(name: string, { stored, checks }: Report, subject = name): Dat
     hasFailed: checks.some((one) => one.subject === subject && one.result === 'fail'),
   };
 }
-
-const singularOf = (unit: string): string =>
-  unit === 'files and directories' ? 'file or directory' : unit.replace(/^(\w+)s$/, '$1');
 
 const formatCount = (count: number, unit: string): string =>
   `${formatInteger(count)} ${count === 1 ? singularOf(unit) : unit}`;

@@ -5,6 +5,7 @@ import { isOfKind } from '../../../model/released-words.ts';
 import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { isAboutProduction } from './findings-view.ts';
+import { isNamedByUser, listDoubts, listFaults, type Problem } from './problems.ts';
 import { buildProduction } from './production-view.ts';
 import { refusalsOf } from './restore-view.ts';
 
@@ -14,36 +15,34 @@ export interface Notice {
   readonly next?: string | undefined;
 }
 
-const acceptWith = (command: string | undefined): string | undefined =>
-  command === undefined ? undefined : `If that is intended, run \`${command}\``;
+const toNotice = ({ text, accept }: Problem): Notice => ({
+  text,
+  next: accept === undefined ? undefined : `If that is intended, run \`${accept}\``,
+});
 
 /** A comparison says what is missing, so it comes before the expectation that fails because of it. */
-export function listFailures({ checks, stored, job }: Report): Notice[] {
+export function listFailures(report: Report): Notice[] {
   const rankOf = (check: CheckResult): number => (isAboutProduction(check) ? 0 : check.comparison ? 1 : 2);
-  return checks
+  return report.checks
     .filter(({ result }) => result === 'fail')
     .sort((a, b) => rankOf(a) - rankOf(b))
-    .flatMap(({ name, detail, differences, findings = [], comparison }): Notice[] => {
-      if (!(stored ?? job) || differences.length === 0) return [{ text: `${name}: ${detail}` }];
-      const acceptable = [...findings, ...(comparison?.changes ?? [])];
-      return differences.map((text) => ({
-        text,
-        next: acceptWith(acceptable.find((one) => one.text === text)?.accept),
-      }));
+    .flatMap((check) => {
+      const faults = listFaults(check, report);
+      return faults.length > 0 ? faults.map(toNotice) : [{ text: `${check.name}: ${check.detail}` }];
     });
 }
 
-/** The name of a built-in check states what it wants to show, and would read as a result. */
-function asQuestion({ name, kind, subject }: CheckResult): string {
-  if (kind === undefined || kind === 'expectation' || kind === 'own-tests') return name;
+function asQuestion(check: CheckResult): string {
+  const { name, subject } = check;
+  if (isNamedByUser(check)) return name;
   const prefix = `${subject}: `;
   return name.startsWith(prefix) ? `Whether ${name.slice(prefix.length)} (${subject})` : `Whether ${name}`;
 }
 
 function noticesOf(check: CheckResult): Notice[] {
   const { findings = [], detail } = check;
-  const doubts = findings.filter(({ is }) => is === 'doubt');
-  if (doubts.length > 0) return doubts.map(({ text, accept }) => ({ text, next: acceptWith(accept) }));
+  const doubts = listDoubts(check);
+  if (doubts.length > 0) return doubts.map(toNotice);
   const isWarning = findings.some(({ is, text }) => is === 'remark' && text === detail);
   return [{ text: `${asQuestion(check)}: ${isWarning ? 'see the warning' : detail}` }];
 }

@@ -148,7 +148,7 @@ function hasOlderPart(report: Report): boolean {
 function describeLostWrites(report: Report): string | undefined {
   const { lostWrites, lostBeforeBackup, acknowledgedWrites } = report.actual;
   if (lostWrites === null) return undefined;
-  if (lostWrites === 0) return `none of ${pluralize(acknowledgedWrites, 'test write')} was lost`;
+  if (lostWrites === 0) return `no test write was lost (the drill made ${formatInteger(acknowledgedWrites)})`;
   return lostBeforeBackup === 0
     ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;

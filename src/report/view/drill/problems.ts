@@ -1,0 +1,32 @@
+// What a failed or unproven check has found, one problem at a time, for the page and the terminal.
+import type { CheckResult } from '../../../model/check.ts';
+import type { Report } from '../../schema.ts';
+
+export interface Problem {
+  readonly text: string;
+  /** The command that accepts it. */
+  readonly accept?: string | undefined;
+}
+
+/**
+ * Returns the differences of a failed check, if each can be read without the name of the check. That holds for the checks of a user's
+ * backup. Otherwise it returns none, and the caller shows the name and the detail.
+ */
+export function listFaults(check: CheckResult, { stored, job }: Report): Problem[] {
+  const { differences, findings = [], comparison } = check;
+  const acceptable = [...findings, ...(comparison?.changes ?? [])];
+  if (!(stored ?? job) && acceptable.length === 0) return [];
+  return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
+}
+
+/** Returns the problems that an unproven check saw, but could not attribute to the backup. */
+export const listDoubts = ({ findings = [] }: CheckResult): Problem[] =>
+  findings.filter(({ is }) => is === 'doubt');
+
+/** Whether the failures of this check are data that earlier backups or production had. A first backup has nothing to compare with. */
+export const reportsDataLoss = ({ comparison }: CheckResult): boolean =>
+  comparison !== undefined && (comparison.backups > 0 || Boolean(comparison.production));
+
+/** Whether a user chose its name. The name of a built-in check states what it wants to show, and would read as a result. */
+export const isNamedByUser = ({ kind }: CheckResult): boolean =>
+  kind === undefined || kind === 'expectation' || kind === 'own-tests';

@@ -1,0 +1,114 @@
+// What to do about each failed check.
+import type { CheckResult } from '../../model/check.ts';
+import type { CheckKind } from '../../model/check-kinds.ts';
+import { identifyCheck, isOfKind } from '../../model/released-words.ts';
+import { groupBy } from '../../support/backports/backports.ts';
+import { isUnresolved } from '../check-status.ts';
+import type { Report } from '../schema.ts';
+import { reportsDataLoss } from './drill/problems.ts';
+
+export interface Remedy {
+  readonly advice: string;
+  /** The failed checks that it is for. */
+  readonly checks: readonly CheckResult[];
+}
+
+export const BACKUP_JOB = 'The backup is too old. Check that the backup job still runs, and read its log.';
+
+const READ_LOG =
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of the service that failed. It may lack a variable or a secret, or its restored data may be damaged or from another version. To skip the service in drills, add it to `leave-out` in the drill file.';
+const ASK_PRODUCTION =
+  'Run the query, request or command of the failed expectation in production. If it fails there too, correct the expectation. If it succeeds there, the backup is probably incomplete: fix the backup job.';
+
+const ASK_RUNBOOK =
+  'Run the drill with `--keep`, which leaves the lab running, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
+
+const FIX_RUNBOOK = 'Correct the runbook line that failed, and run the drill again.';
+const FIX_JOB =
+  'Make the backup job save this data, and check that a target under `restore` in the drill file covers it. If the data needs no backup, give it the target `{ empty: <reason> }`, which tells the drill to leave it empty.';
+
+const NOTHING_RESTORED =
+  'Check the log of the backup job, and that the drill file names the right path in the backup. Then make a new backup, and run the drill again.';
+
+const OF_FIRST_BACKUP =
+  'Change the backup job so that it saves what is missing. If the backup already has it, add it to `restore` in the drill file.';
+
+const FIND_LAST_GOOD =
+  'Do not delete the older backups: you need them if production has lost the data, too. To find the newest complete backup, run this drill with `--last-good`.';
+
+export const REPAIR =
+  'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
+
+const AFTER_RUNBOOK =
+  'Fix the runbook first, and run the drill again. The runbook error may have caused this failure, too.';
+const AFTER_BACKUP =
+  'Fix the other failures first, and run the drill again. They may have caused this failure, too.';
+
+const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
+  'baseline-rows': FIX_JOB,
+  'baseline-files': FIX_JOB,
+  'matches-production':
+    'Production had this data when the backup was made. Check that the backup job saves it, and that a target in `restore` covers it. If the data is excluded on purpose, run the `accept` command that is shown with the failure.',
+  'has-all':
+    'If production still has the data, fix the backup job. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
+  'files-arrived': NOTHING_RESTORED,
+  'dump-loaded': NOTHING_RESTORED,
+  'database-intact':
+    'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
+  'backup-recent': BACKUP_JOB,
+  'runbook-works': FIX_RUNBOOK,
+  'whole-in-time':
+    'This drill restored only a part of the data, and estimated the time of a full restore from that part. Make the restore faster, or agree on a longer RTO.',
+  'files-whole':
+    'Keep the older backups. Run the drill with `--in-full <file>` to list the damaged paths in that file, and check those paths in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the failure.',
+  'rows-find-files':
+    'Look for the missing files in production. To save some of their names in a file, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the `accept` command that is shown with the failure.',
+  'application-answers':
+    'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the `accept` command that is shown with the failure.',
+  'services-run': READ_LOG,
+  'own-tests':
+    'The report has the output of the command under `tests` in the drill file. To debug the tests against the restored application, run the drill with `--keep`, which leaves the lab running.',
+};
+
+/** Returns the remedies in the order of the checks, but failures that may follow from others come last. */
+export function listRemedies(report: Report): Remedy[] {
+  const failed = report.checks.filter(({ result }) => result === 'fail');
+  const adviceIfConsequence = (check: CheckResult): string | undefined => adviseOnConsequence(check, failed);
+  const ordered = failed.toSorted(
+    (a, b) => Number(adviceIfConsequence(a) !== undefined) - Number(adviceIfConsequence(b) !== undefined),
+  );
+  return [...groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
+    ([advice, checks]) => ({
+      advice: checks.some(({ comparison }) => comparison && comparison.backups > 0)
+        ? `${advice} ${FIND_LAST_GOOD}`
+        : advice,
+      checks,
+    }),
+  );
+}
+
+/** A broken runbook can explain any failure but an old backup. Missing or damaged data can explain why expectations and tests fail. */
+function adviseOnConsequence(check: CheckResult, failed: readonly CheckResult[]): string | undefined {
+  if (isOfKind(check, 'runbook-works', 'backup-recent')) return undefined;
+  if (failed.some((one) => isOfKind(one, 'runbook-works'))) return AFTER_RUNBOOK;
+  const isDataWrong = failed.some(
+    (one) => !isOfKind(one, 'expectation', 'own-tests', 'backup-recent', 'whole-in-time'),
+  );
+  return isDataWrong && isOfKind(check, 'expectation', 'own-tests') ? AFTER_BACKUP : undefined;
+}
+
+function adviseOnCheck(check: CheckResult, report: Report): string {
+  const { kind } = identifyCheck(check);
+  if (kind === 'expectation') return adviseOnExpectation(report);
+  if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;
+  return (kind && OF_FAILED[kind]) ?? REPAIR;
+}
+
+function adviseOnExpectation({ checks, runbooks, job }: Report): string {
+  if (checks.some((check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check)))
+    return READ_LOG;
+  if (runbooks) return ASK_RUNBOOK;
+  return job
+    ? 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.'
+    : ASK_PRODUCTION;
+}
