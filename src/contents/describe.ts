@@ -1,6 +1,6 @@
 // Says what changed between two backups: the thing, both numbers and both dates.
 import { AMOUNTS, type Change, type ChangeFact, type Contents, type Numbers } from '../model/contents.ts';
-import { count } from '../support/count.ts';
+import { count, singularOf } from '../support/count.ts';
 import type { Compared } from './compared.ts';
 import { displayName } from './display-name.ts';
 import { OLDER_BACKUPS } from './retention.ts';
@@ -96,20 +96,19 @@ export function describeChange(
   const { kind, name, before, now, since, because } = change;
   const [then, today] = datesOf(since, takenAt);
   const reason = because === undefined ? '' : ` (${because})`;
-  if (kind === 'definitions' && since === takenAt)
-    return `${displayName(name)} (${of}) is missing: production had it${reason}`;
+  const named = `${displayName(name)} (${of})`;
+  if (kind === 'definitions' && since === takenAt) return `${named} is missing: production had it${reason}`;
   if (kind === 'definitions')
     return now === null
-      ? `${displayName(name)} (${of}) is gone: it was there on ${then}, but not on ${today}${reason}`
-      : `${displayName(name)} (${of}) has changed between ${then} and ${today}${reason}`;
+      ? `${named} is gone: it was there on ${then}, but not on ${today}${reason}`
+      : `${named} has changed between ${then} and ${today}${reason}`;
   if (kind === 'flaws' && name === OLDER_BACKUPS)
     return `${name} (${of}): the repository went from ${before} backups to ${now}${reason}`;
-  if (kind === 'flaws' && isSentence(name)) return `${displayName(name)} (${of})${reason}`;
+  if (kind === 'flaws' && isSentence(name)) return `${named}${reason}`;
   const own = kind === 'tables' ? words : undefined;
   const thing = `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;
   const unit = kind === 'flaws' ? '' : ` ${own?.unit ?? AMOUNTS[kind]}`;
-  const withUnit = (number: number): string =>
-    format(number) + (number === 1 ? unit.replace(/s$/, '') : unit);
+  const withUnit = (number: number): string => format(number) + (number === 1 ? singularOf(unit) : unit);
   const had = before === null ? 'none' : now === null ? withUnit(before) : format(before);
   const has = now === null ? 'gone' : withUnit(now);
   if (since === takenAt) return `${thing}: ${has}, production had ${had}${reason}`;

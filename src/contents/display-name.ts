@@ -3,6 +3,7 @@ import { SMALLER } from '../model/released-words.ts';
 
 const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
   [new RegExp(`^${SMALLER}$`), 'files that became smaller'],
+  [/^grants to (\S+) of (\S+)$/, 'the access of role $1 to $2'],
   [/^unique rule /, 'unique constraint '],
   [/^(\S+) cannot sign in as (.+?): /, 'the service $1 cannot sign in with the database account "$2": '],
   [/^nobody can sign in as (.+?): /, 'nobody can sign in with the database account "$1": '],

@@ -124,7 +124,7 @@ const groups: readonly (readonly Control[])[] = [
         /^attributes\/user: .*attributes was/m,
         /^sparse: .*sparse was true, is false/m,
         /^empty\/deep\/down is missing/m,
-        /^extra was not there before/m,
+        /^extra is unexpected/m,
         /^\.: .*mode was/m,
       ],
       harm: (restored) =>

@@ -73,7 +73,7 @@ const broken: readonly {
     aspect: 'content',
     what: 'a new file',
     by: 'open(b"names/new\\n", "x")',
-    difference: '"names/new\\n" was not there before',
+    difference: '"names/new\\n" is unexpected (it was not there before)',
   },
   {
     aspect: 'content',
@@ -281,7 +281,7 @@ describe('the check', () => {
       excluded: expect.arrayContaining([{ what: 'uploads/probes', count: 2 }]) as unknown,
     });
     expect(await observe([])).toMatchObject({
-      differences: ['uploads/probes was not there before, with 1 entry in it'],
+      differences: ['uploads/probes is unexpected (it was not there before), with 1 entry in it'],
     });
   });
 

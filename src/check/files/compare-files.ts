@@ -14,6 +14,8 @@ export interface Comparison {
   readonly compared: number;
   /** How many entries are missing, new or changed in an aspect that is not declared as lost. */
   readonly mismatched: number;
+  /** How many entries are missing, including those of a type that is declared as lost. */
+  readonly missing: number;
   /**
    * A sentence for each of the first of them: missing, new, other content, other metadata. A missing or new directory is one, with
    * everything in it. Of files of production, a number for each folder.
@@ -90,6 +92,7 @@ class Tally {
   #compared = 0;
   #ownWrites = 0;
   #mismatched = 0;
+  #missing = 0;
   /** The first of each severity. */
   readonly #differences: Record<Severity, Difference[]> = {
     missing: [],
@@ -125,6 +128,7 @@ class Tally {
   missing(was: Entry): void {
     this.#closeUpTo(was.path);
     this.#countEntry(was);
+    this.#missing++;
     this.#onOneSide(was, 'missing', ' is missing');
   }
 
@@ -134,7 +138,7 @@ class Tally {
       this.#ownWrites++;
       const directory = this.#open.at(-1);
       if (directory?.was.path === parentOf(is.path)) directory.hasOwnWrite = true;
-    } else this.#onOneSide(is, 'extra', ' was not there before');
+    } else this.#onOneSide(is, 'extra', ' is unexpected (it was not there before)');
   }
 
   result(): Comparison {
@@ -142,6 +146,7 @@ class Tally {
     return {
       compared: this.#compared,
       mismatched: this.#mismatched,
+      missing: this.#missing,
       differences: this.#areNamesHidden
         ? countByFolder(this.#differences)
         : SEVERITIES.flatMap((severity) => this.#differences[severity])

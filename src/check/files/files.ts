@@ -37,10 +37,14 @@ export const filesMatch = (
   async observe() {
     const volume = await place();
     const now = await readManifest(volume, excluded);
-    const { compared, mismatched, differences, aspects, ownWrites } = await compareFiles(baseline, now, {
-      loses,
-      ignoresTimes,
-    });
+    const { compared, mismatched, missing, differences, aspects, ownWrites } = await compareFiles(
+      baseline,
+      now,
+      {
+        loses,
+        ignoresTimes,
+      },
+    );
     const lost = aspects
       .filter((seen) => loses.includes(seen.aspect) && seen.mismatched > 0)
       .map((seen) => `${seen.aspect} (${seen.mismatched} of ${seen.compared})`);
@@ -51,7 +55,7 @@ export const filesMatch = (
       differences,
       aspects,
       data: comparedWithFixtures(volume.name, 'files and directories', {
-        restored: Math.max(0, baseline.entries - 1 - mismatched),
+        restored: Math.max(0, baseline.entries - 1 - missing),
         expected: Math.max(0, baseline.entries - 1),
       }),
       excluded: [

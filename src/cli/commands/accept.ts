@@ -58,7 +58,7 @@ export const acceptSubcommand = new Command('accept')
         `${name}: there is nothing to accept, because no missing data or other problem is recorded in ${relative(process.cwd(), file)}`,
         Object.keys(known).length > 0
           ? 'Use `accept` only after a drill has reported a finding, e.g. to confirm that a missing table was deleted on purpose. A failed expectation cannot be accepted: edit the expectation under `expect` in the drill file.'
-          : `Run the drill first, so that its findings are recorded. If the drill ran in CI, ${failure === undefined ? 'pass --ledger-branch with the Git branch on which CI records its runs.' : `check the Git remote \`origin\`, and that --ledger-branch names the branch on which CI records its runs.\nnote: only local results were searched, because ${failure}`}`,
+          : adviseOnNoRecords(failure),
       );
     const by = options.by ?? (await ownName());
     const accepted = things.flatMap((thing) => {
@@ -101,3 +101,9 @@ const findLosses = (known: Awaited<ReturnType<typeof readContents>>): Loss[] =>
 
 const ownName = async (): Promise<string> =>
   (await runProgram('git', ['config', 'user.name']).catch(() => '')).trim() || userInfo().username;
+
+/** @param failure why the records of CI could not be fetched */
+const adviseOnNoRecords = (failure: string | undefined): string =>
+  failure === undefined
+    ? 'Run the drill first, so that its findings are recorded. If the drill ran in CI, pass --ledger-branch with the Git branch on which CI records its runs.'
+    : `If the drill has not run yet, run it first. If it ran in CI, its results could not be downloaded: check that \`git fetch origin\` works in this directory.\nnote: only local results were searched, because ${failure}`;

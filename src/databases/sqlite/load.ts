@@ -52,8 +52,13 @@ export async function loadSqlite(
   const { exitCode, output, stderr } = await runAsRoot(target, '/volume', argv, { input });
   if (exitCode !== 0) {
     const reason = harmlessOfDatabase(stderr.trim().split('\n').at(-1) ?? '');
+    const isOfData = stderr
+      .trim()
+      .split('\n')
+      .some((line) => !OF_OTHER_BUILD.test(line));
+    const isRejected = exitCode === REFUSED && isOfData;
     const failed = finding(
-      `${target.path}: ${kind === 'sqlite' ? "SQLite's integrity check failed: " : ''}${reason}`,
+      `${target.path}: ${kind === 'sqlite' && isRejected ? 'SQLite reports that the database is damaged: ' : ''}${reason}`,
       {
         code: 'dump-failed',
         node: target.node.name,
@@ -61,11 +66,7 @@ export async function loadSqlite(
         hint: 'Restore an older backup. A database file can be inconsistent if it is copied while it is in use. Make your backup job run `sqlite3 app.db ".backup backup.db"`, and back up the file backup.db.',
       },
     );
-    const isOfData = stderr
-      .trim()
-      .split('\n')
-      .some((line) => !OF_OTHER_BUILD.test(line));
-    throw exitCode === REFUSED && isOfData ? failed : cannotAsk('check the database', failed, AS_FILES);
+    throw isRejected ? failed : cannotAsk('check the database', failed, AS_FILES);
   }
   const { tables, definitions, warnings } = JSON.parse(output) as {
     readonly tables: Numbers;

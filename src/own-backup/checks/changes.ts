@@ -2,6 +2,7 @@
 import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
 import type { Compared } from '../../contents/compared.ts';
 import { findDeletedTogether } from '../../contents/deleted-together.ts';
+import { displayName } from '../../contents/display-name.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../../contents/judge.ts';
 import type { Production } from '../../contents/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../../contents/remembered.ts';
@@ -81,7 +82,7 @@ async function compareAll(
     const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
     const notes = [
       problems.get(of) ?? [],
-      isCut && !hidesFileNames ? `files that became smaller (${of}): ${smaller.join(', ')}` : [],
+      isCut && !hidesFileNames ? `${displayName(SMALLER)} (${of}): ${smaller.join(', ')}` : [],
     ].flat();
     const observed =
       whyUnproven(restored, compared, changes, unreadable) ??

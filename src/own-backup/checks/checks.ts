@@ -8,9 +8,8 @@ import { count } from '../../support/count.ts';
 import { servicesOf } from '../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';
 import { describeAbsent } from '../expect/in-parts.ts';
-import { labelExpectation } from '../expect/label.ts';
 import { adviseExpectation } from '../expect/proposal.ts';
-import type { Reply } from '../expect/question.ts';
+import type { Question, Reply } from '../expect/question.ts';
 import { describeMissing } from '../origins/missing-entries.ts';
 import type { Arrived } from '../restore/files.ts';
 import type { RestoredEntry } from '../restore/restored-data.ts';
@@ -196,7 +195,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
       .filter(({ fullName }) => question.services.some((one) => one.fullName === fullName))
       .map(({ image }) => replacementOf(image, session.swarm.lab.images))
       .find((one) => one !== undefined);
-  const differences = reply.holds ? [] : [describeAnswer(question.name, reply)];
+  const differences = reply.holds ? [] : [describeAnswer(question, reply)];
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
   const asked = question.services.map(({ fullName }) => fullName);
@@ -210,8 +209,6 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
   ].filter((one) => typeof one === 'string');
-  const notRun =
-    question.isCommand && reply.missing === 'service' ? 'the command could not run, because ' : '';
   return recorded({
     kind: 'expectation',
     subject: question.name,
@@ -220,20 +217,20 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     covers: [],
     observation:
       doubt === undefined
-        ? { compared: 1, differences, detail: `${notRun}${describeReply(reply)}` }
+        ? { compared: 1, differences, detail: describeReply(reply) }
         : { unproven: `${reply.found}; ${doubt}` },
   });
 }
 
 function describeReply({ holds, found, missing }: Reply): string {
-  if (missing === 'service') return `a service is not running: ${found}`;
+  if (missing === 'service') return `a service is not ready: ${found}`;
   return holds || missing !== undefined ? found : `got ${found}`;
 }
 
 /** Why a service does not run is the whole reason, whatever it was asked. */
-function describeAnswer(question: string, reply: Reply): string {
+function describeAnswer({ claim }: Question, reply: Reply): string {
   if (reply.missing === 'service') return describeReply(reply);
-  return `${labelExpectation(question)} failed: ${describeReply(reply)}`;
+  return `failed expectation: ${claim}; ${describeReply(reply)}`;
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({

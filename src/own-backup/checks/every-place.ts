@@ -1,7 +1,7 @@
 // The check that the drill says for each place with data what brings it back.
 import { type Check, notChecked } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
-import type { MissingEntry } from '../origins/missing-entries.ts';
+import { adviseOnEntries, describeEntry } from '../origins/missing-entries.ts';
 import { findKept } from '../places/kept.ts';
 import type { RestoredStacks } from './restored.ts';
 
@@ -30,12 +30,11 @@ export const everyPlaceHasEntry = ({
             detail: count(length, 'volume or bind mount', 'volumes and bind mounts'),
           };
     }
+    const [first, second] = missingEntries;
+    const advice = first && !second ? describeEntry(first) : adviseOnEntries(missingEntries);
     const texts = missingEntries.map(({ text }) => text).join(', ');
     return {
-      unproven: `${texts} started empty, since the drill restores nothing there: ${missingEntries.map(adviceFor).join('; ')}`,
+      unproven: `the drill restores nothing to ${texts}. ${advice}`,
     };
   },
 });
-
-const adviceFor = ({ line, mend }: MissingEntry): string =>
-  line === undefined ? (mend ?? '') : `add \`${line}\` to \`restore\``;

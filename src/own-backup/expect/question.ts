@@ -8,14 +8,14 @@ import type { RunningService } from '../deploy/running.ts';
 export interface Question {
   /** `select count(*) from orders: at least 20000`. */
   readonly name: string;
+  /** The same as a sentence, for the message of a failure. It may be reworded; the name identifies the check in the ledger. */
+  readonly claim: string;
   /** Must run before it is asked. */
   readonly services: readonly RunningService[];
   /** Names of the services and volumes that it looks at, as in the compose files or in the swarm. */
   readonly about: readonly string[];
   /** Whether it looks at files that the restore itself has put there: they are there, whether or not a service can use them. */
   readonly seesOnlyCopies?: boolean;
-  /** Set if it runs a command of the user in a service. */
-  readonly isCommand?: true;
   /** Entries of which only a part is there, if the answer may need another of their files. */
   readonly mayNeed?: readonly string[];
   ask(): Promise<Reply>;

@@ -53,6 +53,15 @@ function create(expectation: Expectation, session: Session, measured: Measured):
 
 const named = (text: string, bounds: string): string => (bounds === '' ? text : `${text}: ${bounds}`);
 
+/** Returns e.g. `should be at least 1`, or undefined if nothing is required. */
+const should = (...requirements: readonly (string | false)[]): string | undefined =>
+  requirements.some(Boolean) ? `should ${requirements.filter(Boolean).join(', and ')}` : undefined;
+
+const be = (bounds: string): string | false => bounds !== '' && `be ${bounds}`;
+
+const contain = (text: string | undefined): string | false =>
+  text !== undefined && `contain the text ${shown('value', text)}`;
+
 /** Compares how many there are: there is such a number of nothing, too. */
 function compareCount(...[value, bounds, measured]: Parameters<typeof compareValue>): Reply {
   const reply = compareValue(value, bounds, measured);
@@ -91,6 +100,7 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
   };
   return {
     name: named(place === '' ? asked : `${place}: ${asked}`, describeBounds(expectation)),
+    claim: `the result of \`${asked}\` in ${database === undefined ? '' : `the database ${database} of `}the service ${service.name} ${should(be(describeBounds(expectation))) ?? 'should have a value'}`,
     services: [service],
     about: [service.fullName],
     ask: () => askIn(target),
@@ -136,6 +146,7 @@ function askPage(expectation: Of<'http'>, session: Session, { base = '.' }: Meas
   };
   return {
     name: `${shown('address', http)} answers with status ${status}${describeText(contains)}${describeHeaders(headers)}`,
+    claim: `the response to GET ${shown('address', http)} ${should(`have status ${status}`, contain(contains))}${describeHeaders(headers)}`,
     ...behind(endpoint, session),
     ask: async () => judge(await request()),
     async askWithoutData() {
@@ -173,6 +184,7 @@ function askPort({ tcp }: Of<'tcp'>, session: Session): Question {
   const { endpoint } = findEndpoint(tcp, session.stacks);
   return {
     name: `${shown('address', tcp)} accepts connections`,
+    claim: `the address ${shown('address', tcp)} should accept connections`,
     ...behind(endpoint, session),
     async ask() {
       await connectTo(session.swarm, endpoint);
@@ -244,6 +256,7 @@ function countFiles(expectation: Of<'files'>, session: Session, measured: Measur
   }
   return {
     name: named(asked, describeBounds({ ...expected, 'not-older-than': age })),
+    claim: `the number of files that match ${asked} should be ${describeBounds(expected)}${age === undefined ? '' : `, and the newest should be ${describeBounds({ 'not-older-than': age })}`}`,
     services: [],
     about: [name],
     seesOnlyCopies: (session.copied ?? []).some(
@@ -288,9 +301,11 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
   const service = findService(name, session.stacks, labelExpectation(asked));
   const { argv, env } = typedCommand(command);
   const said = [describeBounds(bounds), describeText(contains, '')].filter(Boolean);
+  const ran = `the command \`${asked}\` in the service ${name}`;
+  const ofOutput = should(be(describeBounds(bounds)), contain(contains));
   return {
     name: named(`${name}: ${asked}`, said.join(', ') || 'succeeds'),
-    isCommand: true,
+    claim: ofOutput === undefined ? `${ran} should succeed` : `the output of ${ran} ${ofOutput}`,
     services: [service],
     about: [service.fullName],
     async ask() {
@@ -305,7 +320,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
       }
       const output = ended.stdout.trim();
       if (contains !== undefined && !output.includes(contains))
-        return { holds: false, found: 'another output' };
+        return { holds: false, found: 'an output without that text' };
       if (Object.values(bounds).every((bound) => bound === undefined))
         return { holds: true, found: 'it succeeded' };
       return compareCount(output, bounds, measured);
@@ -328,6 +343,7 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
       `${name}: ${pattern === '*' ? `all ${unit}` : `${unit} of ${pattern}`}`,
       describeBounds(expected),
     ),
+    claim: `the number of ${unit}${pattern === '*' ? '' : ` of ${pattern}`} in the service ${name} should be ${describeBounds(expected)}`,
     services: [service],
     about: [service.fullName],
     async ask() {
@@ -336,8 +352,7 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
         matches(pattern, part.replace(/^keys in /, '')),
       );
       const total = own.reduce((sum, [, number]) => sum + number, 0);
-      const reply = compareCount(String(total), expected, measured);
-      return reply.holds ? reply : { ...reply, found: `${total} when counting in the service "${name}"` };
+      return compareCount(String(total), expected, measured);
     },
   };
 }

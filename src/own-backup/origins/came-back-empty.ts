@@ -38,7 +38,7 @@ export function findEmptyParts(target: Target, tops: Tops | undefined, { targets
 
 export function adviseOnEmpty(names: readonly string[]): string {
   const lines = names.map((name) => `\`${yamlLine({ [name]: { empty: '<why>' } })}\``);
-  return `If production has data there, fix the backup job. If production has none either, set ${lines.join(' and ')} under \`restore\` in the drill file.`;
+  return `If production has data there, fix the backup job. If production has none either, set ${lines.join(' and ')} under \`restore\`.`;
 }
 
 /** The engine makes an empty folder where a service mounts something else into the volume. */

@@ -33,15 +33,20 @@ const OTHERS = `Use ${CHOICES.files}. If the data needs no backup, use ${CHOICES
 
 /** @throws DrillError if the drill can't prove anything without these: it is inconclusive, and nothing starts for it */
 export function requireEntries(missing: readonly MissingEntry[]): never {
-  const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
   const lines = missing.flatMap(({ line }) => line ?? []);
-  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Check the suggestion, and replace any TODO. ${OTHERS}.`;
   throw new DrillError(describeMissing(missing), {
     code: 'no-entry',
     blame: 'usage',
     ...(lines.length > 0 && { output: lines.join('\n'), isOwnOutput: true }),
-    hint: [...new Set([...(lines.length > 0 ? [paste] : []), ...mends])].join(' '),
+    hint: adviseOnEntries(missing),
   });
+}
+
+export function adviseOnEntries(missing: readonly MissingEntry[]): string {
+  const mends = missing.flatMap(({ line, mend }) => (line === undefined ? (mend ?? []) : []));
+  const lines = missing.flatMap(({ line }) => line ?? []);
+  const paste = `Add ${lines.map((line) => `\`${line}\``).join(', ')} under \`restore\` in the drill file. Check the suggestion, and replace any TODO. ${OTHERS}.`;
+  return [...new Set([...(lines.length > 0 ? [paste] : []), ...mends])].join(' ');
 }
 
 /** Names these places, for errors that they may have caused. */
@@ -58,7 +63,9 @@ export function describeEntry({ line, mend = '', place, proposal }: MissingEntry
   const steps = Object.entries(PLACEHOLDERS)
     .filter(([placeholder]) => Object.values(proposal).includes(placeholder))
     .map(([placeholder, value]) => `, and replace ${placeholder} with ${value}`);
-  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}. Or use the value ${others.join(', or ')}.`;
+  const note =
+    proposal.empty === undefined ? '' : ' The text after `empty:` is your reason for starting without data.';
+  return `Add \`${line}\` under \`restore\` in the drill file${steps.join('')}.${note} Or use the value ${others.join(', or ')}.`;
 }
 
 /** @param stored paths in the newest backup, by the names of the places @param taken the keys that `restore` has */

@@ -74,7 +74,7 @@ describe('a drill', needs('restic'), () => {
   test('with a service that crashes is not recovered, and begins with the last line of its log', () => {
     expect(reports.crash).toMatchObject({
       verdict: 'not-recovered',
-      reason: "a service is not running: KeyError: 'SHOP_KEY' (from the log of service web)",
+      reason: "a service is not ready: KeyError: 'SHOP_KEY' (from the log of service web)",
     });
   });
 
@@ -98,9 +98,7 @@ describe('a drill', needs('restic'), () => {
   test('that forgets a volume runs, names it, and is inconclusive', () => {
     expect(reports.forgotten).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining(
-        'uploads (used by service db) started empty, since the drill restores nothing there',
-      ) as string,
+      reason: expect.stringContaining('the drill restores nothing to uploads (used by service db)') as string,
     });
   });
 

@@ -101,7 +101,7 @@ test(
         expect.stringMatching(/^the directory themes\/customers\/… is missing: production had 4 files/),
       ],
       shop_plugins: [
-        expect.stringMatching(/^the volume shop_plugins is not restored, and no compose file mentions it/),
+        expect.stringMatching(/^the volume shop_plugins is not restored, .* do not define this volume/),
       ],
     });
     const published =

@@ -111,7 +111,7 @@ test('a service that ignores its restored files is not green, and the reason has
 test('that line shows that the service has none of its data', () => {
   expect(reports.asked).toMatchObject({
     verdict: 'not-recovered',
-    reason: 'expectation "keys: all keys: at least 1" failed: got 0 when counting in the service "keys"',
+    reason: 'failed expectation: the number of keys in the service keys should be at least 1; got 0',
   });
 });
 

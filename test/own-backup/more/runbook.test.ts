@@ -373,5 +373,5 @@ test('a runbook that works only the second time is not recovered, with that rema
 test('no exit code makes up for data that is missing', () => {
   expect(reports.empty).toMatchObject({ verdict: 'not-recovered' });
   expect(reports.empty.runbooks?.[0]).toMatchObject({ exitCode: 0 });
-  expect(reports.empty.reason).toMatch(/:8080\/ answers with status 200.*does not contain the expected text/);
+  expect(reports.empty.reason).toMatch(/:8080\/ should have status 200.*does not contain the expected text/);
 });

@@ -88,7 +88,9 @@ export function comparePasswords(before: Passwords, now: Passwords): PasswordCom
     if (origins.length > 0 || was.digest === is.digest) compared++;
     else untested.push(account);
     if (rejected.length > 0)
-      differences.push(`access: ${account} no longer accepts the password in ${rejected.join(', ')}`);
+      differences.push(
+        `the database account ${account} no longer accepts the password in ${rejected.join(', ')}`,
+      );
   }
   return { compared, differences, untested };
 }

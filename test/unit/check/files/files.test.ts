@@ -236,9 +236,13 @@ describe('entries that are there on one side', () => {
     expect(await compare([b, d], five)).toMatchObject({
       compared: 3,
       mismatched: 3,
-      differences: ['a was not there before', 'c was not there before', 'e was not there before'],
+      differences: [
+        'a is unexpected (it was not there before)',
+        'c is unexpected (it was not there before)',
+        'e is unexpected (it was not there before)',
+      ],
     });
-    expect(await compare([a, c, e], [b, d])).toMatchObject({ mismatched: 5 });
+    expect(await compare([a, c, e], [b, d])).toMatchObject({ mismatched: 5, missing: 3 });
   });
 
   test('a directory with all that is in it is one sentence, and every entry counts', async () => {
@@ -248,11 +252,12 @@ describe('entries that are there on one side', () => {
     expect(found).toMatchObject({
       compared: 5003,
       mismatched: 5002,
+      missing: 5001,
       differences: ['many is missing, with 5000 entries in it', 'many.txt: owner was 0:0, is 7:7'],
     });
     expect(found.aspects).toContainEqual({ aspect: 'content', compared: 5002, mismatched: 5001 });
     expect((await compare([], many)).differences).toEqual([
-      'many was not there before, with 5000 entries in it',
+      'many is unexpected (it was not there before), with 5000 entries in it',
     ]);
   });
 
@@ -277,7 +282,7 @@ describe('the worst differences come first', () => {
     const is = [file('a', { mode: '0600' }), file('b', { sha256: 'bb' }), file('c'), link('d', 'b')];
     expect((await compare(was, is)).differences).toEqual([
       'e is missing',
-      'c was not there before',
+      'c is unexpected (it was not there before)',
       'b: content was 5 bytes with SHA-256 aa, is 5 bytes with SHA-256 bb',
       'd: target was a, is b',
       'a: mode was 0644, is 0600',
@@ -337,7 +342,7 @@ describe('writes of swarm-drill itself', () => {
     const { differences, ownWrites } = await compare(was, is);
     expect(ownWrites).toBe(1);
     expect(differences).toEqual([
-      'notes/late-1 was not there before',
+      'notes/late-1 is unexpected (it was not there before)',
       'other: mtime was 1970-01-01T00:00:01.000000000Z, is 1970-01-01T00:00:02.000000000Z',
     ]);
   });

@@ -31,7 +31,7 @@ async function findFaults(restored: {
       ]),
     },
     answers: answers.map((reply) => ({
-      question: { name: 'select 1: equal to 1', services: [DB], about: ['db'] },
+      question: { name: 'select 1: equal to 1', claim: 'it should be 1', services: [DB], about: ['db'] },
       reply,
     })),
     session: {
@@ -51,7 +51,7 @@ test('blames no backup for what a service does that runs another image than the 
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
   const source = 'substitute image: PostgreSQL 17';
   expect(await findFaults({ answers, image: { origin: 'archive', source } })).toEqual([
-    'a service is not running: FATAL: incompatible (db)',
+    'a service is not ready: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
     'FATAL: incompatible (db); the lab may be at fault: the service runs a substitute image: PostgreSQL 17',
@@ -98,17 +98,17 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'a wrong answer',
     { answers: [{ holds: false, found: '0' }] },
-    'expectation "select 1: equal to 1" failed: got 0',
+    'failed expectation: it should be 1; got 0',
   ],
   [
     'a question that failed',
     { answers: [{ holds: false, found: 'relation "orders" does not exist', missing: 'answer' }] },
-    'expectation "select 1: equal to 1" failed: relation "orders" does not exist',
+    'failed expectation: it should be 1; relation "orders" does not exist',
   ],
   [
     'a service that does not run',
     { answers: [{ holds: false, found: 'KeyError: SHOP_KEY (web)', missing: 'service' }] },
-    'a service is not running: KeyError: SHOP_KEY (web)',
+    'a service is not ready: KeyError: SHOP_KEY (web)',
   ],
   [
     'no expectation',

@@ -70,7 +70,9 @@ test.for([
   const { [left]: _, ...restore } = ALL;
   expect(await check(restore)).toEqual({
     result: 'unproven',
-    detail: `${named} started empty, since the drill restores nothing there: add \`${line}\` to \`restore\``,
+    detail: expect.stringContaining(
+      `the drill restores nothing to ${named}. Add \`${line}\` under \`restore\``,
+    ),
   });
 });
 
@@ -101,7 +103,7 @@ services: { db: { image: "postgres:17", volumes: ["rows:/var/lib/postgresql/data
 volumes: { rows: {}, logs: {} }`;
   const logs = { empty: 'logs' };
   expect(await check({ logs }, [], compose)).toMatchObject({
-    detail: expect.stringMatching(/^rows \(used by service db\) started empty/) as string,
+    detail: expect.stringMatching(/^the drill restores nothing to rows \(used by service db\)\. /) as string,
   });
   expect(await check({ logs, db: { empty: 'a copy' } }, [], compose)).toMatchObject({ result: 'pass' });
 });
@@ -117,7 +119,7 @@ services:
       - { type: volume, source: sessions, target: /sessions }
 volumes: { files: { driver: csi }, sessions: { driver_opts: { type: tmpfs, device: tmpfs } } }`;
   expect((await check({}, [], compose)).detail).toMatch(
-    /^files \(used by service web\), web:\/fast started empty/,
+    /^the drill restores nothing to files \(used by service web\), web:\/fast\. Add `files: .*`, `web:/,
   );
   expect(await check({ files: { files: 'x' }, 'web:/fast': { empty: 'x' } }, [], compose)).toMatchObject({
     result: 'pass',

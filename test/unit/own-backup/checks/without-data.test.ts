@@ -9,6 +9,7 @@ import type { RestoredStacks } from '../../../../src/own-backup/checks/restored.
 import { needsData } from '../../../../src/own-backup/checks/without-data.ts';
 
 const question: Question = {
+  claim: 'it should hold',
   name: 'select 1',
   services: [],
   about: ['db'],

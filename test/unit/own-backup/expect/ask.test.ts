@@ -24,6 +24,7 @@ function ask(answer: (time: number) => Promise<never>, log?: string, patience: P
     converged: async () => undefined,
   } as unknown as Swarm;
   const question: Question = {
+    claim: 'it should hold',
     name: 'web: succeeds',
     services: [{ name: 'web', fullName: 'shop_web' }],
     about: ['web'],
