@@ -93,7 +93,7 @@ export function recordEvidence(
         for (const warning of warnings) print(`warning: ${warning}`);
       } catch (error) {
         print(
-          `warning: the plan of this run was not recorded: ${reasonOf(error)}\nwhat to do: Free disk space in ${directory}. The drills still run, but the evidence needs the plan (the list of drills and their objectives), so repeat the run afterwards.`,
+          `warning: the plan of this run was not recorded: ${reasonOf(error)}\nwhat to do: Free disk space in ${directory}, and repeat the run. Without its plan (the list of drills and their objectives), a run is not valid as evidence.`,
         );
       }
     },

@@ -8,6 +8,7 @@ import { JOURNAL_FILE, readRunReport } from '../report/write.ts';
 import { explainBreakdown } from '../support/breakdown.ts';
 import { describeError, hintOf, reasonOf } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';
+import { explainSystemError } from '../support/system-error.ts';
 import { EXIT, exitCodeOf } from '../terminal/exit-codes.ts';
 import { recordNotStarted } from './jobs/post-mortem.ts';
 import type { RunSettings } from './jobs/settings.ts';
@@ -27,7 +28,7 @@ export async function finishRun(ending: EndingRun, error?: unknown): Promise<num
   try {
     report = await readResults(ending, error);
   } catch (unreadable) {
-    print(`warning: this run has no report: ${describeError(unreadable)}`);
+    print(`warning: this run has no report: ${describeError(explainSystemError(unreadable))}`);
     failure ??= unreadable;
   }
   if (!report) {

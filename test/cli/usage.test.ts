@@ -205,7 +205,7 @@ test('doctor names a tar that is not GNU tar, with the remedy', async () => {
 test('doctor says that the named engine is missing, not the embedded lab', async () => {
   const { exitCode, stdout } = await swarmDrill('doctor', '--engine', 'unix:///nowhere/docker.sock');
   expect(exitCode).toBe(2);
-  expect(stdout).toMatch(/can't +Docker engine: unix:\/\/\/nowhere\/docker\.sock: .*ENOENT/);
+  expect(stdout).toMatch(/failed +Docker engine: unix:\/\/\/nowhere\/docker\.sock: .*ENOENT/);
   expect(stdout).toContain(
     'what to do: Start the engine, or correct --engine, DOCKER_HOST or DOCKER_CONTEXT.',
   );

@@ -48,7 +48,7 @@ test(`a reader follows ${PAGE}`, needs('restic'), async () => {
   const init = await sample.run(
     'npx swarm-drill init deploy/shop.yml --from /srv/restic --env ops/backup.env',
   );
-  expect(init.stdout).toContain(`${blocksOf(PAGE)[0]?.text}The manifest file must be part of the backup`);
+  expect(init.stdout).toContain(`${blocksOf(PAGE)[0]?.text}The backup must include that file`);
 
   const time = new Date();
   await writeFile(join(sample.home, 'srv/manifest.json.gz'), await manifestOfShop(time));

@@ -49,8 +49,8 @@ async function checkTar(): Promise<DoctorRow[]> {
 export function formatFinding({ subject, state, detail, fix }: DoctorRow | CheckedNeed): string {
   const { green, red, yellow, dim } = createPalette(process.stdout);
   const paint = { ok: green, "can't": red, missing: red, unproven: yellow }[state];
-  // The JSON output calls every unmet need `missing`, but a drill with an error in its files is not missing.
-  const label = subject === 'drill' && state === 'missing' ? 'invalid' : state;
+  // The JSON output keeps the released states. It calls every unmet need `missing`, but a drill with an error in its files is not missing.
+  const label = subject === 'drill' && state === 'missing' ? 'invalid' : state.replace("can't", 'failed');
   const what = `${paint(label.padEnd(8))}  ${subject}: ${detail}`;
   const text = fix === undefined ? what : `${what}\n          ${dim(`what to do: ${asReachedHere(fix)}`)}`;
   // `validate` indents it.

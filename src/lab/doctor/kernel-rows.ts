@@ -22,7 +22,8 @@ export function checkKernel(): DoctorRow[] {
       : {
           subject: 'cgroups',
           state: 'unproven',
-          detail: 'version 1: drills run, but Docker has deprecated it',
+          detail:
+            'this machine uses version 1, which Docker has deprecated. Drills work with it, so you need not change anything now',
         },
     ...checkProfiles(readProfiles()),
   ];

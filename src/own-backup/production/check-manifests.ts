@@ -18,7 +18,7 @@ export function checkManifests(
       {
         subject,
         state: 'ok',
-        detail: `the backup has none, and needs none. If you want one: ${describeAdvice(advice)}`,
+        detail: `the backup has none; it is optional. ${describeAdvice(advice)}`,
       },
     ];
   const projects = matchProjects(

@@ -142,7 +142,7 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'The command needs something that the lab does not have, so this result says nothing about the backup. Check the command for a typo. If it is correct, give the lab what is missing, as the verdict above describes. If that is not possible, and the runbook works without the command, add the command to the list `runbook.may-fail` in the drill file.'
+    ? 'The command needs something that the lab does not have, so this result says nothing about the backup. Check the command for a typo, and then follow the advice in the error message. If the runbook works without the command, you can instead add the command to the list `runbook.may-fail` in the drill file.'
     : 'Fix the cause that the verdict above names, and run the drill again. The report shows the result of each line of the runbook.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })

@@ -36,7 +36,7 @@ export function limitOfLab(exitCode: number, said = '', isInContainer = false): 
     const found = pattern.exec(said);
     const to = found?.groups?.['host'] ? ` to ${found.groups['host']}` : '';
     if (found)
-      return `the lab has no outside network access${to}. If this command fetches the backup, the drill can serve it from that address: add \`'<host>:<path>': { files: <path in the backup> }\` to the drill file, under \`restore\``;
+      return `the lab has no outside network access${to}. If this command downloads the backup, the lab can imitate that server: under \`restore\` in the drill file, add \`'<host>:<path>': { files: <path in the backup> }\`, with the host and path that the command uses`;
   }
   const { program } = (exitCode === 127 && !isInContainer && PROGRAM.exec(said)?.groups) || {};
   if (program !== undefined)

@@ -192,7 +192,7 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
   if (unsigned.length > 0)
     findings.cannotShow(
       `nobody signed the removal of ${count(unsigned.length, 'run')}: ${unsigned.join(', ')}\n` +
-        'what to do: Check that nobody removed a run to hide its failure. Their verdicts are listed further down, under "Runs in the ledger whose files are not here". To sign the removal, repeat the `clean --old-runs` command, and pass the key that signs the runs with --signing-key.',
+        'what to do: Check that nobody removed a run to hide its failure: `verify` prints the verdict of each removed run after point 12. To sign the removal, repeat the `clean --old-runs` command, and pass the key that signs the runs with --signing-key.',
     );
 }
 

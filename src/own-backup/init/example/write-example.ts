@@ -36,13 +36,13 @@ async function requireAbsent(path: string): Promise<void> {
     (error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return undefined;
       return error.code === 'ENOTDIR'
-        ? 'cannot be created, because a file has the name of one of its directories'
+        ? 'cannot be created, because a directory in this path already exists as a file'
         : systemReason(error);
     },
   );
   if (obstacle === undefined) return;
   throw usage(
     `${relative('.', path)}: ${obstacle}`,
-    'Move the existing file or directory away, or run the command in an empty directory. Nothing was written.',
+    'Run the command in an empty directory, or move away what is in the way. Nothing was written.',
   );
 }

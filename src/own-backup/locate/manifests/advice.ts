@@ -50,6 +50,6 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),
-    note: 'The manifest file must be part of the backup. Check that --output points to a directory in production that your backup job backs up.',
+    note: 'The backup must include that file. If the directory has another path in production, change --output.',
   };
 }

@@ -84,7 +84,7 @@ function describeBackup(report: Report): Fact {
       // A TypeScript drill records the time of the data, which may differ from that of the snapshot.
       ...(newest.id === undefined
         ? []
-        : [`${report.stored ? '' : 'data from '}${formatMinute(newest.takenAt)}`]),
+        : [`${report.stored ? '' : 'with data dated '}${formatMinute(newest.takenAt)}`]),
       newest.repository,
       ...others
         .slice(0, SHOWN.sources - 1)
