@@ -101,6 +101,8 @@ export async function evidenceOf(
   }
   // No file of a folder is of its day or before: they were copied without their times, which say nothing then.
   if (isVague && !point.isSlow && oldest >= best.at + DAY && newest - oldest < HOUR) return known;
+  // A directory without files would date from 1970.
+  if (!isDated && oldest === Infinity) newest = file.changedAt;
   const files = [future, newest].flatMap((at) => says(NEWEST_FILE, at === undefined ? at : new Date(at)));
   // An archive is not older than what is in it. It may be newer: some nights, nobody uploads anything.
   if (!isDated || newest > best.at + best.within + DAY) return [...files, ...known];

@@ -10,7 +10,7 @@ import {
   type Problem,
   reportsDataLoss,
 } from '../report/view/drill/problems.ts';
-import { listRemedies } from '../report/view/remedies.ts';
+import { listDoubtRemedies, listRemedies } from '../report/view/remedies.ts';
 import { count } from '../support/count.ts';
 import { asReachedHere } from '../support/project.ts';
 import type { Palette } from './palette.ts';
@@ -23,12 +23,15 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
   const { checks } = report;
   const unproven = checks.filter((check) => isUnresolved(check) && !isOnlyWarning(check));
   const required = unproven.filter((check) => check.required);
-  const optional = unproven.filter((check) => !check.required);
+  const optional = unproven.filter((check) => !check.required && listDoubts(check).length === 0);
   const isBlocked = required.length > 0 || checks.some(({ result }) => result === 'fail');
   const ofUnproven = (check: CheckResult): string[] => formatUnproven(check, checks);
   return [
     ...formatList(red('failed'), formatFailures(report)),
-    ...formatList(`${yellow('unproven')} (neither passed nor failed)`, required.flatMap(ofUnproven)),
+    ...formatList(`${yellow('unproven')} (neither passed nor failed)`, [
+      ...formatDoubts(report),
+      ...required.flatMap(ofUnproven),
+    ]),
     ...(isBlocked
       ? formatOmitted(optional)
       : formatList(`${yellow('unproven')}, but not required for the verdict`, optional.flatMap(ofUnproven))),
@@ -43,7 +46,10 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
 const formatList = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`  ${heading}:`, ...lines];
 
-const formatItem = (text: string): string => `    - ${text}`;
+/** A line to copy into the drill file stands alone. */
+const formatItem = (text: string): string => `    - ${text.replace(/: (- \{ .* \})$/, ':\n        $1')}`;
+
+const formatRemedy = (advice: string): string => `      what to do: ${asReachedHere(advice)}`;
 
 const formatOmitted = ({ length }: readonly CheckResult[]): string[] =>
   length === 0
@@ -58,7 +64,7 @@ export const isOnlyWarning = (check: CheckResult): boolean =>
 const formatFailures = (report: Report): string[] =>
   listRemedies(report).flatMap(({ checks, advice }) => [
     ...new Set(checks.flatMap((check) => formatFailure(check, report))),
-    `      what to do: ${asReachedHere(advice)}`,
+    formatRemedy(advice),
   ]);
 
 function formatFailure(check: CheckResult, report: Report): string[] {
@@ -76,9 +82,15 @@ function formatFailure(check: CheckResult, report: Report): string[] {
   );
 }
 
+const formatDoubts = (report: Report): string[] =>
+  listDoubtRemedies(report).flatMap(({ checks, advice }) => [
+    ...checks.flatMap((check) => formatProblems(listDoubts(check))),
+    formatRemedy(advice),
+  ]);
+
+/** A check with doubts is represented by them. */
 function formatUnproven(check: CheckResult, all: readonly CheckResult[]): string[] {
-  const doubts = listDoubts(check);
-  if (doubts.length > 0) return formatProblems(doubts);
+  if (listDoubts(check).length > 0) return [];
   return isNamedByUser(check)
     ? [formatNamed(check, all)]
     : [

@@ -17,7 +17,7 @@ import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../report/view/drill/production-view.ts';
-import { describeBasis } from '../drill/verdict/basis.ts';
+import { type Basis, describeBasis } from '../drill/verdict/basis.ts';
 import { isDecidedByUnproven } from '../drill/verdict/verdict.ts';
 import { count } from '../support/count.ts';
 
@@ -56,6 +56,9 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const shown = result.map((line) => audience.show(line, name).replaceAll(HASHED_VALUE, HIDDEN));
   const forecast = report.stored?.restoreForecast;
   const removed = adviseOnRemovedNodes(report);
+  const advice = `what to do: ${asReachedHere(adviseOn(report))}`;
+  const isAdvised =
+    verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.endsWith(advice));
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -67,9 +70,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...explainMasks(shown.join('\n'), audience),
     ...shown.slice(1),
     ...printed,
-    ...(verdict === 'recovered' || hasOnlyRemedies(report)
-      ? []
-      : [`  what to do: ${asReachedHere(adviseOn(report))}`]),
+    ...(isAdvised ? [] : [`  ${advice}`]),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
     ...formatKept(report),
@@ -168,15 +169,24 @@ function formatBasis(report: Report, colours: Palette): string[] {
   // Next to a failure, the advice to record a manifest would read like its remedy.
   const advice = verdict === 'recovered' && basis?.comparedWith !== 'production' && production?.advice;
   return [
-    ...(basis && verdict !== 'recovered' && checks.length > 0
-      ? [
-          `  restored data: ${describeBasis(basis)}${basis.isPartial ? '; the report explains the exceptions' : ''}`,
-        ]
-      : []),
+    ...(basis && verdict !== 'recovered' && checks.length > 0 ? formatComparisons(basis, checks) : []),
     ...(buildProduction(report)?.images ?? []).map((text) => `  ${colours.yellow('warning')}: ${text}`),
     ...(advice
       ? [`  to compare with production, run before each backup: ${advice.command}`, `    ${advice.note}`]
       : []),
+  ];
+}
+
+/** A TypeScript drill of a stored backup also compares with the data from before its disaster, which is no part of the basis. */
+function formatComparisons(basis: Basis, checks: readonly CheckResult[]): string[] {
+  const hasFixtures = basis.subjects && checks.some(({ data }) => data?.expected?.from === 'fixtures');
+  const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
+  const reasons = checks.filter(
+    (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
+  );
+  return [
+    `  restored data: ${hasFixtures ? 'compared with the data before the simulated failure, ' : ''}${describeBasis(basis)}`,
+    ...reasons.map(({ subject, detail }) => `    ${subject} was not compared: ${detail}`),
   ];
 }
 

@@ -79,11 +79,11 @@ test('a suite may delete the restored data, because it was compared before', () 
 
 test('a suite that would pass at the second attempt fails the drill', () => {
   expect(reports.flaky.verdict).toBe('not-recovered');
-  expect(reports.flaky.reason).toMatch(/^the tests failed \(exit code 1\).*$/);
+  expect(reports.flaky.reason).toMatch(/^your test suite .* failed \(exit code 1\).*$/);
 });
 
 test('a suite that hangs times out, after the RTA was measured', () => {
-  expect(reports.hangs.reason).toContain('the tests timed out');
+  expect(reports.hangs.reason).toMatch(/^your test suite .* timed out/);
   expect(reports.hangs.actual.rtaSeconds).toBeGreaterThan(0);
 });
 

@@ -354,7 +354,13 @@ const CONTROLS: readonly Control[] = [
   ],
   ['files-arrived', 'hollow', 'the tar has no file', 'fail', /empty/],
   ['expectation', 'hollow', 'the table that it asks for has no row', 'fail', /got 0/],
-  ['own-tests', 'hollow', 'the uploads that the suite reads are missing', 'fail', /the tests failed/],
+  [
+    'own-tests',
+    'hollow',
+    'the uploads that the suite reads are missing',
+    'fail',
+    /your test suite .* failed/,
+  ],
   ['places-have-data', 'hollow', 'the backup has nothing of a volume', 'unproven', /themes/],
   ['places-have-entries', 'hollow', 'the drill says nothing about a volume', 'unproven', /cache/],
   [
@@ -429,7 +435,13 @@ const CONTROLS: readonly Control[] = [
   ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers is missing/],
   ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],
   ['grants-match', 'typescript', 'the dump lacks a grant', 'fail', /orders/],
-  ['files-match', 'typescript', 'a file has other contents', 'fail', /1 file or directory is different/],
+  [
+    'files-match',
+    'typescript',
+    'a file has other contents',
+    'fail',
+    /1 file or directory in .* is different in content/,
+  ],
 ];
 
 describe("the checks of a user's own backup", needs('root'), () => {

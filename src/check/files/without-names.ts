@@ -17,7 +17,7 @@ export const areNamesHidden = (name: string): boolean =>
 const WORDS = {
   missing: 'missing',
   extra: 'new',
-  content: 'different',
+  content: 'different in content',
   metadata: 'different only in metadata',
 } as const;
 
@@ -27,14 +27,14 @@ export interface NamedDifference {
   readonly within: number;
 }
 
-/** Returns a sentence for each folder and kind of difference: `folder 2026: 3 files or directories are missing`. */
+/** Returns a sentence for each folder and kind of difference: `3 files or directories in folder 2026 are missing`. */
 export const countByFolder = (
   differences: Readonly<Record<keyof typeof WORDS, readonly NamedDifference[]>>,
 ): string[] =>
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
-      return `${folder}: ${count(all, 'file or directory is', 'files or directories are')} ${WORDS[kind]}`;
+      return `${count(all, 'file or directory', 'files or directories')} in ${folder} ${all === 1 ? 'is' : 'are'} ${WORDS[kind]}`;
     }),
   );
 

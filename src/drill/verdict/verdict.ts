@@ -112,10 +112,13 @@ const formatOf = ({ basis }: VerdictFacts): Format =>
 
 function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
   const format = formatOf(facts);
-  // An old backup fails its check and misses the RPO, which is one problem.
-  const isTooOld =
+  // An old backup fails its check and misses the RPO, which is one problem. The same holds for a slow restore of a part and the RTO.
+  const isCounted = (objective: string): boolean =>
     !keepsOldWording(facts.basis) &&
-    facts.checks.some(({ kind, result }) => kind === 'backup-recent' && result === 'fail');
+    facts.checks.some(
+      ({ kind, result }) =>
+        kind === (objective === 'RPO' ? 'backup-recent' : 'whole-in-time') && result === 'fail',
+    );
   for (const { objective, asked, name, measured, words, isMissed } of listObjectives(facts, format))
     if (measured === null)
       yield unclear(
@@ -124,7 +127,7 @@ function* ofObjectives(facts: VerdictFacts): Generator<Objection> {
     else if (isMissed)
       yield red(
         `${objective} missed: ${name} is ${words}, ${plain(asked, format)} allowed`,
-        objective === 'RPO' && isTooOld ? 0 : 1,
+        isCounted(objective) ? 0 : 1,
       );
 }
 

@@ -61,6 +61,6 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
       const text =
         twin === undefined
           ? `${created}, so none of its data is from the backup. If a dump belongs there, add ${advice}`
-          : `${created}, with tables like those of the restored database ${twin}. The dump was probably loaded under the wrong name. To load it into ${database}, add ${advice}`;
+          : `${name}: the dump was loaded into the database ${twin}, but the application seems to use ${database}, where it has created similar tables. To load the dump into ${database}, add ${advice}`;
       return { thing: `${name}/${database}`, text, is: 'doubt', number: 1 };
     });

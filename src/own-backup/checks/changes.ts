@@ -111,7 +111,9 @@ function whyUnproven(
 ): Observation | undefined {
   if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
   if (unreadable !== undefined && !before.some(hasMoreThanSize))
-    return { unproven: `no earlier backup could be used for the comparison: ${unreadable}` };
+    return {
+      unproven: `${of} could not be compared, because the earlier backup is not usable: ${unreadable}`,
+    };
   const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
   return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))
     ? {

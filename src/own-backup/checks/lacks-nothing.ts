@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { runInVolume } from '../../containers/volume.ts';
 import type { Check } from '../../model/check.ts';
+import { count } from '../../support/count.ts';
 import { excuse } from '../application/findings.ts';
 import { nameOf } from '../compose/names.ts';
 import { homeOf, servicesOf } from '../deploy/session.ts';
@@ -12,11 +13,11 @@ import { isWithin } from '../places/project.ts';
 import { type Tops, topsOf } from '../locate/top-folders.ts';
 import { adviseOnUnused, describeUnused } from '../locate/unused.ts';
 import { isAsInProduction } from './matches-production.ts';
-import type { RestoredStacks } from './restored.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
 
 /** Returns a check only where something is open. */
-export const lacksNothing = (restored: RestoredStacks): Check[] => [
-  ...nothingIsEmpty(restored),
+export const lacksNothing = (restored: RestoredStacks, context?: CheckContext): Check[] => [
+  ...nothingIsEmpty(restored, context),
   ...linksLeadToData(restored),
   ...allIsUsed(restored),
   ...replicasHaveData(restored),
@@ -36,7 +37,7 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
   return target.kind === 'load' && item?.kind === 'directory' ? topsOf(item.entries) : undefined;
 }
 
-function nothingIsEmpty(restored: RestoredStacks): Check[] {
+function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {
   const { targets, session } = restored;
   const parts = targets.flatMap((target) =>
     findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }).map((name) => ({
@@ -57,7 +58,12 @@ function nothingIsEmpty(restored: RestoredStacks): Check[] {
       const matches = await Promise.all(parts.map(({ entry }) => isAsInProduction(restored, entry)));
       const open = parts.filter((_, index) => !matches[index]);
       if (open.length > 0)
-        return { unproven: `${describe(open)}. ${adviseOnEmpty(open.map(({ name }) => name))}` };
+        return {
+          unproven: `${describe(open)}. ${adviseOnEmpty(
+            open.map(({ name }) => name),
+            context,
+          )}`,
+        };
       return { compared: parts.length, differences: [], findings: [excuse(describe(parts))] };
     },
   };
@@ -92,7 +98,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `the backup has symlinks that point outside the restored directory (${length} at its top level), but not the data that they point to. Add that data to the backup job`,
+          unproven: `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored. Add the target of each symlink to the backup job`,
         };
       },
     }));

@@ -27,6 +27,7 @@ interface SuiteResult {
   readonly output: string;
 }
 
+const SUITE = 'your test suite (`tests` in the drill file)';
 const DEFAULT_TIMEOUT = minutes(10);
 /** For each of the two streams. */
 const KEPT = { lines: 24, characters: 65_536 };
@@ -106,8 +107,8 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
   if (exitCode === 0) return { compared: 1, differences: [], detail: withLastLine('the tests passed') };
   const reason =
     exitCode === undefined
-      ? `the tests timed out after ${formatSeconds(tests.timeout ?? DEFAULT_TIMEOUT)}`
-      : `the tests ${NOT_RUNNABLE.includes(exitCode) ? 'could not start' : 'failed'} (exit code ${exitCode})`;
+      ? `${SUITE} timed out after ${formatSeconds(tests.timeout ?? DEFAULT_TIMEOUT)}`
+      : `${SUITE} ${NOT_RUNNABLE.includes(exitCode) ? 'could not start' : 'failed'} (exit code ${exitCode})`;
   noteLastLines('the tests', reason, output);
   if (NOT_RUNNABLE.includes(exitCode)) return { unproven: withLastLine(reason) };
   return { compared: 1, differences: [[reason, ...lines].join('\n')], detail: withLastLine(reason) };

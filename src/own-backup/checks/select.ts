@@ -18,7 +18,8 @@ export function selectChecks(restored: RestoredStacks, { runner, stages, ...cont
   const made = new Map<MakeChecks, readonly Check[]>();
   return rows.flatMap((row) => {
     const make = ((runner === 'restore' || runner === 'job') && row.readOnly) || row.make;
-    const checks = made.get(make) ?? make(restored, context).map(requireRow);
+    const checks =
+      made.get(make) ?? make(restored, { ...context, isTypeScript: runner === 'typescript' }).map(requireRow);
     made.set(make, checks);
     const advice = runner === 'typescript' && row.inTypeScript;
     return checks

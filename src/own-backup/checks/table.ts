@@ -194,7 +194,6 @@ export const CHECKS: readonly CheckRow[] = [
     stage: 'data',
     make: lacksNothing,
     rule: ['checks/lacks-nothing.ts', 'origins/came-back-empty.ts'],
-    inTypeScript: 'that entry belongs in the option `mounts` of the stack',
     except: { job: HAS_BASELINE },
   },
   { kind: 'links-lead-to-data', stage: 'data', make: lacksNothing, rule: ['checks/lacks-nothing.ts'] },

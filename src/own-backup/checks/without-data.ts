@@ -111,7 +111,7 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
       answers.length === 1
         ? 'the only expectation also passes'
         : `all ${answers.length} expectations also pass`;
-    return `${all} without any data: ${worthless.map((name) => `"${name}"`).join(', ')}. ${advice}`;
+    return `${all} without any data, so nothing shows that the application can use the restored data. ${advice}`;
   }
   const reasons = answers.map(({ question: { name } }) =>
     worthless.includes(name)

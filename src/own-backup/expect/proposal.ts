@@ -43,13 +43,22 @@ export const proposeCount = (service: ServiceFacts, least?: number): Proposal =>
 export const mostTelling = (services: readonly ServiceFacts[]): ServiceFacts | undefined =>
   services.find(runsSql) ?? services.find((one) => addressOfPages(one) !== undefined) ?? services[0];
 
+const PLACEHOLDERS = {
+  'TODO-table': 'a table that always has rows',
+  'TODO-page': 'a page that shows some of the data',
+  'TODO-text': 'a text on that page',
+  'TODO-command': 'a command that prints how many records the service has',
+};
+
 /** Tells the user to add an expectation for one of these services. */
 export function adviseExpectation(services: readonly ServiceFacts[]): string {
   const service = mostTelling(services);
   if (!service) return 'Add an expectation under `expect:` in the drill file';
-  const { value, todo } = proposeQuestion(service);
-  const line = yamlLine([value]);
-  return `Add this line under \`expect:\` in the drill file${todo && line.includes('TODO') ? `, and replace TODO with ${todo}` : ''}: ${line}`;
+  const line = yamlLine([proposeQuestion(service).value]);
+  const steps = Object.entries(PLACEHOLDERS)
+    .filter(([placeholder]) => line.includes(placeholder))
+    .map(([placeholder, value]) => `${placeholder} with ${value}`);
+  return `Add this line under \`expect:\` in the drill file${steps.length > 0 ? `, and replace ${steps.join(', and ')}` : ''}: ${line}`;
 }
 
 /** Of the container: ssh, mail, directories, databases, queues. */

@@ -36,9 +36,16 @@ export function findEmptyParts(target: Target, tops: Tops | undefined, { targets
     .map(part);
 }
 
-export function adviseOnEmpty(names: readonly string[]): string {
+export function adviseOnEmpty(
+  names: readonly string[],
+  { isTypeScript = false }: { readonly isTypeScript?: boolean | undefined } = {},
+): string {
   const lines = names.map((name) => `\`${yamlLine({ [name]: { empty: '<why>' } })}\``);
-  return `If production has data there, fix the backup job. If production has none either, set ${lines.join(' and ')} under \`restore\`.`;
+  const mounts = names.map((name) => `'${name}': { empty: '<why>' }`).join(', ');
+  const declare = isTypeScript
+    ? `add \`mounts: { ${mounts} }\` to the options of \`stack()\` or \`composeProject()\``
+    : `set ${lines.join(' and ')} under \`restore\` in the drill file`;
+  return `If production has data there, fix the backup job. If production has none either, ${declare}.`;
 }
 
 /** The engine makes an empty folder where a service mounts something else into the volume. */

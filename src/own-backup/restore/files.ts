@@ -112,6 +112,13 @@ const nameOf = ({ path }: StoredEntry): string => path.replaceAll(/[?\x80-\uffff
 const describe = ({ type, bytes, uid, gid, mode }: StoredEntry): string =>
   `${type === 'file' ? `${bytes} bytes` : type} (owner ${uid}:${gid}${type === 'symlink' ? '' : `, mode ${mode.toString(8)}`})`;
 
+function describeDifference(listed: StoredEntry, found: StoredEntry | undefined): string {
+  if (!found) return `${listed.path}: is missing`;
+  return describe({ ...listed, bytes: found.bytes }) === describe(found)
+    ? `the file ${listed.path} has ${found.bytes} bytes after the restore, but the backup lists ${listed.bytes} bytes`
+    : `${listed.path}: the backup lists ${describe(listed)}, but the restore has ${describe(found)}`;
+}
+
 /** Compares size, owner and mode of each entry with what the store lists. */
 export async function compareArrived(volume: Volume, entries: Iterable<StoredEntry>): Promise<Arrived> {
   const directory = localDirectory(volume);
@@ -156,10 +163,7 @@ export async function compareListing(listing: Readable, entries: Iterable<Stored
   // Pipes, sockets and devices have no data, and restic leaves them out of its tars.
   const differences = missing
     .filter(({ type }) => type !== 'other')
-    .map((entry) => {
-      const found = others.get(nameOf(entry));
-      return `${entry.path}: ${found ? `the backup lists ${describe(entry)}, but the restore has ${describe(found)}` : 'is missing'}`;
-    });
+    .map((entry) => describeDifference(entry, others.get(nameOf(entry))));
   return {
     compared,
     ...(!hasList && { isUnlisted: true }),

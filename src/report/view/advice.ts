@@ -7,15 +7,7 @@ import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
 import { reportsDataLoss } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
-import { BACKUP_JOB, listRemedies, type Remedy, REPAIR } from './remedies.ts';
-
-const IN_THE_LAB =
-  'The drill cannot tell whether the backup or the lab makes the service fail. Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
-const OF_FOLDERS =
-  'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
-
-const NEW_DATABASE =
-  'Check which database production uses. If the dump belongs in the new database, set `database:` to that name in the restore target of the dump. Otherwise, add the new database to the backup job. If the new database needs no backup, run the `accept` command that is shown with the finding.';
+import { BACKUP_JOB, listDoubtRemedies, listRemedies, type Remedy, REPAIR } from './remedies.ts';
 
 export function adviseOn(report: Report): string {
   const { verdict, failure, checks, stored, complete } = report;
@@ -35,10 +27,8 @@ export function adviseOn(report: Report): string {
   );
   if (!isRed && lacksManifest)
     return 'The backup could not be compared with production. Fix the cause above, make a new backup, and run the drill again.';
-  const doubted = checks.find(({ findings = [] }) => findings.some(({ is }) => is === 'doubt'));
-  if (!isRed && doubted && isOfKind(doubted, 'no-new-database')) return NEW_DATABASE;
-  if (!isRed && doubted)
-    return isOfKind(doubted, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
+  const [doubt] = listDoubtRemedies(report);
+  if (!isRed && doubt) return doubt.advice;
   if (isDecidedByCleanup(report))
     return 'The drill could not remove all of its containers, volumes and networks from the lab. Remove them with `swarm-drill clean`, and run the drill again.';
   if (!isRed)

@@ -1,15 +1,15 @@
-// What to do about each failed check.
+// What to do about each failed check, and about each problem that a check could not attribute to the backup.
 import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
-import { reportsDataLoss } from './drill/problems.ts';
+import { listDoubts, reportsDataLoss } from './drill/problems.ts';
 
 export interface Remedy {
   readonly advice: string;
-  /** The failed checks that it is for. */
+  /** The checks that it is for. */
   readonly checks: readonly CheckResult[];
 }
 
@@ -53,6 +53,13 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
     'If production still has the data, fix the backup job. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
   'files-arrived': NOTHING_RESTORED,
   'dump-loaded': NOTHING_RESTORED,
+  'database-has-rows': NOTHING_RESTORED,
+  'store-has-data': NOTHING_RESTORED,
+  'part-arrived':
+    'Check whether something changed these files while the backup was made or read. Then make a new backup, and run the drill again.',
+  'swarm-of-file':
+    'The backup of the swarm state does not match the list of objects that was saved with it. Make a new backup while nobody changes the swarm, and run the drill again.',
+  'file-access': 'Correct the backup job, make a new backup, and run the drill again.',
   'database-intact':
     'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
   'backup-recent': BACKUP_JOB,
@@ -111,4 +118,25 @@ function adviseOnExpectation({ checks, runbooks, job }: Report): string {
   return job
     ? 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.'
     : ASK_PRODUCTION;
+}
+
+const IN_THE_LAB =
+  'The drill cannot tell whether the backup or the lab makes the service fail. Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
+const OF_FOLDERS =
+  'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
+
+const NEW_DATABASE =
+  'Check which database production uses. If the dump belongs in the new database, set `database:` to that name in the restore target of the dump. Otherwise, add the new database to the backup job. If the new database needs no backup, run the `accept` command that is shown with the finding.';
+
+export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
+  [
+    ...groupBy(
+      checks.filter((check) => listDoubts(check).length > 0),
+      adviseOnDoubt,
+    ),
+  ].map(([advice, own]) => ({ advice, checks: own }));
+
+function adviseOnDoubt(check: CheckResult): string {
+  if (isOfKind(check, 'no-new-database')) return NEW_DATABASE;
+  return isOfKind(check, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
 }

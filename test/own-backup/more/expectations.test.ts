@@ -90,7 +90,7 @@ describe('a drill', needs('restic'), () => {
     expect(reports.worthless).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringMatching(
-        /all 2 expectations also pass without any data: "select 1: equal to 1", "db:5432 accepts connections"\. Add .*sql: /,
+        /all 2 expectations also pass without any data, so .*\. Add .*sql: /,
       ) as string,
     });
   });

@@ -159,7 +159,7 @@ describe('files', needs('root'), () => {
     [
       'that are links to another disk are not proven',
       'links',
-      /^inconclusive: .*symlinks that point outside the restored directory/,
+      /^inconclusive: .*uploads has 1 symlink to data outside the restored directory/,
     ],
   ])('%s', ([, name, expected]) => {
     expect(outcome(reports[name] as Report)).toMatch(expected);

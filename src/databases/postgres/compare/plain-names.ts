@@ -1,4 +1,4 @@
-// Renames the rows of Postgres' catalogs for messages: `column public.orders total`, with `privileges` in place of `attacl`.
+// Renames the rows of Postgres' catalogs for messages: `column public.orders.total`, and a privilege in place of an item of `attacl`.
 import type { Objects } from '../../../swarm/inventory.ts';
 
 /** The other catalogs are named after their objects: `pg_index`, `pg_trigger`. */
@@ -31,37 +31,40 @@ const PRIVILEGES: Readonly<Record<string, string>> = {
   X: 'EXECUTE',
 };
 
-/** Returns the same objects with the words of SQL. Objects that differed still differ. */
+type Entry = readonly [key: string, fields: unknown];
+
+/** Returns the same objects with the words of SQL, and each privilege as an object of its own. Objects that differed still differ. */
 export const withPlainNames = (objects: Objects): Objects =>
   Object.fromEntries(
-    Object.entries(objects).map(([key, fields]) => {
-      const [, catalog, name] = /^pg_(\w+)( .*)$/s.exec(key) ?? [];
-      return catalog === undefined
-        ? [key, fields]
-        : [`${NOUNS[catalog] ?? catalog}${name}`, plainFields(fields)];
+    Object.entries(objects).flatMap(([key, fields]): Entry[] => {
+      const [, catalog, name = ''] = /^pg_(\w+) (.*)$/s.exec(key) ?? [];
+      if (catalog === undefined) return [[key, fields]];
+      const shown = catalog === 'attribute' ? name.replace(/ ("(?:[^"]|"")*"|\S+)$/s, '.$1') : name;
+      return splitGrants(`${NOUNS[catalog] ?? catalog} ${shown}`, fields);
     }),
   );
 
-function plainFields(fields: unknown): unknown {
-  if (typeof fields !== 'object' || fields === null) return fields;
-  return Object.fromEntries(
-    Object.entries(fields).map(([name, value]: [string, unknown]) => {
-      if (name.endsWith('acl') && Array.isArray(value)) return ['privileges', byGrantee(value.map(String))];
-      return [name.endsWith('owner') ? 'owner' : name, value];
-    }),
-  );
+function splitGrants(object: string, fields: unknown): Entry[] {
+  if (typeof fields !== 'object' || fields === null) return [[object, fields]];
+  const all: Entry[] = Object.entries(fields);
+  const isAcl = ([name, value]: Entry): boolean => name.endsWith('acl') && Array.isArray(value);
+  const others = all
+    .filter((field) => !isAcl(field))
+    .map(([name, value]): Entry => [name.endsWith('owner') ? 'owner' : name, value]);
+  const acls = all.filter(isAcl).map(([, items]) => (items as readonly unknown[]).map(String));
+  // An empty ACL grants nothing, whereas an object without one has the default privileges.
+  const revoked = acls.some(({ length }) => length === 0) ? [['privileges', 'none']] : [];
+  return [
+    [object, Object.fromEntries([...others, ...revoked])],
+    ...acls.flat().flatMap((item) => describeGrants(object, item).map((grant): Entry => [grant, true])),
+  ];
 }
 
-/** Turns `=r/shop` into `{ public: 'SELECT, granted by shop' }`. */
-function byGrantee(items: readonly string[]): Record<string, string> {
-  const grants = new Map<string, string[]>();
-  for (const item of items) {
-    const [, grantee = item, letters = '', grantor = ''] = /^(.*)=([a-zA-Z*]*)\/(.*)$/s.exec(item) ?? [];
-    const words = (letters.match(/\w\*?/g) ?? []).map(
-      ([letter = '', star]) => `${PRIVILEGES[letter] ?? letter}${star ? ' WITH GRANT OPTION' : ''}`,
-    );
-    const name = grantee || 'public';
-    grants.set(name, [...(grants.get(name) ?? []), `${words.join(', ')}, granted by ${grantor}`]);
-  }
-  return Object.fromEntries([...grants].map(([name, all]) => [name, all.join('; ')]));
+/** Turns `=r/shop` into `the SELECT privilege of PUBLIC on relation public.orders (granted by shop)`. */
+function describeGrants(object: string, item: string): string[] {
+  const [, grantee = item, letters = '?', grantor = ''] = /^(.*)=([a-zA-Z*]+)\/(.*)$/s.exec(item) ?? [];
+  return (letters.match(/[^*]\*?/g) ?? []).map(
+    ([letter = '', star]) =>
+      `the ${PRIVILEGES[letter] ?? letter} privilege of ${grantee === '' ? 'PUBLIC' : `role ${grantee}`} on ${object} (granted by ${grantor}${star ? ', with grant option' : ''})`,
+  );
 }

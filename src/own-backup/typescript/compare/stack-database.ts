@@ -91,10 +91,16 @@ export function databaseChecks(
     };
   const hasNewSalts = hasNewAccounts || isRebuilt;
   const { withPlainNames = (objects) => objects } = server;
-  const comparable = ({ schema, grants }: DatabaseObjects): DatabaseObjects => ({
-    schema: withPlainNames(schema),
-    grants: withPlainNames(hasNewSalts ? server.withoutPasswords(grants) : grants),
-  });
+  const comparable = (
+    { schema, grants }: DatabaseObjects,
+    isCompared: (name: string) => boolean,
+  ): DatabaseObjects => {
+    const all = Object.entries(hasNewSalts ? server.withoutPasswords(grants) : grants);
+    return {
+      schema: withPlainNames(schema),
+      grants: withPlainNames(Object.fromEntries(all.filter(([name]) => isCompared(name)))),
+    };
+  };
   const ofObjects = (part: 'schema' | 'grants') =>
     observe(({ objects }, { passwords = {} }) => {
       if (!before.objects || !objects) return { unproven: 'only Postgres 14 and later can be compared' };
@@ -103,7 +109,10 @@ export function databaseChecks(
       const isCompared = (one: string): boolean =>
         part === 'schema' || one in schema === one in objects.schema;
       const compared = Object.keys(before.objects[part]).filter(isCompared).length;
-      const differences = compareDatabases(comparable(before.objects), comparable(objects))[part];
+      const differences = compareDatabases(
+        comparable(before.objects, isCompared),
+        comparable(objects, isCompared),
+      )[part];
       if (part === 'schema' || !hasNewSalts) return { compared, differences };
       const { untested, ...tested } = comparePasswords(baseline.passwords ?? {}, passwords);
       const all = [...tested.differences, ...differences];

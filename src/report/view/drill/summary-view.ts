@@ -110,13 +110,13 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 
 function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
-  const estimates = (report.stored?.parts ?? []).flatMap((part) =>
+  const parts = (report.stored?.parts ?? []).flatMap((part) =>
     part.estimate
-      ? `the drill file limits the restore to a part of "${part.of}" (copying all of "${part.of}" would take ${describeEstimate(part)})`
+      ? `measured with only a part of ${part.of} (the files of a full restore would take ${describeEstimate(part)} to copy)`
       : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
-  return { label: 'Recovery time', value, notes: [...notes, ...estimates], ...state };
+  return { label: 'Recovery time', value, notes: [...parts, ...notes], ...state };
 }
 
 function describeAge(report: Report): Fact {

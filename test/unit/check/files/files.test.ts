@@ -469,8 +469,8 @@ test('of files of production, only numbers and folders at the top are named', as
   const { mismatched, differences } = await compareFiles(hidden, list(root, ...now));
   expect(mismatched).toBe(4);
   expect(differences).toEqual([
-    'folder 2026: 2 files or directories are missing',
-    'the top-level folder: 1 file or directory is different',
-    'folder 2026: 1 file or directory is different only in metadata',
+    '2 files or directories in folder 2026 are missing',
+    '1 file or directory in the top-level folder is different in content',
+    '1 file or directory in folder 2026 is different only in metadata',
   ]);
 });

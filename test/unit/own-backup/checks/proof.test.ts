@@ -129,7 +129,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     required: true,
     detail:
       'no expectation shows that a service can read the restored data: expectation "data/*.db: at least 1" shows only that the files exist. ' +
-      'Add this line under `expect:` in the drill file, and replace TODO with a page that shows some of the data, and a text on it: - { http: ":8080/TODO-page", contains: TODO-text }',
+      'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
     result: 'pass',

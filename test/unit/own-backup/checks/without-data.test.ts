@@ -29,7 +29,7 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 const LINE =
-  'Add this line under `expect:` in the drill file, and replace TODO with a table, and its minimum number of rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
+  'Add this line under `expect:` in the drill file, and replace TODO-table with a table that always has rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }';
 
 /** @param mounts of the service whose dump was loaded */
 async function run(mounts: readonly object[] = []) {
@@ -109,7 +109,7 @@ test('is made again when a merge damaged its result, and only then', async () =>
   await writeFile(kept(), conflict);
   expect(await run()).toMatchObject({
     result: 'unproven',
-    detail: `the only expectation also passes without any data: "select 1". ${LINE}`,
+    detail: `the only expectation also passes without any data, so nothing shows that the application can use the restored data. ${LINE}`,
   });
   expect(await readFile(kept(), 'utf8')).not.toContain('<<<');
 });

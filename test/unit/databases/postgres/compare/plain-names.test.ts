@@ -8,8 +8,19 @@ const compare = (before: unknown, after: unknown, key = 'pg_class public.orders'
 
 test('names the role that has lost a privilege', () => {
   expect(compare({ relacl: ['=r/shop', 'shop=ar/shop'] }, { relacl: ['shop=ar/shop'] })).toEqual([
-    'access: relation public.orders.privileges.public: was "SELECT, granted by shop", is nothing',
+    'access: the SELECT privilege of PUBLIC on relation public.orders (granted by shop) is missing',
   ]);
+});
+
+test('tells the default privileges from none', () => {
+  expect(compare({ relacl: null }, { relacl: [] })).not.toEqual([]);
+  expect(compare({ relacl: null }, { relacl: ['web=r/shop'] })).not.toEqual([]);
+});
+
+test('names a column after its table', () => {
+  expect(
+    differencesBetween('schema', withPlainNames({ 'pg_attribute public.orders total': {} }), {}),
+  ).toEqual(['schema: column public.orders.total is missing']);
 });
 
 test.for([
