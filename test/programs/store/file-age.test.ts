@@ -1,5 +1,5 @@
 // A file is as old as the backup that contains it, and an export keeps its own age, in every kind of store.
-import { mkdir, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
@@ -191,6 +191,13 @@ test('notices a dead staging job in a new snapshot', { ...needs('restic'), timeo
 test('does not date a file before its own time, under which stored history knows it', async () => {
   await write(`bk/${stamp(0.25)}/app.yml`, 0.125);
   expect((await find(DIRECTORY, '/*/app.yml')).item.changedAt).toEqual(ago(0.125));
+});
+
+test('dates a directory that has only a symlink by its own time, not by 1970', async () => {
+  await mkdir(local('bk/uploads'), { recursive: true });
+  await symlink('/mnt/photos', local('bk/uploads/photos'));
+  await utimes(local('bk/uploads'), ago(2), ago(2));
+  expect(daysOf(await find(DIRECTORY, '/uploads'))).toBe(2);
 });
 
 describe('a directory copy without a date', () => {

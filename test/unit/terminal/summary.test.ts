@@ -158,6 +158,20 @@ test('prints the message of an unproven required check once, before the name of 
   ]);
 });
 
+test('gives a problem that may not be the fault of the backup its remedy once, next to a failure or not', () => {
+  const report = sampleWithLoss();
+  const findings = [{ is: 'doubt', text: 'web does not run', accept: 'accept web' }];
+  const doubt = { ...report.checks[0], kind: 'services-run', result: 'unproven', required: true, findings };
+  for (const [verdict, others] of [
+    ['inconclusive', []],
+    ['not-recovered', report.checks],
+  ] as const) {
+    const text = formatDrill({ ...report, verdict, checks: [...others, doubt] } as Report, PLAIN).join('\n');
+    expect(text).toMatch(/- web does not run\n.* run: accept web\n {6}what to do: The drill cannot tell/);
+    expect(text.match(/what to do: The drill cannot tell/g)).toHaveLength(1);
+  }
+});
+
 test('explains <hidden> below a green verdict, too', () => {
   const report = { ...buildReport(recoveredSample()), reason: 'cat …0123456789abcdef passed' };
   expect(formatDrill(report, PLAIN)[1]).toContain('note: <hidden> replaces');

@@ -28,7 +28,7 @@ test('a migration may add tables to the restored database', async () => {
 test('names both databases if the new one has the tables of the dump', async () => {
   const { after } = await openDesk();
   expect(await after({ live: RESTORED.desk })).toMatch(
-    /^unproven: .*the restored database desk\..*`database: live`/,
+    /^unproven: .*loaded into the database desk, .*`database: live`/,
   );
 });
 
