@@ -52,10 +52,11 @@ const lostManager = drill('one of three managers is lost', {
       required: true,
       doesNotProve: 'that they accept writes',
       covers: [],
-      observe: async () => ({
-        compared: 1,
-        differences: survivors.managers.includes(await survivors.leader()) ? [] : ['none'],
-      }),
+      async observe() {
+        // If the lost manager was the leader, no manager answers until the others have elected one.
+        const leader = await waitUntil('a leader', async () => ({ done: await survivors.leader() }));
+        return { compared: 1, differences: survivors.managers.includes(leader) ? [] : ['none'] };
+      },
     },
   ],
   async restore({ survivors: swarm }) {
