@@ -24,6 +24,7 @@ export function describeChanges(
     .map((change) => ({
       text: describeChange(of, change, now),
       isLoss: change.isLoss,
+      ...(change.kind === 'flaws' && change.name === OLDER_BACKUPS && { isOfRepository: true as const }),
       // A bare name would accept the losses of that name in all databases and volumes.
       ...(change.isLoss && { accept: accept(`${of}/${change.name}`) }),
     }));

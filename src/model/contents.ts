@@ -113,6 +113,10 @@ export const ChangeFact = z.object({
   text: z.string().describe('what changed, with both numbers and both dates'),
   isLoss: z.boolean(),
   accept: z.string().optional().describe('the command that accepts a loss'),
+  isOfRepository: z
+    .literal(true)
+    .optional()
+    .describe('set if the repository has lost older backups; this backup may be complete'),
   isHalved: z
     .literal(true)
     .optional()

@@ -17,6 +17,7 @@ import type { Palette } from './palette.ts';
 
 /** For each check. */
 const MOST_PROBLEMS = 10;
+const MOST_DIFFERENCES = 3;
 
 /** While a check stands in the way of a green verdict, checks that can't change the verdict are left out, because they would bury it. */
 export function formatChecks(report: Report, { red, yellow, dim }: Palette): string[] {
@@ -69,7 +70,7 @@ const formatFailures = (report: Report): string[] =>
 
 function formatFailure(check: CheckResult, report: Report): string[] {
   const faults = listFaults(check, report);
-  if (faults.length === 0) return [formatNamed(check, report.checks)];
+  if (faults.length === 0) return [formatNamed(check, report.checks), ...formatOtherDifferences(check)];
   // The difference of a test suite includes its output. The detail has only the last line of it.
   if (check.kind === 'own-tests') return [formatItem(check.detail)];
   const [label, condition] = reportsDataLoss(check)
@@ -81,6 +82,13 @@ function formatFailure(check: CheckResult, report: Report): string[] {
     condition,
   );
 }
+
+/** The detail of a check has only one of its differences. */
+const formatOtherDifferences = ({ detail, differences }: CheckResult): string[] =>
+  differences
+    .filter((text) => !detail.includes(text) && !text.includes('\n'))
+    .slice(0, MOST_DIFFERENCES)
+    .map((text) => `      also: ${text}`);
 
 const formatDoubts = (report: Report): string[] =>
   listDoubtRemedies(report).flatMap(({ checks, advice }) => [

@@ -90,6 +90,9 @@ function explainMasks(text: string, audience: Audience): string[] {
           '  note: "…" marks text that is long or may be sensitive. To save sensitive text to a file, run the drill with --in-full <file>.',
         ]
       : []),
+    ...(/ accept .*@[\da-f]{8}\b/.test(text)
+      ? ['  note: in an `accept` command, @ and eight characters stand for a path that is not printed.']
+      : []),
     ...(text.includes(HIDDEN)
       ? [
           `  note: ${HIDDEN} replaces text from your drill file, which is not printed because it may contain a password.`,
@@ -113,8 +116,11 @@ function formatResult(report: Report, colours: Palette): string[] {
   ];
 }
 
-/** The message of an unproven check includes its advice, and is too long to print twice. */
+/** A reason that quotes a check with its name and its advice is too long to print twice. */
 function formatReason(report: Report): string {
+  const failed = countStatus(report.checks, 'fail');
+  if (failed > 1 && !(report.stored ?? report.job) && hasOnlyRemedies(report))
+    return `${failed} checks failed (see below)`;
   if (!isDecidedByUnproven(report)) return report.reason;
   const { length } = report.checks.filter(({ required, result }) => required && result === 'unproven');
   return `no check failed, but ${count(length, 'required check is', 'required checks are')} unproven (see below)`;
@@ -154,6 +160,7 @@ function formatFacts(report: Report): string[] {
         size,
         expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
         newest && `newest from ${newest}`,
+        report.stored?.parts?.some(({ of }) => of === name) && 'this run restored only a part of the files',
       ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),
@@ -169,7 +176,7 @@ function formatBasis(report: Report, colours: Palette): string[] {
   // Next to a failure, the advice to record a manifest would read like its remedy.
   const advice = verdict === 'recovered' && basis?.comparedWith !== 'production' && production?.advice;
   return [
-    ...(basis && verdict !== 'recovered' && checks.length > 0 ? formatComparisons(basis, checks) : []),
+    ...(basis && verdict !== 'recovered' && checks.length > 0 ? formatComparisons(basis, report) : []),
     ...(buildProduction(report)?.images ?? []).map((text) => `  ${colours.yellow('warning')}: ${text}`),
     ...(advice
       ? [`  to compare with production, run before each backup: ${advice.command}`, `    ${advice.note}`]
@@ -177,15 +184,18 @@ function formatBasis(report: Report, colours: Palette): string[] {
   ];
 }
 
-/** A TypeScript drill of a stored backup also compares with the data from before its disaster, which is no part of the basis. */
-function formatComparisons(basis: Basis, checks: readonly CheckResult[]): string[] {
-  const hasFixtures = basis.subjects && checks.some(({ data }) => data?.expected?.from === 'fixtures');
+/** A TypeScript drill of a stored backup may also compare with fixtures, which the basis does not mention. */
+function formatComparisons(basis: Basis, report: Report): string[] {
+  const withFixtures = basis.subjects
+    ? listData(report).filter(({ expectedFrom }) => expectedFrom.includes('fixtures'))
+    : [];
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
-  const reasons = checks.filter(
+  const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
   return [
-    `  restored data: ${hasFixtures ? 'compared with the data before the simulated failure, ' : ''}${describeBasis(basis)}`,
+    `  restored data: ${describeBasis(basis)}`,
+    ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
     ...reasons.map(({ subject, detail }) => `    ${subject} was not compared: ${detail}`),
   ];
 }

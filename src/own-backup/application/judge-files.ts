@@ -99,7 +99,7 @@ const listWarnings = ({ name, read: { blocks, staleIndexes } }: FolderRead): Fin
   [
     {
       number: blocks,
-      text: `${name} has ${count(blocks, 'incomplete file')} with the hash or size of a storage block: the application probably splits large files`,
+      text: `${name} has ${count(blocks, 'file')} that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong`,
     },
     {
       number: staleIndexes,

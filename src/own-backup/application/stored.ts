@@ -51,5 +51,7 @@ function whatMayLack(
     part?.lacksFiles && target.services.includes(service) ? target.name : [],
   );
   if (inParts.length > 0) return describeAbsent(inParts);
-  return missingEntries.length > 0 ? describeMissing(missingEntries) : undefined;
+  return missingEntries.length > 0
+    ? `a possible cause is that ${describeMissing(missingEntries)}`
+    : undefined;
 }

@@ -6,7 +6,7 @@ import type { StoredTarget } from '../locate/find-stored.ts';
 import type { Question } from './question.ts';
 
 export const describeAbsent = (entries: readonly string[]): string =>
-  `the expectation may need a file of ${entries.join(' or ')} that is not in the restored part: add that file to \`always\` in the restore target`;
+  `this run restored only a part of ${entries.join(' and ')}, and the expectation may need a file outside that part. To restore that file in every run, list it under \`always\` in its restore target`;
 
 /** A database needs nothing but its own backup. Any other service may get its answer from one that has the files. */
 export function withAbsentFiles(

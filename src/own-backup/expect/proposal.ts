@@ -58,7 +58,11 @@ export function adviseExpectation(services: readonly ServiceFacts[]): string {
   const steps = Object.entries(PLACEHOLDERS)
     .filter(([placeholder]) => line.includes(placeholder))
     .map(([placeholder, value]) => `${placeholder} with ${value}`);
-  return `Add this line under \`expect:\` in the drill file${steps.length > 0 ? `, and replace ${steps.join(', and ')}` : ''}: ${line}`;
+  const rest =
+    steps.length > 0
+      ? `, and replace ${steps.join(', and ')}`
+      : `, to query the running service "${service.name}" for the number of its records`;
+  return `Add this line under \`expect:\` in the drill file${rest}: ${line}`;
 }
 
 /** Of the container: ssh, mail, directories, databases, queues. */

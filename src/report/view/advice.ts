@@ -5,7 +5,7 @@ import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
-import { reportsDataLoss } from './drill/problems.ts';
+import { reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 import { openGapsOf, refusalsOf } from './drill/restore-view.ts';
 import { BACKUP_JOB, listDoubtRemedies, listRemedies, type Remedy, REPAIR } from './remedies.ts';
 
@@ -63,6 +63,7 @@ export const hasOnlyRemedies = ({ verdict, failure, checks }: Report): boolean =
 /** A comparison is shown as the list of its losses, without its name. */
 function nameFailure(check: CheckResult): string {
   if (reportsDataLoss(check)) return 'the data loss';
+  if (reportsLostBackups(check)) return 'the deleted backups';
   if (check.comparison) return 'the problems in this backup';
   return isOfKind(check, 'expectation') ? 'the failed expectation' : `the check "${check.name}"`;
 }

@@ -5,7 +5,7 @@ import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
-import { listDoubts, reportsDataLoss } from './drill/problems.ts';
+import { listDoubts, reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
 
 export interface Remedy {
   readonly advice: string;
@@ -32,6 +32,9 @@ const NOTHING_RESTORED =
 
 const OF_FIRST_BACKUP =
   'Change the backup job so that it saves what is missing. If the backup already has it, add it to `restore` in the drill file.';
+
+const LOST_BACKUPS =
+  'Older backups have been deleted from the repository; the drill reports that once for each restore target. Check the retention settings of the backup job, and who can delete backups. If they were deleted on purpose, run each `accept` command.';
 
 const FIND_LAST_GOOD =
   'Do not delete the older backups: you need them if production has lost the data, too. To find the newest complete backup, run this drill with `--last-good`.';
@@ -86,7 +89,7 @@ export function listRemedies(report: Report): Remedy[] {
   );
   return [...groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
     ([advice, checks]) => ({
-      advice: checks.some(({ comparison }) => comparison && comparison.backups > 0)
+      advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
         ? `${advice} ${FIND_LAST_GOOD}`
         : advice,
       checks,
@@ -94,12 +97,14 @@ export function listRemedies(report: Report): Remedy[] {
   );
 }
 
-/** A broken runbook can explain any failure but an old backup. Missing or damaged data can explain why expectations and tests fail. */
+/** A broken runbook can explain any failure but old or lost backups. Missing or damaged data can explain why expectations and tests fail. */
 function adviseOnConsequence(check: CheckResult, failed: readonly CheckResult[]): string | undefined {
-  if (isOfKind(check, 'runbook-works', 'backup-recent')) return undefined;
+  if (isOfKind(check, 'runbook-works', 'backup-recent') || reportsLostBackups(check)) return undefined;
   if (failed.some((one) => isOfKind(one, 'runbook-works'))) return AFTER_RUNBOOK;
   const isDataWrong = failed.some(
-    (one) => !isOfKind(one, 'expectation', 'own-tests', 'backup-recent', 'whole-in-time'),
+    (one) =>
+      !isOfKind(one, 'expectation', 'own-tests', 'backup-recent', 'whole-in-time') &&
+      !reportsLostBackups(one),
   );
   return isDataWrong && isOfKind(check, 'expectation', 'own-tests') ? AFTER_BACKUP : undefined;
 }
@@ -107,6 +112,7 @@ function adviseOnConsequence(check: CheckResult, failed: readonly CheckResult[])
 function adviseOnCheck(check: CheckResult, report: Report): string {
   const { kind } = identifyCheck(check);
   if (kind === 'expectation') return adviseOnExpectation(report);
+  if (reportsLostBackups(check)) return LOST_BACKUPS;
   if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;
   return (kind && OF_FAILED[kind]) ?? REPAIR;
 }

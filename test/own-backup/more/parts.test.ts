@@ -92,7 +92,7 @@ test('the first night restores a third, counts all files, and names what never w
 test('an answer that may need an absent file proves nothing, and says so', async () => {
   await writeDrill({ expect: [PAGE, { http: ':8080/2024/1.jpg' }] });
   expect(resultOf(await night())).toMatch(
-    /^inconclusive: .*404.*not in the restored part: add that file to `always`/,
+    /^inconclusive: .*404.*a file outside that part\. .* under `always`/,
   );
   await writeDrill();
 });

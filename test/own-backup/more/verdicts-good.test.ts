@@ -116,7 +116,9 @@ describe('a good backup with a manifest', needs('root'), () => {
   });
 
   test('warns of blocks, and of a partial search index in a volume and in a dump', () => {
-    expect(outcomeOf(first, 'files-whole')).toMatch(/^pass: .*3 incomplete files.*full-text index/);
+    expect(outcomeOf(first, 'files-whole')).toMatch(
+      /^pass: .*3 files that may look truncated.*full-text index/,
+    );
     expect(outcomeOf(first, 'dump-without-warning', 'web')).toMatch(/^unproven: a full-text index/);
   });
 

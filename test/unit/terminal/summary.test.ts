@@ -216,6 +216,27 @@ test('lists the problems of a first backup without speaking of a loss or of olde
   expect(text).not.toMatch(/data loss|--last-good/);
 });
 
+test('advises to check the retention, not the backup, if the repository has only lost older backups', () => {
+  const report = sampleWithLoss();
+  const checks = report.checks.map(({ comparison, ...check }) => ({
+    ...check,
+    comparison: comparison && {
+      ...comparison,
+      changes: comparison.changes.map((one) => ({ ...one, isOfRepository: true })),
+    },
+  }));
+  const text = formatDrill({ ...report, checks } as Report, PLAIN).join('\n');
+  expect(text).toContain('Check the retention settings');
+  expect(text).not.toMatch(/data loss|--last-good/);
+});
+
+test('shows a table that is empty in production too as 0 rows, although its check has failed', () => {
+  const report = sampleWithLoss();
+  const data = { name: 'queue', restored: 0, unit: 'rows', expected: { count: 0, from: 'production' } };
+  const checks = [{ ...report.checks[0], result: 'fail', data }] as Checks;
+  expect(formatDrill({ ...report, checks }, PLAIN).join('\n')).toMatch(/queue +0 rows/);
+});
+
 test('lists ten problems of a check, and counts the others', () => {
   const report = sampleWithLoss();
   const differences = Array.from({ length: 12 }, (_, index) => `file ${index} is missing`);

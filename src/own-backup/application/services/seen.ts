@@ -111,7 +111,7 @@ function judgeOne(
   return {
     finding: found(
       'remark',
-      `${text}; the service failed in the same way when the drill started it without the restored data, so this failure says nothing about the backup`,
+      `${text}. The same happened when the drill started the services without the restored data, so this says nothing about the backup`,
     ),
     usual: failsAnyway(service),
   };

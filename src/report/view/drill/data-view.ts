@@ -95,7 +95,7 @@ function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report)
   // A stored backup has the names of the compose file in `data`, and the node's path in `subject`.
   const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
   // "0 of 0" would look like a match.
-  if (result === 'fail' && restored === 0 && expected?.count === 0)
+  if (result === 'fail' && restored === 0 && expected?.count === 0 && expected.from === 'fixtures')
     return { ...row, restored: 'not restored', hasFailed: true };
   return {
     ...row,

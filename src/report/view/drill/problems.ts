@@ -24,8 +24,20 @@ export const listDoubts = ({ findings = [] }: CheckResult): Problem[] =>
   findings.filter(({ is }) => is === 'doubt');
 
 /** Whether the failures of this check are data that earlier backups or production had. A first backup has nothing to compare with. */
-export const reportsDataLoss = ({ comparison }: CheckResult): boolean =>
-  comparison !== undefined && (comparison.backups > 0 || Boolean(comparison.production));
+export function reportsDataLoss(check: CheckResult): boolean {
+  const { comparison } = check;
+  return (
+    comparison !== undefined &&
+    (comparison.backups > 0 || comparison.production) &&
+    !reportsLostBackups(check)
+  );
+}
+
+/** Whether its only failure is that the repository has lost older backups. */
+export function reportsLostBackups({ comparison }: CheckResult): boolean {
+  const losses = comparison?.changes.filter(({ isLoss }) => isLoss) ?? [];
+  return losses.length > 0 && losses.every(({ isOfRepository }) => isOfRepository);
+}
 
 /** Whether a user chose its name. The name of a built-in check states what it wants to show, and would read as a result. */
 export const isNamedByUser = ({ kind }: CheckResult): boolean =>

@@ -111,8 +111,8 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const parts = (report.stored?.parts ?? []).flatMap((part) =>
-    part.estimate
-      ? `measured with only a part of ${part.of} (the files of a full restore would take ${describeEstimate(part)} to copy)`
+    part.estimate && report.actual.rtaSeconds !== null
+      ? `for a restore of only some files of "${part.of}" (copying all of them would take ${describeEstimate(part)})`
       : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
@@ -148,7 +148,8 @@ function hasOlderPart(report: Report): boolean {
 function describeLostWrites(report: Report): string | undefined {
   const { lostWrites, lostBeforeBackup, acknowledgedWrites } = report.actual;
   if (lostWrites === null) return undefined;
-  if (lostWrites === 0) return `no test write was lost (the drill made ${formatInteger(acknowledgedWrites)})`;
+  if (lostWrites === 0)
+    return `the drill's own ${pluralize(acknowledgedWrites, 'test write')} survived the simulated failure`;
   return lostBeforeBackup === 0
     ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;

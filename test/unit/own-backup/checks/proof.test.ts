@@ -167,7 +167,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     required: false,
     detail:
       'no expectation checks that the service etcd can read its data. ' +
-      'Add this line under `expect:` in the drill file: - { count: "*", in: etcd, at-least: 1 }',
+      'Add this line under `expect:` in the drill file, to query the running service "etcd" for the number of its records: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({
