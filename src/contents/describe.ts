@@ -113,7 +113,9 @@ export function describeChange(
   const had = before === null ? 'none' : now === null ? withUnit(before) : format(before);
   const has = now === null ? 'gone' : withUnit(now);
   if (since === takenAt) return `${thing}: ${has}, production had ${had}${reason}`;
-  const trend = now === null ? 'but it had' : now < (before ?? 0) ? 'down from' : 'up from';
+  if (now === null)
+    return `${thing}: missing from the backup of ${today}, but it had ${had} on ${then}${reason}`;
+  const trend = now < (before ?? 0) ? 'down from' : 'up from';
   return `${thing}: ${has} on ${today}, ${trend} ${had} on ${then}${reason}`;
 }
 

@@ -196,7 +196,7 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   return [
     `  restored data: ${describeBasis(basis)}`,
     ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
-    ...reasons.map(({ subject, detail }) => `    ${subject} was not compared: ${detail}`),
+    ...reasons.map(({ subject, detail }) => `    for ${subject}, ${detail}`),
   ];
 }
 

@@ -25,8 +25,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven:
-          `all files are in the directory ${folder} of the tar archive, so they were restored to ${posix.join(name, folder)}: ` +
-          `write { files: ${path}/${folder} } to restore only the contents of that directory. If the application expects the extra directory, confirm that with a trailing slash: { files: ${path}/ }`,
+          `all files are in the directory ${folder} of the tar archive, so they were restored to ${posix.join(name, folder)}. ` +
+          `To restore them without that extra directory, change the restore target of ${name} to \`{ files: ${path}/${folder} }\`. If the application expects the extra directory, add a slash to the path instead: \`{ files: ${path}/ }\``,
       }),
     };
   });

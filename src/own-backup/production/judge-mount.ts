@@ -49,7 +49,9 @@ function judgeMount(mount: ComparedMount, { usual, settle }: Pick<Past, 'usual' 
   const between = sumFiles(deleted) - sumFiles(stillThere);
   const remarks = [
     ...(between > 0
-      ? [`${name}: ${count(between, 'file')} came or went between the manifest and the backup`]
+      ? [
+          `${name}: ${count(between, 'file was', 'files were')} created or deleted between the manifest and the backup; that is not counted as a loss`,
+        ]
       : []),
     ...(unknown === undefined ? [] : [`${name} is not fully compared with production: ${unknown}`]),
   ];

@@ -84,14 +84,17 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
 export function listRemedies(report: Report): Remedy[] {
   const failed = report.checks.filter(({ result }) => result === 'fail');
   const adviceIfConsequence = (check: CheckResult): string | undefined => adviseOnConsequence(check, failed);
+  // A drill of an older backup may itself be a step of `--last-good`.
+  const isNewest = report.stored?.earlier === undefined;
   const ordered = failed.toSorted(
     (a, b) => Number(adviceIfConsequence(a) !== undefined) - Number(adviceIfConsequence(b) !== undefined),
   );
   return [...groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
     ([advice, checks]) => ({
-      advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
-        ? `${advice} ${FIND_LAST_GOOD}`
-        : advice,
+      advice:
+        isNewest && checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
+          ? `${advice} ${FIND_LAST_GOOD}`
+          : advice,
       checks,
     }),
   );
@@ -132,7 +135,7 @@ const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
 
 const NEW_DATABASE =
-  'Check which database production uses. If the dump belongs in the new database, set `database:` to that name in the restore target of the dump. Otherwise, add the new database to the backup job. If the new database needs no backup, run the `accept` command that is shown with the finding.';
+  'Check which database production uses. If it is the database that the application has created, and your dump is a dump of it, set `database:` to its name in the restore target of the dump. If that database has no dump yet, add it to the backup job. If it needs no backup, run the `accept` command that is shown with the finding.';
 
 export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
   [

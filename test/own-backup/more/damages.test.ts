@@ -42,7 +42,7 @@ const CASES: Readonly<Record<string, Case>> = {
     },
     finds: [
       /^table orders \(db\): 150 rows on \S+, down from 1,999 on /,
-      /^folder 2026 \(uploads\): gone on /,
+      /^folder 2026 \(uploads\): missing from the backup of /,
     ],
   },
   'definitions are missing, and a few pictures are damaged': {

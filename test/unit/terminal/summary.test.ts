@@ -237,6 +237,12 @@ test('shows a table that is empty in production too as 0 rows, although its chec
   expect(formatDrill({ ...report, checks }, PLAIN).join('\n')).toMatch(/queue +0 rows/);
 });
 
+test('does not advise `--last-good` in a drill of an older backup', () => {
+  const report = sampleWithLoss();
+  const older = { ...report, stored: { ...report.stored, earlier: '2026-12-20' } } as Report;
+  expect(formatDrill(older, PLAIN).join('\n')).not.toContain('--last-good');
+});
+
 test('lists ten problems of a check, and counts the others', () => {
   const report = sampleWithLoss();
   const differences = Array.from({ length: 12 }, (_, index) => `file ${index} is missing`);
