@@ -134,7 +134,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
 });
 
 test('prints the message of an unproven required check once, before the name of the check', () => {
-  const events = recoveredSample().map((event, index, all) =>
+  const events = recoveredSample().map((event, index, all): JournalEvent =>
     event.event === 'check' && index === all.findIndex((one) => one.event === 'check')
       ? {
           ...event,
@@ -148,7 +148,7 @@ test('prints the message of an unproven required check once, before the name of 
           },
         }
       : event,
-  ) as JournalEvent[];
+  );
   const report = buildReport(events);
   expect(formatDrill(report, PLAIN)[0]).toMatch(/: no check failed, but 1 required check is unproven/);
   expect(listsOf(report).slice(0, 3)).toEqual([
