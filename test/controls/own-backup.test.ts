@@ -383,7 +383,7 @@ const CONTROLS: readonly Control[] = [
     'lacking',
     'the backup has a link in place of the folder',
     'unproven',
-    /symlinks that point outside/,
+    /1 symlink to data outside/,
   ],
   [
     'tar-in-place',
@@ -423,7 +423,7 @@ const CONTROLS: readonly Control[] = [
     'growing',
     'a file of the backup is still written while it is restored',
     'fail',
-    /log: the backup lists \d+ bytes/,
+    /the file log has \d+ bytes after the restore/,
   ],
   [
     'swarm-of-file',
