@@ -91,9 +91,10 @@ export async function evidenceOf(
   // 2026-12-22 may be from the last minute of that day: the files in it tell the hour.
   const isVague = best?.by === 'its name' && best.within > DAY;
   if (isDated && !point.isSlow && !isVague) return known;
-  let [oldest, newest] = [Infinity, 0];
+  let [oldest, newest, newestLink] = [Infinity, 0, 0];
   let future: number | undefined;
   for (const { type, path, changedAt } of await point.listAll(point.isSlow ? '/' : file.path)) {
+    if (type === 'symlink' && isPast(changedAt, now)) newestLink = Math.max(newestLink, changedAt);
     if (type !== 'file' || isNamedAsManifest(path)) continue;
     oldest = Math.min(oldest, changedAt);
     if (isPast(changedAt, now)) newest = Math.max(newest, changedAt);
@@ -101,8 +102,8 @@ export async function evidenceOf(
   }
   // No file of a folder is of its day or before: they were copied without their times, which say nothing then.
   if (isVague && !point.isSlow && oldest >= best.at + DAY && newest - oldest < HOUR) return known;
-  // A directory without files would date from 1970.
-  if (!isDated && oldest === Infinity) newest = file.changedAt;
+  // A directory with only symlinks would date from 1970.
+  if (!isDated && oldest === Infinity) newest = newestLink;
   const files = [future, newest].flatMap((at) => says(NEWEST_FILE, at === undefined ? at : new Date(at)));
   // An archive is not older than what is in it. It may be newer: some nights, nobody uploads anything.
   if (!isDated || newest > best.at + best.within + DAY) return [...files, ...known];

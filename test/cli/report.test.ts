@@ -30,7 +30,7 @@ test('rebuilds every drill of a run, its index, and prints the summary', async (
   expect(stdout).toMatch(/^recovered: total-loss: /m);
   expect(stdout).toMatch(/^not-recovered: total-loss: /m);
   expect(stdout).toMatch(/recovery time: .*\(RTO\) 90 s: met\n  data age: .*\(RPO\) /);
-  expect(stdout).toMatch(/^ {4}failed: /m);
+  expect(stdout).toMatch(/^ {2}failed:\n {4}- /m);
   expect(stdout).toMatch(/^report: .*index\.html$/m);
   expect(await readFile(join(directory, 'run.json'), 'utf8')).toContain('"verdict": "not-recovered"');
 });

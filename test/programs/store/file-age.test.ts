@@ -1,5 +1,5 @@
 // A file is as old as the backup that contains it, and an export keeps its own age, in every kind of store.
-import { mkdir, symlink, utimes, writeFile } from 'node:fs/promises';
+import { lutimes, mkdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
@@ -193,10 +193,10 @@ test('does not date a file before its own time, under which stored history knows
   expect((await find(DIRECTORY, '/*/app.yml')).item.changedAt).toEqual(ago(0.125));
 });
 
-test('dates a directory that has only a symlink by its own time, not by 1970', async () => {
+test('dates a directory that has only a symlink by that symlink, not by 1970', async () => {
   await mkdir(local('bk/uploads'), { recursive: true });
   await symlink('/mnt/photos', local('bk/uploads/photos'));
-  await utimes(local('bk/uploads'), ago(2), ago(2));
+  await lutimes(local('bk/uploads/photos'), ago(2), ago(2));
   expect(daysOf(await find(DIRECTORY, '/uploads'))).toBe(2);
 });
 
