@@ -68,7 +68,7 @@ test('a person sees the cause and the last lines, without the passwords; reports
   const file = join(shop.path, 'said.log');
   const seen = await atTerminal({ CI: 'false' }, '--verbose', '--in-full', file);
   expect(seen).toMatch(
-    /^(?:not-recovered|inconclusive): photos: .*no such file or directory, open Brunhilde with …/m,
+    /^(?:not-recovered|inconclusive): photos: [^]*^ {4}- .*no such file or directory, open Brunhilde with …/m,
   );
   expect(seen).toMatch(/last lines of server:\s+\| signing in with … and …[^]*\| Killing api process/);
   expect(seen).not.toMatch(new RegExp(`${PASSWORD}|${OF_FILE}`));
