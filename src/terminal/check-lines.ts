@@ -22,10 +22,15 @@ const MOST_DIFFERENCES = 3;
 /** While a check stands in the way of a green verdict, checks that can't change the verdict are left out, because they would bury it. */
 export function formatChecks(report: Report, { red, yellow, dim }: Palette): string[] {
   const { checks } = report;
-  const unproven = checks.filter((check) => isUnresolved(check) && !isOnlyWarning(check));
+  // A check with doubts is represented by them.
+  const unproven = checks.filter(
+    (check) => isUnresolved(check) && !isOnlyWarning(check) && listDoubts(check).length === 0,
+  );
   const required = unproven.filter((check) => check.required);
-  const optional = unproven.filter((check) => !check.required && listDoubts(check).length === 0);
-  const isBlocked = required.length > 0 || checks.some(({ result }) => result === 'fail');
+  const optional = unproven.filter((check) => !check.required);
+  const isBlocked = checks.some(
+    (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
+  );
   const ofUnproven = (check: CheckResult): string[] => formatUnproven(check, checks);
   return [
     ...formatList(red('failed'), formatFailures(report)),
@@ -96,9 +101,7 @@ const formatDoubts = (report: Report): string[] =>
     formatRemedy(advice),
   ]);
 
-/** A check with doubts is represented by them. */
 function formatUnproven(check: CheckResult, all: readonly CheckResult[]): string[] {
-  if (listDoubts(check).length > 0) return [];
   return isNamedByUser(check)
     ? [formatNamed(check, all)]
     : [
