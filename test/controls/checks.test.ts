@@ -124,7 +124,7 @@ const groups: readonly (readonly Control[])[] = [
         /^attributes\/user: .*attributes was/m,
         /^sparse: .*sparse was true, is false/m,
         /^empty\/deep\/down is missing/m,
-        /^extra is unexpected/m,
+        /^extra is unexpected \(it was not there before\)/m,
         /^\.: .*mode was/m,
       ],
       harm: (restored) =>

@@ -105,9 +105,7 @@ test('a store that can’t say what the nights before had leaves a drill inconcl
   expect(await compare(nightOf(2, 40, silent))).toMatchObject({
     result: 'unproven',
     required: true,
-    detail: expect.stringMatching(
-      / could not be compared, because the earlier backup is not usable: repository is locked$/,
-    ) as string,
+    detail: 'uploads could not be compared, because the earlier backup is not usable: repository is locked',
   });
   expect(await compare(nightOf(3, 40, silent))).toMatchObject({
     result: 'pass',

@@ -59,20 +59,25 @@ test('passes when each place has an entry: a dump has the files of its database,
   });
 });
 
+const REPLACE = ', and replace TODO-path with the path in the backup. Or use the value';
+const EMPTY = '`{ empty: <reason> }` to start without data';
+const OF_VOLUME = `${REPLACE} ${EMPTY}.`;
+const OF_PATH = `${REPLACE} \`{ project: <reason> }\` to use the files in your project directory, or ${EMPTY}.`;
+const OF_CACHE =
+  '. The text after `empty:` is your reason for starting without data. Or use the value `{ files: <path in the backup> }` to restore the data.';
+
 test.for([
-  ['uploads', 'uploads (used by service db)', 'uploads: { files: TODO-path }'],
-  ['db', 'db (used by service db)', 'db: { files: TODO-path }'],
-  ['/srv/photos', '/srv/photos (used by service web)', '/srv/photos: { files: TODO-path }'],
+  ['uploads', 'uploads (used by service db)', 'uploads: { files: TODO-path }', OF_VOLUME],
+  ['db', 'db (used by service db)', 'db: { files: TODO-path }', OF_VOLUME],
+  ['/srv/photos', '/srv/photos (used by service web)', '/srv/photos: { files: TODO-path }', OF_PATH],
   // Only a person can say that a path with `tmp` in it has no accounts.
-  ['mail', 'mail (used by service web)', 'mail: { empty: rebuilt at start }'],
-  ['web:/drafts', 'web:/drafts', 'web:/drafts: { files: TODO-path }'],
-] as const)('without the entry %s, names the place', async ([left, named, line]) => {
+  ['mail', 'mail (used by service web)', 'mail: { empty: rebuilt at start }', OF_CACHE],
+  ['web:/drafts', 'web:/drafts', 'web:/drafts: { files: TODO-path }', OF_VOLUME],
+] as const)('without the entry %s, names the place', async ([left, named, line, rest]) => {
   const { [left]: _, ...restore } = ALL;
   expect(await check(restore)).toEqual({
     result: 'unproven',
-    detail: expect.stringContaining(
-      `the drill restores nothing to ${named}. Add \`${line}\` under \`restore\``,
-    ),
+    detail: `the drill restores nothing to ${named}. Add \`${line}\` under \`restore\` in the drill file${rest}`,
   });
 });
 
