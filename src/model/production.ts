@@ -19,4 +19,4 @@ export const ProductionFact = z.object({
 export type ProductionFact = Fact<typeof ProductionFact>;
 
 export const describeAdvice = ({ command, note }: ManifestAdvice): string =>
-  `To compare with production, run \`${command}\` before each backup. ${note}`;
+  `To compare with production, run \`${command}\` on the production host before each backup. ${note}`;

@@ -34,7 +34,9 @@ export async function reportUnstarted(
   const reason = reasonOf(error).replace(/^error: /, '');
   const print = (text: string): void => console.error(text);
   await record(reports, reason, given).catch((failure: unknown) =>
-    print(`warning: this run could not be recorded in the ledger: ${reasonOf(failure)}`),
+    print(
+      `warning: no drill ran, and this failure could not be recorded in the ledger${reasonOf(failure) === reason ? ', for the same reason' : `: ${reasonOf(failure)}`}`,
+    ),
   );
   const { system, ...recipients } = await salvageRecipients([
     given['notify'],

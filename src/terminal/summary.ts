@@ -91,7 +91,9 @@ function explainMasks(text: string, audience: Audience): string[] {
         ]
       : []),
     ...(/ accept .*@[\da-f]{8}\b/.test(text)
-      ? ['  note: in an `accept` command, @ and eight characters stand for a path that is not printed.']
+      ? [
+          '  note: some `accept` commands below identify a hidden path by a short hash after an @ sign. Run them as they are shown.',
+        ]
       : []),
     ...(text.includes(HIDDEN)
       ? [
@@ -160,7 +162,7 @@ function formatFacts(report: Report): string[] {
         size,
         expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
         newest && `newest from ${newest}`,
-        report.stored?.parts?.some(({ of }) => of === name) && 'this run restored only a part of the files',
+        report.stored?.parts?.some(({ of }) => of === name) && 'this run restored only some of these files',
       ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),

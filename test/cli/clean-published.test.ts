@@ -50,7 +50,7 @@ describe('what 3110a09c has published', () => {
     );
     expect(exitCode).toBe(0);
     expect(stdout).toContain(
-      `${UNSIGNED}: the reports may contain passwords or database rows; repeat this command without --dry-run to remove them from the reports. The reports quote the following lines in full. Here, "…" hides anything that might be a password, but not every line contains one:\n  drill by-hand: line 4 of restore.sh: `,
+      `${UNSIGNED}: the reports may contain passwords or database rows; repeat this command without --dry-run to remove them from the reports. Anyone with a copy of the original reports can read the following text, including any password (shown here as "…"):\n  drill by-hand: line 4 of restore.sh: `,
     );
     expect(stdout).toContain('by-hand: line 5 of restore.sh: unzip -q -o -P … uploads.zip -d /srv/uploads');
     expect(stdout).not.toMatch(SECRETS);
@@ -94,7 +94,7 @@ describe('what 3110a09c has published', () => {
     await using project = await openReleasedProject('3110a09c');
     await rm(project.path(UNSIGNED), { recursive: true });
     const { stdout } = await project.run('clean', '--published', '--reports', 'unsigned');
-    expect(stdout).toContain('the ledger: line 4: `unzip -q -o -P … ');
+    expect(stdout).toContain('in the recorded result of a drill: line 4: `unzip -q -o -P … ');
     expect(showing(project, 'unsigned')).toEqual([]);
   });
 

@@ -19,7 +19,9 @@ test.for(['example/stack.yml', 'example'])('writes nothing if the file %s is in 
   const file = join(project, name);
   await mkdir(dirname(file), { recursive: true });
   await writeFile(file, 'mine');
-  expect((await init()).exitCode).toBe(64);
+  const { exitCode, stderr } = await init();
+  expect(exitCode).toBe(64);
+  expect(stderr).toContain(`swarm-drill: ${name}: `);
   expect(await readdir(project)).toEqual(['example']);
   expect(await readFile(file, 'utf8')).toBe('mine');
 });

@@ -51,7 +51,11 @@ test.for([
     'restore: { db: { postgres: TODO-dump } }',
     'restore.db.postgres still has the placeholder TODO-dump',
   ],
-  ['what Docker refuses', 'env: ../missing.env', 'missing.env: no such file'],
+  [
+    'what Docker refuses',
+    'env: ../missing.env',
+    'missing.env: no such file, but `env` in the drill names it',
+  ],
 ] as const)('%s stops only its own drill', async ([, more, reason]) => {
   await writeDrill('good');
   await writeDrill('shop', more);

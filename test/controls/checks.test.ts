@@ -125,7 +125,7 @@ const groups: readonly (readonly Control[])[] = [
         /^sparse: .*sparse was true, is false/m,
         /^empty\/deep\/down is missing/m,
         /^extra is unexpected \(it was not there before\)/m,
-        /^\.: .*mode was/m,
+        /^the top-level directory: .*mode was/m,
       ],
       harm: (restored) =>
         inFiles(

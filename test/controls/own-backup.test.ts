@@ -390,7 +390,7 @@ const CONTROLS: readonly Control[] = [
     'lacking',
     'the tar has the files one folder too deep',
     'unproven',
-    /the directory themes/,
+    /top-level directory "themes"/,
   ],
   [
     'backup-all-used',
@@ -423,7 +423,7 @@ const CONTROLS: readonly Control[] = [
     'growing',
     'a file of the backup is still written while it is restored',
     'fail',
-    /the file log has \d+ bytes after the restore/,
+    /the file "log" has \d+ bytes after the restore/,
   ],
   [
     'swarm-of-file',
@@ -440,7 +440,7 @@ const CONTROLS: readonly Control[] = [
     'typescript',
     'a file has other contents',
     'fail',
-    /1 file or directory in .* is different in content/,
+    /1 file or directory in .* has different contents/,
   ],
 ];
 

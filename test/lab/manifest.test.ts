@@ -208,15 +208,20 @@ const broken: readonly {
     aspect: 'root directory',
     what: 'its owner',
     by: 'os.chown(".", 7, 7); os.chmod(".", 0o2751)',
-    difference: '.: owner was 1000:1000, is 7:7',
+    difference: 'the top-level directory: owner was 1000:1000, is 7:7',
   },
   {
     aspect: 'root directory',
     what: 'its mode',
     by: 'os.chmod(".", 0o2700)',
-    difference: '.: mode was 0751, is 0700',
+    difference: 'the top-level directory: mode was 0751, is 0700',
   },
-  { aspect: 'root directory', what: 'its time', by: 'touch(b".", -5 * 10**9)', difference: /^\.: mtime was/ },
+  {
+    aspect: 'root directory',
+    what: 'its time',
+    by: 'touch(b".", -5 * 10**9)',
+    difference: /^the top-level directory: mtime was/,
+  },
 ];
 
 describe('only the changed aspect differs', () => {

@@ -162,6 +162,6 @@ test('the command warns who signs a night without the branch', async () => {
     { cwd: home },
   );
   expect(stderr).toContain(
-    'your signature was recorded only locally, but the ledger of this run is kept on a git branch',
+    'your signature was added to your copy of the ledger, but not to the original on its Git branch',
   );
 });

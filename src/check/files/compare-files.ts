@@ -215,4 +215,4 @@ class Tally {
 }
 
 const describe = ({ path, what, within }: Difference): string =>
-  `${nameOf(path)}${what}${within > 0 ? `, with ${within} ${within > 1 ? 'entries' : 'entry'} in it` : ''}`;
+  `${path === '.' ? 'the top-level directory' : nameOf(path)}${what}${within > 0 ? `, with ${within} ${within > 1 ? 'entries' : 'entry'} in it` : ''}`;

@@ -13,12 +13,12 @@ export const hideNamesIn = (name: string): void => void ofProduction.add(name);
 export const areNamesHidden = (name: string): boolean =>
   [...ofProduction].some((one) => `${one}/`.startsWith(`${name}/`) || name.startsWith(`${one}/`));
 
-/** The worst first. */
+/** Singular and plural. The worst comes first. */
 const WORDS = {
-  missing: 'missing',
-  extra: 'new',
-  content: 'different in content',
-  metadata: 'different only in metadata',
+  missing: ['is missing', 'are missing'],
+  extra: ['is new', 'are new'],
+  content: ['has different contents', 'have different contents'],
+  metadata: ['differs only in metadata', 'differ only in metadata'],
 } as const;
 
 export interface NamedDifference {
@@ -34,7 +34,7 @@ export const countByFolder = (
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
-      return `${count(all, 'file or directory', 'files or directories')} in ${folder} ${all === 1 ? 'is' : 'are'} ${WORDS[kind]}`;
+      return `${count(all, 'file or directory', 'files or directories')} in ${folder} ${WORDS[kind][all === 1 ? 0 : 1]}`;
     }),
   );
 

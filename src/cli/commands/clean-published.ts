@@ -15,7 +15,7 @@ import { asReachedHere } from '../../support/project.ts';
 import type { CleanRunsOptions } from './clean-runs.ts';
 
 const WHAT_TO_DO =
-  'what to do: Look up the lines listed above in your own scripts and drill files, and rotate every password that they contain. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
+  'what to do: Find the commands listed above in your own scripts and drill files. If one contains a password, change that password. Then delete all other copies of the reports, such as CI artifacts and emails. ' +
   'See docs/updating.md for the steps, including for reports that cannot be cleaned.';
 
 /** @throws DrillError `usage` if there is no such directory, or a run has not ended */
@@ -32,7 +32,7 @@ export async function cleanPublished({ reports, evidence, dryRun = false }: Clea
         ? 'the reports may contain passwords or database rows; repeat this command without --dry-run to remove them from the reports'
         : 'possible passwords and database rows were removed from the reports';
     console.log(
-      `${join(reports, run.directory)}: ${done}. The reports ${run.cover || dryRun ? 'quote' : 'quoted'} the following lines in full. Here, "…" hides anything that might be a password, but not every line contains one:`,
+      `${join(reports, run.directory)}: ${done}. Anyone with a copy of the original reports can read the following text, including any password (shown here as "…"):`,
     );
     for (const place of placesIn(run)) console.log(`  ${place}`);
   }

@@ -22,8 +22,8 @@ export interface CleanRunsOptions extends EvidenceOptions {
 }
 
 const UNSIGNED =
-  'warning: without --signing-key, the ledger (the list of runs) records this removal without a signature. `verify` will report that, and exit with code 2\n' +
-  'what to do: Repeat this command with `--signing-key <file>`, using the key that signs your runs. That signs the removal, even though the runs are already gone.';
+  'warning: the old runs were removed, but the removal is not signed, because you did not pass --signing-key. Until it is signed, `verify` exits with code 2\n' +
+  'what to do: To sign the removal now, repeat this command with `--signing-key <file>`, using the key that signs your runs.';
 
 /** @throws DrillError `usage` without a retention time, and if runs would be removed sooner than promised */
 export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
@@ -53,8 +53,8 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   const loaded = await readSigningKey({ file, descriptor });
   for (const warning of loaded?.warnings ?? []) console.error(`warning: ${warning}`);
   if (!dryRun && plan.remove.length > 0) {
-    if (!loaded && existsSync(join(reports, LEDGER_HEAD_FILE))) console.error(UNSIGNED);
     await removeRuns(reports, plan.remove, seconds, loaded?.key);
+    if (!loaded && existsSync(join(reports, LEDGER_HEAD_FILE))) console.error(UNSIGNED);
     // Its links to these runs are dead now.
     await updateHistory({ reports, evidence });
   }

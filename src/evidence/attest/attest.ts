@@ -82,8 +82,8 @@ async function warnOfBranch(directory: string, run: string): Promise<string[]> {
   const start = entries.find((entry) => entry.event === 'start' && entry.run === run);
   if (!start || !('files' in start) || (start.files ?? FILES_HERE) === FILES_HERE) return [];
   return [
-    'your signature was recorded only locally, but the ledger of this run is kept on a git branch, so `verify` will fail\n' +
-      'what to do: Download a fresh copy of the reports from CI. Then repeat this command on that copy, and add `--ledger-branch <branch of the ledger>`.',
+    'your signature was added to your copy of the ledger, but not to the original on its Git branch. The two now differ, so `verify` will fail\n' +
+      'what to do: Discard this copy of the reports, and download them from CI again. Then repeat this command on the new copy, and add `--ledger-branch <branch of the ledger>`.',
   ];
 }
 

@@ -17,7 +17,7 @@ async function checkCompose(): Promise<DoctorRow> {
   return canBuildImages()
     ? ok(
         subject,
-        "not installed, and not required: drills of Compose projects will use Compose from Debian's packages",
+        "not installed, and not required: swarm-drill will download Debian's build of Compose into its cache when a drill needs it",
       )
     : {
         subject,

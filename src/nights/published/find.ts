@@ -54,7 +54,9 @@ export async function findPublished(history: History): Promise<PublishedRun[]> {
 /** Returns each place of the run that may show a secret, as it reads without it. */
 export const placesIn = ({ journals, reasons }: PublishedRun): string[] => [
   ...[...journals].flatMap(([drill, { found }]) => found.map((place) => `drill ${drill}: ${place}`)),
-  ...(journals.size > 0 ? [] : [...reasons.values()].map((reason) => `the ledger: ${reason}`)),
+  ...(journals.size > 0
+    ? []
+    : [...reasons.values()].map((reason) => `in the recorded result of a drill: ${reason}`)),
 ];
 
 async function cleanJournals(run: string): Promise<Map<string, CleanedJournal>> {

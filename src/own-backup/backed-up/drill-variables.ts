@@ -1,4 +1,5 @@
 // Reads the drill's `env`: values, files of this machine, and files of the backup.
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -46,15 +47,21 @@ export async function readDrillVariables(
   return { env, withheld };
 }
 
-const readOwn = async <T extends object>(
+async function readOwn<T extends object>(
   entry: string | T,
   earlier: Variables,
   kind: Kind,
   { base }: Backup,
-): Promise<T | Variables> =>
-  typeof entry === 'string'
-    ? readVariablesFile({ ...kind, file: resolvePath(base, entry), outer: { ...process.env, ...earlier } })
-    : entry;
+): Promise<T | Variables> {
+  if (typeof entry !== 'string') return entry;
+  const file = resolvePath(base, entry);
+  if (!existsSync(file))
+    throw usage(
+      `${file}: no such file, but \`env\` in the drill names it`,
+      'Create the file, or correct its path. A relative path starts from the directory of the drill file.',
+    );
+  return readVariablesFile({ ...kind, file, outer: { ...process.env, ...earlier } });
+}
 
 /** Its values can't refer to a variable of this machine. @throws DrillError as `findFile` */
 const readFromBackup = (

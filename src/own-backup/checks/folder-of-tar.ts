@@ -25,8 +25,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven:
-          `all files are in the directory ${folder} of the tar archive, so they were restored to ${posix.join(name, folder)}. ` +
-          `To restore them without that extra directory, change the restore target of ${name} to \`{ files: ${path}/${folder} }\`. If the application expects the extra directory, add a slash to the path instead: \`{ files: ${path}/ }\``,
+          `the tar archive has the top-level directory "${folder}", so the files were restored to ${posix.join(name, folder)}, which may be one level too deep. ` +
+          `To restore them directly into ${name}, change its restore target to \`{ files: ${path}/${folder} }\`. If the application expects them where they are, confirm that with a trailing slash: \`{ files: ${path}/ }\``,
       }),
     };
   });

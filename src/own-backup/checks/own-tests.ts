@@ -103,7 +103,8 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => (drill.backup === undefined ? withoutArguments(line, tests) : line));
-  const withLastLine = (text: string): string => [text, ...lines.slice(-1)].join('; last line of output: ');
+  const withLastLine = (text: string): string =>
+    [text, ...lines.slice(-1).filter(isLegible)].join('; last line of output: ');
   if (exitCode === 0) return { compared: 1, differences: [], detail: withLastLine('the tests passed') };
   const reason =
     exitCode === undefined
@@ -112,6 +113,12 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
   noteLastLines('the tests', reason, output);
   if (NOT_RUNNABLE.includes(exitCode)) return { unproven: withLastLine(reason) };
   return { compared: 1, differences: [[reason, ...lines].join('\n')], detail: withLastLine(reason) };
+}
+
+/** A line in which most words are masked says nothing. */
+function isLegible(line: string): boolean {
+  const words = line.split(/\s+/);
+  return words.filter((word) => word === '…').length * 2 <= words.length;
 }
 
 /** Test runners echo their command line, which may contain a production password. */

@@ -116,9 +116,9 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
   const reasons = answers.map(({ question: { name } }) =>
     worthless.includes(name)
       ? `expectation "${name}" also passes without any data`
-      : `expectation "${name}" shows only that the files exist`,
+      : `expectation "${name}" checks only that files exist`,
   );
-  return `no expectation shows that a service can read the restored data: ${reasons.join('; ')}. ${advice}`;
+  return `nothing shows that the application can use the restored data, because ${reasons.join(', and ')}. ${advice}`;
 }
 
 /** Returns the names of the expectations that are met tonight, and would be without any data. */

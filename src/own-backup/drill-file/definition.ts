@@ -311,13 +311,13 @@ export const BackupDrill = Fields.superRefine(
       refuse('manifest', 'a drill with `backup` compares with its fixtures: remove this');
     const written = composeFilesOf({ stack, compose });
     // Every command that reads such a file would open `from` outside the lab.
-    if (
-      backup !== undefined &&
-      [...written, env].flat().some((one) => typeof one === 'string' && isInBackup(one))
-    )
+    const inBackup = [...written, env]
+      .flat()
+      .find((one): one is string => typeof one === 'string' && isInBackup(one));
+    if (backup !== undefined && inBackup !== undefined)
       refuse(
         'backup',
-        'a drill with this field makes its own backup, so `stack`, `compose` and `env` must name files in your project, not paths that start with `backup:`',
+        `this drill makes its own backup, so it cannot read the file "${inBackup}" from an existing one. Replace that value with the path of a file in your project`,
       );
     if (runbook !== undefined && written.some(isInBackup))
       refuse(

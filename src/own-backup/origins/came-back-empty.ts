@@ -41,9 +41,9 @@ export function adviseOnEmpty(
   { isTypeScript = false }: { readonly isTypeScript?: boolean | undefined } = {},
 ): string {
   const lines = names.map((name) => `\`${yamlLine({ [name]: { empty: '<why>' } })}\``);
-  const mounts = names.map((name) => `'${name}': { empty: '<why>' }`).join(', ');
+  const mounts = names.map((name) => `${JSON.stringify(name)}: { empty: "<why>" }`).join(', ');
   const declare = isTypeScript
-    ? `add \`mounts: { ${mounts} }\` to the options of \`stack()\` or \`composeProject()\``
+    ? `add \`mounts: { ${mounts} }\` to the TypeScript drill, in the options of its call of \`stack()\` or \`composeProject()\``
     : `set ${lines.join(' and ')} under \`restore\` in the drill file`;
   return `If production has data there, fix the backup job. If production has none either, ${declare}.`;
 }

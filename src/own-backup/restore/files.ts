@@ -115,7 +115,7 @@ const describe = ({ type, bytes, uid, gid, mode }: StoredEntry): string =>
 function describeDifference(listed: StoredEntry, found: StoredEntry | undefined): string {
   if (!found) return `${listed.path}: is missing`;
   return describe({ ...listed, bytes: found.bytes }) === describe(found)
-    ? `the file ${listed.path} has ${found.bytes} bytes after the restore, but the backup lists ${listed.bytes} bytes`
+    ? `the file "${listed.path}" has ${found.bytes} bytes after the restore, but the backup lists ${listed.bytes} bytes`
     : `${listed.path}: the backup lists ${describe(listed)}, but the restore has ${describe(found)}`;
 }
 

@@ -13,7 +13,9 @@ export const runbookWorks = ({ runbook, trouble, worksAgain }: FollowedRunbook):
   async observe() {
     const own = trouble.filter(({ isOfLab }) => !isOfLab);
     if (own.length === 0 && trouble.length > 0)
-      return { unproven: trouble.map(({ text }) => text).join('; ') };
+      return {
+        unproven: `${trouble.map(({ text }) => text).join('; ')}. ${[...new Set(trouble.map(({ advice }) => advice))].join(' ')}`,
+      };
     const remark = own.length > 0 && (await worksAgain()) ? `; ${WORKS_AGAIN}` : '';
     const differences = own.map(({ text }) => `${text}${remark}`);
     return {

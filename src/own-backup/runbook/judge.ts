@@ -19,6 +19,8 @@ export interface Trouble {
   readonly exitCode: number | null;
   /** Whether it says nothing about the runbook: the lab can't do what the line wants. */
   readonly isOfLab: boolean;
+  /** Set if `isOfLab`. */
+  readonly advice?: string;
 }
 
 const textsOfScripts = new WeakMap<object, ScriptText>();
@@ -109,7 +111,7 @@ function describe(
 ): Omit<Trouble, 'note'> {
   const own = command ?? [wholeCommand(runbook, line), ran ?? []].flat().join('\n');
   const limit = limitOfLab(exitCode, said, IN_CONTAINER.test(own) && !said.includes(`${runbook.path}: `));
-  const reason = limit ?? reasonSaid(said, own) ?? reasonTold(told);
+  const reason = limit?.reason ?? reasonSaid(said, own) ?? reasonTold(told);
   const [removes] = (NEVER_THERE.test(said) && REMOVES.exec(own)) || [];
   const advice =
     removes &&
@@ -118,7 +120,7 @@ function describe(
   const other = command ?? (where.endsWith(quoteLine('…')) ? ran : undefined);
   const place = inside ?? (other && quoteLine(shownLines([other])[0]));
   const text = `${where} exited with code ${exitCode}${place ? ` (${place})` : ''}${reason === undefined ? '' : `: ${reason.replace(/\.$/, '')}`}${more}${advice ?? ''}`;
-  return { line, text, exitCode, isOfLab: limit !== undefined };
+  return { line, text, exitCode, isOfLab: limit !== undefined, ...(limit && { advice: limit.advice }) };
 }
 
 /** Whether the runbook came to its end. */
@@ -138,12 +140,12 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const [first] = trouble;
   const end = trouble.at(-1);
   // After a mistake, what the lab seems to lack may be its consequence: a function of a file that was not read.
-  const isOfLab = first?.isOfLab === true;
+  const isOfLab = first?.advice !== undefined;
   const texts = [...new Set([first?.text, end?.text, remark])].filter((one) => one !== undefined);
   const text = texts.join('; ');
   const hint = isOfLab
-    ? 'The command needs something that the lab does not have, so this result says nothing about the backup. Check the command for a typo, and then follow the advice in the error message. If the runbook works without the command, you can instead add the command to the list `runbook.may-fail` in the drill file.'
-    : 'Fix the cause that the verdict above names, and run the drill again. The report shows the result of each line of the runbook.';
+    ? `${first.advice} Then run the drill again. This result says nothing about the backup.`
+    : 'Fix the command that failed, and run the drill again. The report shows the result of each line of the runbook.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })
     : finding(text, { code: 'runbook-stopped', hint });

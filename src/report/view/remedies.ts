@@ -36,8 +36,8 @@ const OF_FIRST_BACKUP =
 const LOST_BACKUPS =
   'Older backups have been deleted from the repository; the drill reports that once for each restore target. Check the retention settings of the backup job, and who can delete backups. If they were deleted on purpose, run each `accept` command.';
 
-const FIND_LAST_GOOD =
-  'Do not delete the older backups: you need them if production has lost the data, too. To find the newest complete backup, run this drill with `--last-good`.';
+const KEEP_OLDER = 'Do not delete the older backups: you need them if production has lost the data, too.';
+const FIND_LAST_GOOD = 'To find the newest complete backup, run this drill with `--last-good`.';
 
 export const REPAIR =
   'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
@@ -85,16 +85,15 @@ export function listRemedies(report: Report): Remedy[] {
   const failed = report.checks.filter(({ result }) => result === 'fail');
   const adviceIfConsequence = (check: CheckResult): string | undefined => adviseOnConsequence(check, failed);
   // A drill of an older backup may itself be a step of `--last-good`.
-  const isNewest = report.stored?.earlier === undefined;
+  const afterLoss = report.stored?.earlier === undefined ? `${KEEP_OLDER} ${FIND_LAST_GOOD}` : KEEP_OLDER;
   const ordered = failed.toSorted(
     (a, b) => Number(adviceIfConsequence(a) !== undefined) - Number(adviceIfConsequence(b) !== undefined),
   );
   return [...groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
     ([advice, checks]) => ({
-      advice:
-        isNewest && checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
-          ? `${advice} ${FIND_LAST_GOOD}`
-          : advice,
+      advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
+        ? `${advice} ${afterLoss}`
+        : advice,
       checks,
     }),
   );

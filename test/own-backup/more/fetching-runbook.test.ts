@@ -188,8 +188,9 @@ test('the password of the runbook has to be that of the real repository', () => 
 
 test('a host that no entry names blames nobody', () => {
   expect(resultOf(reports.host)).toMatch(
-    /^inconclusive: \S+, line 6: .*no outside network access to nas2\. .*`restore`/,
+    /^inconclusive: \S+, line 6: .*isolated from your network, so it cannot reach nas2$/,
   );
+  expect(reports.host.failure?.hint).toContain('add a line under `restore` in the drill file');
 });
 
 test('a damaged pack is found when the repository is copied', () => {

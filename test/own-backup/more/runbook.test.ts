@@ -353,7 +353,8 @@ test('a question that nobody answers is the reason', () => {
 
 test('an image that only the lab lacks blames no runbook', () => {
   expect(reports.pull).toMatchObject({ verdict: 'inconclusive' });
-  expect(reports.pull.reason).toContain(`the lab does not have the image ${OTHER}: add it to \`pulls\``);
+  expect(reports.pull.reason).toContain(`the lab does not have the image ${OTHER}`);
+  expect(reports.pull.failure?.hint).toContain('Add the image to the list `runbook.pulls`');
 });
 
 test('a line that never ends is named, with the service that it waits for', () => {

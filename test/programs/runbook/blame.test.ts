@@ -137,7 +137,9 @@ test.for([
 
 test('a program that is missing on the manager is the lab’s', async () => {
   const { trouble } = await follow('pgloader shop\ntrue');
-  expect(trouble).toMatchObject([{ isOfLab: true, text: expect.stringContaining('`packages`') as string }]);
+  expect(trouble).toMatchObject([
+    { isOfLab: true, advice: expect.stringContaining('`runbook.packages`') as string },
+  ]);
 });
 
 describe('what people type', () => {

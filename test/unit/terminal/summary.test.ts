@@ -240,7 +240,9 @@ test('shows a table that is empty in production too as 0 rows, although its chec
 test('does not advise `--last-good` in a drill of an older backup', () => {
   const report = sampleWithLoss();
   const older = { ...report, stored: { ...report.stored, earlier: '2026-12-20' } } as Report;
-  expect(formatDrill(older, PLAIN).join('\n')).not.toContain('--last-good');
+  const text = formatDrill(older, PLAIN).join('\n');
+  expect(text).not.toContain('--last-good');
+  expect(text).toContain('Do not delete the older backups');
 });
 
 test('lists ten problems of a check, and counts the others', () => {

@@ -36,7 +36,7 @@ export function checkCoverage(run: StoredRun, drills: readonly RenderedDrill[], 
   });
   if (!facts?.exclusions && uncovered.length > 0)
     return findings.cannotShow(
-      `no drill checked that the following were restored: ${uncovered.map(([object]) => object).join(', ')}. If they need no check, list them under \`exclusions\` in evidence.yml`,
+      `no drill checked the restore of ${uncovered.map(([object]) => object).join(', ')}. Add a drill that checks them, or list them under \`exclusions\` in evidence.yml`,
     );
   for (const [object, reason] of uncovered)
     findings.fail({

@@ -176,7 +176,8 @@ function checkEntries(
 function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, findings: Findings) {
   const plans = runs.flatMap(plansOf).toSorted((a, b) => a.recordedAt.localeCompare(b.recordedAt));
   const unsigned: string[] = [];
-  for (const { entry, directory, at, startedAt, own } of listRemovals(entries)) {
+  const verdicts = new Map(entries.filter(isEnd).map(({ run, verdict }) => [run, verdict]));
+  for (const { entry, run, directory, at, startedAt, own } of listRemovals(entries)) {
     if (startedAt === undefined) continue;
     const keep = plans.findLast(({ recordedAt }) => recordedAt <= at)?.facts?.retention?.keep;
     const until = keep && new Date(Date.parse(startedAt) + parseDuration(keep) * 1000).toISOString();
@@ -187,12 +188,13 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
         expected: `kept for ${keep}, until ${until}, as evidence.yml promised`,
         got: `removed at ${at}`,
       });
-    else if (!until && keys.length > 0 && !own.some((one) => isSignedBy(keys, one))) unsigned.push(directory);
+    else if (!until && keys.length > 0 && !own.some((one) => isSignedBy(keys, one)))
+      unsigned.push(`${directory} (${verdicts.get(run) ?? 'did not end'})`);
   }
   if (unsigned.length > 0)
     findings.cannotShow(
       `nobody signed the removal of ${count(unsigned.length, 'run')}: ${unsigned.join(', ')}\n` +
-        'what to do: Check that nobody removed a run to hide its failure: `verify` prints the verdict of each removed run after point 12. To sign the removal, repeat the `clean --old-runs` command, and pass the key that signs the runs with --signing-key.',
+        'what to do: Check that nobody removed one of these runs to hide a failure. If they were removed on purpose with `swarm-drill clean --old-runs`, run that command again with `--signing-key <private key>`, which signs the removal.',
     );
 }
 

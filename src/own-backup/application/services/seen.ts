@@ -95,7 +95,8 @@ function judgeOne(
     );
     return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
   }
-  const text = words.fails?.(thing, reason) ?? reason;
+  const describe = (why: string): string => words.fails?.(thing, why) ?? why;
+  const text = describe(reason);
   if (!onEmpty) {
     const accepted = found('doubt', text);
     const finding = accepted.is === 'remark' ? accepted : found('remark', text);
@@ -111,7 +112,7 @@ function judgeOne(
   return {
     finding: found(
       'remark',
-      `${text}. The same happened when the drill started the services without the restored data, so this says nothing about the backup`,
+      `${describe(trouble.reason)}. This also happens when the services start on empty volumes, so it does not affect the verdict${lacking === undefined ? '' : `; ${lacking}`}`,
     ),
     usual: failsAnyway(service),
   };

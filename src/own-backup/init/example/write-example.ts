@@ -31,18 +31,19 @@ export async function writeExample(project: string): Promise<string[]> {
 }
 
 async function requireAbsent(path: string): Promise<void> {
-  const obstacle = await lstat(path).then(
-    () => 'already exists',
-    (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return undefined;
-      return error.code === 'ENOTDIR'
-        ? 'cannot be created, because a directory in this path already exists as a file'
-        : systemReason(error);
-    },
-  );
-  if (obstacle === undefined) return;
-  throw usage(
-    `${relative('.', path)}: ${obstacle}`,
-    'Run the command in an empty directory, or move away what is in the way. Nothing was written.',
-  );
+  const obstacle = await findObstacle(path);
+  if (obstacle !== undefined)
+    throw usage(obstacle, 'Run the command in an empty directory, or move that file. Nothing was written.');
+}
+
+async function findObstacle(path: string, problem = 'already exists'): Promise<string | undefined> {
+  try {
+    await lstat(path);
+    return `${relative('.', path)}: ${problem}`;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOTDIR')
+      return findObstacle(dirname(path), 'is a file, but the example needs a directory with this name');
+    return code === 'ENOENT' ? undefined : `${relative('.', path)}: ${systemReason(error)}`;
+  }
 }

@@ -50,6 +50,6 @@ async function proposeBeside({ item, target }: RestoredItem): Promise<ManifestAd
   if (!isIncluded) return undefined;
   return {
     command: commandFor((await point.localPath?.({ ...file, path: directory })) ?? directory),
-    note: 'The backup must include that file. If the directory has another path in production, change --output.',
+    note: 'The backup must include that file, so --output has to be in a directory that your backup job saves.',
   };
 }

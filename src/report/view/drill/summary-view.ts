@@ -112,7 +112,7 @@ function describeRecovery(report: Report): Fact {
   const { notes, ...state } = againstObjective(report, 'RTO');
   const parts = (report.stored?.parts ?? []).flatMap((part) =>
     part.estimate && report.actual.rtaSeconds !== null
-      ? `for a restore of only some files of "${part.of}" (copying all of them would take ${describeEstimate(part)})`
+      ? `measured with only some files of "${part.of}" restored (with all files, the one step that copies them would take ${describeEstimate(part)})`
       : [],
   );
   const value = formatTime(report.actual.rtaSeconds);
@@ -126,7 +126,7 @@ function describeAge(report: Report): Fact {
     label: 'Data age',
     value: formatRpa(report.actual, NOT_MEASURED),
     notes: [
-      ...(hasOlderPart(report) ? ['for the oldest data in the backup'] : []),
+      ...(hasOlderPart(report) ? ['because some restored data is older than the backup date'] : []),
       ...notes,
       ...(writes === undefined ? [] : [writes]),
     ],
@@ -149,7 +149,7 @@ function describeLostWrites(report: Report): string | undefined {
   const { lostWrites, lostBeforeBackup, acknowledgedWrites } = report.actual;
   if (lostWrites === null) return undefined;
   if (lostWrites === 0)
-    return `the drill's own ${pluralize(acknowledgedWrites, 'test write')} survived the simulated failure`;
+    return `no data loss (the drill made ${pluralize(acknowledgedWrites, 'test write')}, and none was lost)`;
   return lostBeforeBackup === 0
     ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;

@@ -327,7 +327,7 @@ describe('writes of swarm-drill itself', () => {
     expect(await compareFiles(list(root), list(later, write))).toMatchObject({ mismatched: 0, ownWrites: 1 });
     const other = directory('.', { mtime: '1600000000.000000000', owner: '7:7' });
     expect((await compareFiles(list(root), list(other, write))).differences).toEqual([
-      '.: owner was 0:0, is 7:7',
+      'the top-level directory: owner was 0:0, is 7:7',
     ]);
   });
 
@@ -470,7 +470,7 @@ test('of files of production, only numbers and folders at the top are named', as
   expect(mismatched).toBe(4);
   expect(differences).toEqual([
     '2 files or directories in folder 2026 are missing',
-    '1 file or directory in the top-level folder is different in content',
-    '1 file or directory in folder 2026 is different only in metadata',
+    '1 file or directory in the top-level folder has different contents',
+    '1 file or directory in folder 2026 differs only in metadata',
   ]);
 });

@@ -174,7 +174,7 @@ test('a night that is removed without the key is open until the key has signed t
   const pinned = await pin(reports);
   const open = await pointOf(7, reports.path, pinned);
   expect(open.problems).toEqual([]);
-  expect(open.notShown.join()).toContain(`nobody signed the removal of 1 run: ${directory}`);
+  expect(open.notShown.join()).toContain(`nobody signed the removal of 1 run: ${directory} (not-recovered)`);
   const now = '2026-12-24T00:00:00.000Z';
   expect(await signRemovals(reports.path, 400 * 86_400, now, signing(reports))).toEqual([]);
   expect(await signRemovals(reports.path, 10 * 86_400, now, signing(reports))).toEqual([directory]);

@@ -185,7 +185,7 @@ test('point 9: finds a kind of object that nothing compares and no one excludes,
   await using reports = await SampleReports.create();
   const without = await reports.addRun({ facts: 'system: Shop\n' });
   expect((await pointOf(9, without.directory, await pin(reports))).notShown).toEqual([
-    expect.stringContaining('following were restored: registry logins'),
+    expect.stringContaining('no drill checked the restore of registry logins'),
   ]);
   const { directory } = await reports.addRun({
     facts: exclusions('2027-01-01').replace('registry logins', 'plugins'),

@@ -80,7 +80,7 @@ describe.each([
     const { night, emptied } = await open(isPage);
     const noMail = { fails: 'no mail server' };
     expect(await night(noMail, { empty: noMail })).toBe(
-      `${prefix} no mail server. The same happened when the drill started the services without the restored data, so this says nothing about the backup`,
+      `${prefix} no mail server. This also happens when the services start on empty volumes, so it does not affect the verdict`,
     );
     expect(await night(noMail)).toBe(`${prefix} no mail server`);
     expect(emptied.times).toBe(1);

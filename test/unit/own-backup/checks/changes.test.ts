@@ -105,7 +105,8 @@ test('a store that can’t say what the nights before had leaves a drill inconcl
   expect(await compare(nightOf(2, 40, silent))).toMatchObject({
     result: 'unproven',
     required: true,
-    detail: 'uploads could not be compared, because the earlier backup is not usable: repository is locked',
+    detail:
+      'uploads could not be compared with the previous backup in the same location, because that backup is unusable: repository is locked',
   });
   expect(await compare(nightOf(3, 40, silent))).toMatchObject({
     result: 'pass',

@@ -128,7 +128,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     result: 'unproven',
     required: true,
     detail:
-      'no expectation shows that a service can read the restored data: expectation "data/*.db: at least 1" shows only that the files exist. ' +
+      'nothing shows that the application can use the restored data, because expectation "data/*.db: at least 1" checks only that files exist. ' +
       'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
@@ -142,7 +142,7 @@ test('beside them, a port that answers without any data proves nothing, either',
   expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
-      'shows only that the files exist; expectation ":8080/ answers with status 200" also passes without any data. Add',
+      'checks only that files exist, and expectation ":8080/ answers with status 200" also passes without any data. Add',
     ) as string,
   });
 });

@@ -28,7 +28,7 @@ test('names each entry that is missing or arrived otherwise', async () => {
   expect(await compare(entries, ...arrived, 'f 5 33 33 640 of the image')).toEqual({
     compared: 5,
     differences: [
-      'the file b has 4 bytes after the restore, but the backup lists 5 bytes',
+      'the file "b" has 4 bytes after the restore, but the backup lists 5 bytes',
       'c: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 5 bytes (owner 0:33, mode 640)',
       'd: the backup lists 5 bytes (owner 33:33, mode 640), but the restore has 5 bytes (owner 33:33, mode 644)',
       'e: is missing',

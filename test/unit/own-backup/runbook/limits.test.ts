@@ -3,11 +3,7 @@ import { limitOfLab } from '../../../../src/own-backup/runbook/limits.ts';
 
 test.for([
   [125, "Unable to find image 'alpine:3.20' locally", 'the image alpine:3.20'],
-  [
-    6,
-    'curl: (6) Could not resolve host: s3.example.com',
-    'the lab has no outside network access to s3.example.com',
-  ],
+  [6, 'curl: (6) Could not resolve host: s3.example.com', 'so it cannot reach s3.example.com'],
   [
     1,
     'Fatal: Get "https://s3.example.com/": dial tcp: lookup s3.example.com: no such host',
@@ -19,7 +15,7 @@ test.for([
   [1, 'tar: data.db: Cannot write: No space left on device', 'host of the lab is out of disk space'],
   [137, '', 'interrupted or killed'],
 ] as const)('an error of the lab is none of the runbook: %s %s', ([code, said, reason]) => {
-  expect(limitOfLab(code, said)).toContain(reason);
+  expect(limitOfLab(code, said)?.reason).toContain(reason);
 });
 
 test.for([
