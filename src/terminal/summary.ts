@@ -153,16 +153,19 @@ function formatFacts(report: Report): string[] {
   const rows = listData(report);
   const widthOf = (field: 'name' | 'restored'): number => Math.max(...rows.map((row) => row[field].length));
   return [
-    ...[backup, recovery, age].map(
-      ({ label, value, notes }) => `  ${label.toLowerCase()}: ${[value, ...notes].join(', ')}`,
-    ),
+    ...[backup, recovery, age].flatMap(({ label, value, notes, caveats = [] }) => [
+      `  ${label.toLowerCase()}: ${[value, ...notes].join(', ')}`,
+      ...caveats.map((caveat) => `    ${caveat}`),
+    ]),
     ...(rows.length > 0 ? ['  data:'] : []),
     ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expectedWithUnit, expectedFrom, newest }) => {
+      const part = report.stored?.parts?.find(({ of }) => of === name);
       const notes = [
         size,
         expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
-        newest && `newest from ${newest}`,
-        report.stored?.parts?.some(({ of }) => of === name) && 'this run restored only some of these files',
+        newest && `newest data from ${newest}`,
+        part &&
+          `this run restored ${part.restored.files} of the ${count(part.all.files, 'file')} in the backup`,
       ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),

@@ -101,6 +101,6 @@ test('says where it looked if no drill has found anything', async () => {
   const { exitCode, stderr } = await accept('order_items', '--because', 'x');
   expect(exitCode).toBe(64);
   expect(stderr).toContain(
-    'there is nothing to accept, because no missing data or other problem is recorded in reports/contents/shop.json',
+    'there is nothing to accept, because no results of this drill were found in reports/contents/shop.json',
   );
 });

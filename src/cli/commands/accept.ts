@@ -53,10 +53,13 @@ export const acceptSubcommand = new Command('accept')
     }).then(() => undefined, reasonOf);
     const known = await readContents(file);
     const found = findLosses(known);
+    const hasResults = Object.keys(known).length > 0;
     if (found.length === 0)
       throw usage(
-        `${name}: there is nothing to accept, because no missing data or other problem is recorded in ${relative(process.cwd(), file)}`,
-        Object.keys(known).length > 0
+        hasResults
+          ? `${name}: there is nothing to accept, because no missing data or other problem is recorded in ${relative(process.cwd(), file)}`
+          : `${name}: there is nothing to accept, because no results of this drill were found in ${relative(process.cwd(), file)}`,
+        hasResults
           ? 'Use `accept` only after a drill has reported a finding, e.g. to confirm that a missing table was deleted on purpose. A failed expectation cannot be accepted: edit the expectation under `expect` in the drill file.'
           : adviseOnNoRecords(failure),
       );

@@ -112,7 +112,7 @@ function whyUnproven(
   if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
   if (unreadable !== undefined && !before.some(hasMoreThanSize))
     return {
-      unproven: `${of} could not be compared with the previous backup in the same location, because that backup is unusable: ${unreadable}`,
+      unproven: `${of} could not be compared with an older backup, because the drill could not use the older one: ${unreadable}`,
     };
   const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
   return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))

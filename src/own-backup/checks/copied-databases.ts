@@ -31,7 +31,7 @@ export const databasesHaveRows = (restored: RestoredStacks): Check[] => {
         const rows = tables.reduce((sum, one) => sum + one, 0);
         return unlessEmptyInProduction(restored, name, {
           compared: tables.length,
-          differences: rows > 0 ? [] : [`${name}: the database has no row`],
+          differences: rows > 0 ? [] : [`${name}: the database has no rows`],
           detail: `${count(tables.length, 'table')} with ${count(rows, 'row')}`,
         });
       },

@@ -25,8 +25,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven:
-          `the tar archive has the top-level directory "${folder}", so the files were restored to ${posix.join(name, folder)}, which may be one level too deep. ` +
-          `To restore them directly into ${name}, change its restore target to \`{ files: ${path}/${folder} }\`. If the application expects them where they are, confirm that with a trailing slash: \`{ files: ${path}/ }\``,
+          `everything in the archive ${path} is inside the top-level directory "${folder}", so the files were restored to ${posix.join(name, folder)}, which may be one level too deep. ` +
+          `To restore only the contents of that directory, change the restore target ${name} to \`{ files: ${path}/${folder} }\`. To keep the extra directory, confirm that with a trailing slash: \`{ files: ${path}/ }\``,
       }),
     };
   });

@@ -145,7 +145,7 @@ export function stoppedError(trouble: readonly Trouble[], remark?: string): Dril
   const text = texts.join('; ');
   const hint = isOfLab
     ? `${first.advice} Then run the drill again. This result says nothing about the backup.`
-    : 'Fix the command that failed, and run the drill again. The report shows the result of each line of the runbook.';
+    : 'Fix the cause of the first error, and run the drill again. The report shows the result of each line of the runbook.';
   return isOfLab
     ? new DrillError(text, { code: 'runbook-stopped', blame: 'lab', hint })
     : finding(text, { code: 'runbook-stopped', hint });

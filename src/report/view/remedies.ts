@@ -23,7 +23,8 @@ const ASK_PRODUCTION =
 const ASK_RUNBOOK =
   'Run the drill with `--keep`, which leaves the lab running, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
 
-const FIX_RUNBOOK = 'Correct the runbook line that failed, and run the drill again.';
+const FIX_RUNBOOK =
+  'Correct the runbook line that failed, and run the drill again. If the line cannot find a file from the backup, also check that the backup contains that file.';
 const FIX_JOB =
   'Make the backup job save this data, and check that a target under `restore` in the drill file covers it. If the data needs no backup, give it the target `{ empty: <reason> }`, which tells the drill to leave it empty.';
 
@@ -59,7 +60,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'database-has-rows': NOTHING_RESTORED,
   'store-has-data': NOTHING_RESTORED,
   'part-arrived':
-    'Check whether something changed these files while the backup was made or read. Then make a new backup, and run the drill again.',
+    'The restored files differ from what the drill found when it first listed the backup, so something may have written to the backup during the drill. Run the drill again when the backup job has finished. If it fails again, check the backup for damage.',
   'swarm-of-file':
     'The backup of the swarm state does not match the list of objects that was saved with it. Make a new backup while nobody changes the swarm, and run the drill again.',
   'file-access': 'Correct the backup job, make a new backup, and run the drill again.',

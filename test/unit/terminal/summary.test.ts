@@ -391,3 +391,22 @@ test('names drills that were not started together, by the reason', () => {
     '  what to do: Wait.',
   ]);
 });
+
+test.for([
+  [false, 'copying the other files would add an estimated 5 min at most'],
+  [true, 'copying all of its files would take at least 5 min'],
+] as const)('explains the recovery time of a partial restore (lower bound: %s)', ([isLowerBound, rest]) => {
+  const report = sampleWithLoss();
+  const part = {
+    of: 'uploads',
+    all: { files: 40, bytes: 4000 },
+    restored: { files: 3, bytes: 300 },
+    estimate: { seconds: 300, isLowerBound },
+  };
+  const stored = { ...report.stored, parts: [part] };
+  const text = formatDrill({ ...report, stored } as unknown as Report, PLAIN).join('\n');
+  expect(text).toContain(
+    `: met by this partial restore\n    this time is for a restore of only a part of "uploads"; ${rest}\n`,
+  );
+  expect(text).toContain('this run restored 3 of the 40 files in the backup');
+});

@@ -39,7 +39,7 @@ export const notLoaded = (program: string, exitCode: number, printed: string): D
   });
 
 const NOT_LOADED_HINT =
-  'The restore tool could not load the backup. Read the log of the backup job to see whether the backup is complete. Also check that the image in the compose file is not older than the server that made the backup.';
+  'Read the log of the backup job to see whether the backup is complete. Also check that the image in the compose file is not older than the server that made the backup.';
 
 /** Nothing of what the tool printed is kept but its reason. */
 export function explainTool(error: DrillError, { name, service, by, path }: LoadTarget): DrillError {
@@ -79,7 +79,10 @@ export function explainTool(error: DrillError, { name, service, by, path }: Load
     code === 'not-loaded'
       ? `the restore command failed in service ${name}: ${message}`
       : `${message} (service ${name})`;
+  const ofCommand = isTyped(by)
+    ? `First check your own restore command (\`restore.${name}.with\` in the drill file). `
+    : '';
   return blame === 'finding'
-    ? finding(reason, { code, hint: hint ?? NOT_LOADED_HINT })
+    ? finding(reason, { code, hint: hint ?? `${ofCommand}${NOT_LOADED_HINT}` })
     : new DrillError(reason, { code, blame, hint });
 }

@@ -1,7 +1,8 @@
 // The first screen of a drill, below its verdict: which backup, the times against their objectives, the data, and what needs attention.
-import { describeEstimate } from '../../../drill/describe-part.ts';
 import { listObjectives } from '../../../drill/verdict/verdict.ts';
 import { formatRpa } from '../../../drill/writes/data-loss.ts';
+import type { PartFact } from '../../../model/part.ts';
+import { formatSeconds } from '../../../support/clock.ts';
 import type { Report } from '../../schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../advice.ts';
 import {
@@ -21,6 +22,8 @@ interface Fact {
   readonly label: string;
   readonly value: string;
   readonly notes: readonly string[];
+  /** How to read the value. The terminal gives each a line of its own. */
+  readonly caveats?: readonly string[];
   readonly isMissed?: boolean;
 }
 
@@ -109,14 +112,23 @@ function againstObjective(report: Report, name: 'RTO' | 'RPO'): Pick<Fact, 'note
 }
 
 function describeRecovery(report: Report): Fact {
-  const { notes, ...state } = againstObjective(report, 'RTO');
-  const parts = (report.stored?.parts ?? []).flatMap((part) =>
-    part.estimate && report.actual.rtaSeconds !== null
-      ? `measured with only some files of "${part.of}" restored (with all files, the one step that copies them would take ${describeEstimate(part)})`
-      : [],
-  );
-  const value = formatTime(report.actual.rtaSeconds);
-  return { label: 'Recovery time', value, notes: [...parts, ...notes], ...state };
+  const { rtaSeconds } = report.actual;
+  return {
+    label: 'Recovery time',
+    value: formatTime(rtaSeconds),
+    caveats: rtaSeconds === null ? [] : (report.stored?.parts ?? []).flatMap(describePartial),
+    ...againstObjective(report, 'RTO'),
+  };
+}
+
+/** The estimate is for all files, including those that this run has copied. */
+function describePartial({ of, estimate }: PartFact): string[] {
+  if (!estimate) return [];
+  const time = formatSeconds(estimate.seconds);
+  const rest = estimate.isLowerBound
+    ? `copying all of its files would take at least ${time}`
+    : `copying the other files would add an estimated ${time} at most`;
+  return [`this time is for a restore of only a part of "${of}"; ${rest}`];
 }
 
 function describeAge(report: Report): Fact {
@@ -125,11 +137,10 @@ function describeAge(report: Report): Fact {
   return {
     label: 'Data age',
     value: formatRpa(report.actual, NOT_MEASURED),
-    notes: [
-      ...(hasOlderPart(report) ? ['because some restored data is older than the backup date'] : []),
-      ...notes,
-      ...(writes === undefined ? [] : [writes]),
-    ],
+    notes: [...notes, ...(writes === undefined ? [] : [writes])],
+    caveats: hasOlderPart(report)
+      ? ['this is the age of the oldest part of the backup, not of the newest part']
+      : [],
     ...state,
   };
 }

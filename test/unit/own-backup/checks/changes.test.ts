@@ -106,7 +106,7 @@ test('a store that can’t say what the nights before had leaves a drill inconcl
     result: 'unproven',
     required: true,
     detail:
-      'uploads could not be compared with the previous backup in the same location, because that backup is unusable: repository is locked',
+      'uploads could not be compared with an older backup, because the drill could not use the older one: repository is locked',
   });
   expect(await compare(nightOf(3, 40, silent))).toMatchObject({
     result: 'pass',
