@@ -2,6 +2,7 @@
 import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
+import type { PartFact } from '../model/part.ts';
 import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
@@ -164,8 +165,7 @@ function formatFacts(report: Report): string[] {
         size,
         expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
         newest && `newest data from ${newest}`,
-        part &&
-          `this run restored ${part.restored.files} of the ${count(part.all.files, 'file')} in the backup`,
+        part && describePart(part),
       ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),
@@ -174,6 +174,12 @@ function formatFacts(report: Report): string[] {
 }
 
 const MOST_ROWS = 12;
+
+/** A part that was restored with errors is recorded as not restored. */
+const describePart = ({ restored, all }: PartFact): string =>
+  restored.files === 0
+    ? 'this run tested only a part of the files'
+    : `this run restored ${restored.files} of the ${count(all.files, 'file')} in the backup`;
 
 /** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {

@@ -19,7 +19,7 @@ import { diskRow, type DoctorRow, impossible, ok } from './row.ts';
 const NEEDED_BYTES = 3e9;
 
 /** A digest as the default would rule out images from `docker load`, which have none. */
-const PINNED_BY_TAG = `Lab nodes use the image tag ${nodeRecipe.registry}. If you need an image that is pinned by digest, pass --engine-version to \`run\``;
+const PINNED_BY_TAG = `Lab nodes use the image tag ${nodeRecipe.registry}. With \`run --engine-version <Docker version>\`, they use an image that swarm-drill pins by digest`;
 
 /** @param found as `findEngine` returns it @param named the engine that the user named */
 export async function checkEngine(

@@ -62,7 +62,8 @@ function observeArrival(
   { compared, differences, isUnlisted }: Arrived,
   { hidesFileNames }: Naming,
 ): Observation {
-  if (compared === 0) return { compared: 1, differences: [`${name}: the backup is empty`] };
+  if (compared === 0)
+    return { compared: 1, differences: [`${name}: the backup has no files for this restore target`] };
   const { length: mismatched } = differences;
   if (hidesFileNames && mismatched > 0)
     return {

@@ -98,7 +98,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored. Add the target of each symlink to the backup job`,
+          unproven: `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored. Change the backup job so that it also saves the data that the symlinks point to`,
         };
       },
     }));

@@ -111,7 +111,10 @@ async function askUntilClear(
     if (!isNotRunning(error)) throw error;
     if (last?.unasked !== undefined) return last;
     if (!last) return noAnswer(error, missing);
-    const found = `retried for ${formatSeconds(limit)}; the last result was: ${(crash ?? last).found}`;
+    const outcome = crash
+      ? `, but the service crashed: ${crash.found}`
+      : `; the last result was: ${last.found}`;
+    const found = `retried for ${formatSeconds(limit)}${outcome}`;
     return { holds: false, found: inUsersWords(found, services), missing };
   }
 }

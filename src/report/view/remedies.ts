@@ -135,7 +135,7 @@ const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
 
 const NEW_DATABASE =
-  'Check which database production uses. If it is the database that the application has created, and your dump is a dump of it, set `database:` to its name in the restore target of the dump. If that database has no dump yet, add it to the backup job. If it needs no backup, run the `accept` command that is shown with the finding.';
+  'Check which database your backup job dumps. If it dumps the database that the application uses, add the `database:` field as shown above. If it dumps a different one, add the database of the application to the backup job, or run the `accept` command if that database needs no backup.';
 
 export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
   [

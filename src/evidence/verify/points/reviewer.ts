@@ -10,7 +10,8 @@ import type { Findings } from '../result.ts';
 export function checkReviewer(run: StoredRun, pinned: Pinned, findings: Findings): void {
   const reviews = run.attestations.filter(({ role }) => role === 'reviewer');
   const approvals = run.attestations.filter(({ role }) => role === 'approver');
-  if (reviews.length === 0) findings.cannotShow('not reviewed');
+  if (reviews.length === 0)
+    findings.cannotShow('not reviewed: a reviewer signs a run with `swarm-drill attest --as reviewer`');
   if (approvals.length === 0) findings.see('not approved');
   const operators = operatorsOf(run, pinned);
   for (const review of reviews) {

@@ -116,19 +116,24 @@ function describeRecovery(report: Report): Fact {
   return {
     label: 'Recovery time',
     value: formatTime(rtaSeconds),
-    caveats: rtaSeconds === null ? [] : (report.stored?.parts ?? []).flatMap(describePartial),
+    caveats:
+      rtaSeconds === null
+        ? []
+        : (report.stored?.parts ?? []).flatMap((part) => describePartial(part, report)),
     ...againstObjective(report, 'RTO'),
   };
 }
 
 /** The estimate is for all files, including those that this run has copied. */
-function describePartial({ of, estimate }: PartFact): string[] {
+function describePartial({ of, estimate }: PartFact, { checks }: Report): string[] {
   if (!estimate) return [];
   const time = formatSeconds(estimate.seconds);
   const rest = estimate.isLowerBound
     ? `copying all of its files would take at least ${time}`
     : `copying the other files would add an estimated ${time} at most`;
-  return [`this time is for a restore of only a part of "${of}"; ${rest}`];
+  // With an RTO, a check has estimated the whole recovery.
+  const whole = checks.find(({ kind }) => kind === 'whole-in-time');
+  return [`this time is for a restore of only a part of "${of}"; ${whole?.detail ?? rest}`];
 }
 
 function describeAge(report: Report): Fact {

@@ -89,7 +89,11 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
     { uploads: { compared: 2, differences: ['a.jpg: is missing'] } },
     'uploads: a.jpg: is missing',
   ],
-  ['an empty directory', { uploads: { compared: 0, differences: [] } }, 'uploads: the backup is empty'],
+  [
+    'an empty directory',
+    { uploads: { compared: 0, differences: [] } },
+    'uploads: the backup has no files for this restore target',
+  ],
   [
     'a dump of the schema alone',
     { db: { tables: 3, rows: 0, counted: { amounts: {}, flaws: {} }, warnings: [] } },
