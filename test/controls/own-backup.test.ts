@@ -352,7 +352,7 @@ const CONTROLS: readonly Control[] = [
     'unproven',
     /unrecognized/,
   ],
-  ['files-arrived', 'hollow', 'the tar has no file', 'fail', /empty/],
+  ['files-arrived', 'hollow', 'the tar has no file', 'fail', /the backup has no files/],
   ['expectation', 'hollow', 'the table that it asks for has no row', 'fail', /got 0/],
   [
     'own-tests',
