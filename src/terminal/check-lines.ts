@@ -26,8 +26,12 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
   const unproven = checks.filter(
     (check) => isUnresolved(check) && !isOnlyWarning(check) && listDoubts(check).length === 0,
   );
-  const required = unproven.filter((check) => check.required);
-  const optional = unproven.filter((check) => !check.required);
+  // Once a database or volume has failed a check, its unproven checks cannot change the verdict.
+  const failed = new Set(checks.flatMap(({ result, subject }) => (result === 'fail' && subject) || []));
+  const required = unproven.filter(
+    ({ required: isRequired, subject = '' }) => isRequired && !failed.has(subject),
+  );
+  const optional = unproven.filter((check) => !required.includes(check));
   const isBlocked = checks.some(
     (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
   );

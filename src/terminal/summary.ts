@@ -124,6 +124,9 @@ function formatReason(report: Report): string {
   const failed = countStatus(report.checks, 'fail');
   if (failed > 1 && !(report.stored ?? report.job) && hasOnlyRemedies(report))
     return `${failed} checks failed (see below)`;
+  // After a sentence of advice, the parenthesis would seem to belong to that sentence.
+  if (hasOnlyRemedies(report))
+    return report.reason.replace(/ \(and (\d+ more problems?)\)$/, '. See below for $1');
   if (!isDecidedByUnproven(report)) return report.reason;
   const { length } = report.checks.filter(({ required, result }) => required && result === 'unproven');
   return `no check failed, but ${count(length, 'required check is', 'required checks are')} unproven (see below)`;
@@ -204,8 +207,15 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
+  // "Except" says nothing if it covers the whole table of data.
+  const others = listData(report).every(({ name }) => basis.except?.includes(name))
+    ? (basis.subjects ?? []).filter(({ name }) => basis.isPartial && !basis.except?.includes(name))
+    : [];
   return [
     `  restored data: ${describeBasis(basis)}`,
+    ...(others.length > 0
+      ? [`    the comparison covered only ${others.map(({ name }) => name).join(', ')}`]
+      : []),
     ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
     ...reasons.map(({ subject, detail }) => `    for ${subject}, ${detail}`),
   ];

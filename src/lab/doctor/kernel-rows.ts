@@ -23,7 +23,7 @@ export function checkKernel(): DoctorRow[] {
           subject: 'cgroups',
           state: 'unproven',
           detail:
-            'this machine uses version 1, which Docker has deprecated. Drills work with it, so you need not change anything now',
+            'this machine uses version 1, which Docker has deprecated. Drills work with it today, but may not with a future Docker release. You need not change anything now',
         },
     ...checkProfiles(readProfiles()),
   ];

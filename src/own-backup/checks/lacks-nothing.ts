@@ -37,17 +37,29 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
   return target.kind === 'load' && item?.kind === 'directory' ? topsOf(item.entries) : undefined;
 }
 
+function describeEmpty(parts: readonly { readonly name: string; readonly isRestored: boolean }[]): string {
+  const restored = parts.filter(({ isRestored }) => isRestored).map(({ name }) => name);
+  const skipped = parts.filter(({ isRestored }) => !isRestored).map(({ name }) => name);
+  return [
+    restored.length > 0 &&
+      `${restored.join(', ')} ${restored.length === 1 ? 'has' : 'have'} no files, or only empty files, after the restore`,
+    skipped.length > 0 &&
+      `the drill restores nothing to ${skipped.join(', ')}, for which \`swarm-drill init\` found no files in the backup`,
+  ]
+    .filter(Boolean)
+    .join('; ');
+}
+
 function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {
   const { targets, session } = restored;
   const parts = targets.flatMap((target) =>
     findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }).map((name) => ({
       name,
       entry: target.name,
+      isRestored: target.kind !== 'empty',
     })),
   );
   if (parts.length === 0) return [];
-  const describe = (some: typeof parts): string =>
-    `${some.map(({ name }) => name).join(', ')} ${some.length === 1 ? 'has' : 'have'} no files, or only empty files, after the restore`;
   const check: Check = {
     kind: 'places-have-data',
     name: 'no restored volume is empty',
@@ -59,12 +71,12 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
       const open = parts.filter((_, index) => !matches[index]);
       if (open.length > 0)
         return {
-          unproven: `${describe(open)}. ${adviseOnEmpty(
+          unproven: `${describeEmpty(open)}. ${adviseOnEmpty(
             open.map(({ name }) => name),
             context,
           )}`,
         };
-      return { compared: parts.length, differences: [], findings: [excuse(describe(parts))] };
+      return { compared: parts.length, differences: [], findings: [excuse(describeEmpty(parts))] };
     },
   };
   return [check];

@@ -222,7 +222,7 @@ export function findEndpoint(address: string, stacks: readonly StackFacts[]) {
     `${where}: no service publishes port ${port} over TCP`,
     published.length > 0
       ? `Use one of the published TCP ports: ${published.join(', ')}.`
-      : 'In the expectation, write the address as <service>:<container port>, such as `web:80`. That port does not have to be published.',
+      : 'Publish the port in the compose file. Or, in the expectation, write the address as <service>:<container port>, such as `web:80`, which also works for an unpublished port.',
   );
 }
 

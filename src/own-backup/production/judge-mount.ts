@@ -125,7 +125,7 @@ function describe(
       if (files === 0) return `the directory ${path} is missing: production had it, without files so far`;
       if (pattern !== '' || entries.length > 0)
         return `the directory ${path} is missing: production had ${amount} in it`;
-      return `the ${kind} ${path} is not restored, but production had ${amount} in it${isDeclared ? '' : `. To restore it, first add this ${kind} to the compose files that the drill uses`}`;
+      return `the ${kind} ${path} is not restored, but production had ${amount} in it${isDeclared ? '' : `. The compose files of the drill do not define this ${kind}`}`;
     case 'key':
       return `the key or secret file ${path} is missing: production had it`;
     case 'kind':

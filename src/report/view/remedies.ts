@@ -52,7 +52,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'baseline-rows': FIX_JOB,
   'baseline-files': FIX_JOB,
   'matches-production':
-    'Production had this data when the backup was made. Check that the backup job saves it, and that a target in `restore` covers it. If the data is excluded on purpose, run the `accept` command that is shown with the failure.',
+    'Production had this data when the backup was made. Check that the backup job saves it, that the compose files define its volume, and that the drill file has a target for it under `restore`. If the data is excluded on purpose, run the `accept` command that is shown with the failure.',
   'has-all':
     'If production still has the data, fix the backup job. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
   'files-arrived': NOTHING_RESTORED,

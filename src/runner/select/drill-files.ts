@@ -65,7 +65,7 @@ export function requireStartable(drills: readonly Startable[]): void {
     const reason = reasonOf(mistake);
     return reason.includes(`${name}.drill.`) ? reason : `drill "${name}": ${reason}`;
   });
-  throw new DrillError(`no drill can start, because each has an error; the first one: ${reasons[0]}`, {
+  throw new DrillError(`no drill can start, because each has an error. The first error is in ${reasons[0]}`, {
     code: 'usage',
     blame: 'usage',
     output: reasons.join('\n'),

@@ -101,9 +101,7 @@ test(
         expect.stringMatching(/^the directory themes\/customers\/… is missing: production had 4 files/),
       ],
       shop_plugins: [
-        expect.stringMatching(
-          /^the volume shop_plugins is not restored, .* first add this volume to the compose files/,
-        ),
+        expect.stringMatching(/^the volume shop_plugins is not restored, .* do not define this volume/),
       ],
     });
     const published =

@@ -410,3 +410,19 @@ test.for([
   );
   expect(text).toContain('this run restored 3 of the 40 files in the backup');
 });
+
+test('only counts an unproven check of a volume that has failed another check', () => {
+  const report = sampleWithLoss();
+  const failed = report.checks.find(({ result }) => result === 'fail') as Checks[number];
+  const textWith = (subject: string | undefined): string => {
+    const open = { ...failed, subject, result: 'unproven', detail: 'no older backup', comparison: undefined };
+    return formatDrill({ ...report, checks: [failed, open] as Checks }, PLAIN).join('\n');
+  };
+  expect(textWith('another')).toContain('no older backup');
+  expect(textWith(failed.subject)).not.toContain('no older backup');
+  expect(textWith(failed.subject)).toContain('see the report for 1 unproven check');
+});
+
+test('counts further problems in a sentence of their own', () => {
+  expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(/ UTC\. See below for 1 more problem$/);
+});

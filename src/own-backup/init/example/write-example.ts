@@ -43,7 +43,10 @@ async function findObstacle(path: string, problem = 'already exists'): Promise<s
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOTDIR')
-      return findObstacle(dirname(path), 'is a file, but the example needs a directory with this name');
+      return findObstacle(
+        dirname(path),
+        'a file with this name exists, but the command has to create a directory there',
+      );
     return code === 'ENOENT' ? undefined : `${relative('.', path)}: ${systemReason(error)}`;
   }
 }

@@ -50,7 +50,7 @@ export function describeRows(groups: readonly Group[], database: string): string
       .filter(({ name }) => !tables.includes(name))
       .map(
         (group) =>
-          `the restore lacks ${share(group, 'missing')}. Check that the backup job saves all current data, without a filter`,
+          `the restore lacks ${share(group, 'missing')}. Check that the backup job makes a new dump each time, and excludes no rows from it`,
       ),
     ...select(groups, 'row', 'different').map(
       (group) =>

@@ -39,7 +39,7 @@ export const notLoaded = (program: string, exitCode: number, printed: string): D
   });
 
 const NOT_LOADED_HINT =
-  'Read the log of the backup job to see whether the backup is complete. Also check that the image in the compose file is not older than the server that made the backup.';
+  'Read the log of the backup job to see whether the backup is complete. Also check that the image in the compose file has the same version as in production, or a newer one.';
 
 /** Nothing of what the tool printed is kept but its reason. */
 export function explainTool(error: DrillError, { name, service, by, path }: LoadTarget): DrillError {
