@@ -53,6 +53,8 @@ export async function restoreJob(
 /** An error about an empty or damaged file begins with its path in the backup, which need not say whose data it held. */
 function nameLostData(error: unknown, { stored }: FoundBackup): unknown {
   if (!(error instanceof DrillError) || error.blame !== 'finding') return error;
-  const lost = stored.find(({ item }) => error.message.startsWith(`${item.path}: `));
+  const lost = stored.find(({ item }) =>
+    [': ', ' '].some((next) => error.message.startsWith(item.path + next)),
+  );
   return lost ? reworded(error, `the data of ${lost.target.name} was not restored: ${error.message}`) : error;
 }
