@@ -168,7 +168,7 @@ function formatFacts(report: Report): string[] {
         size,
         expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
         newest && `newest data from ${newest}`,
-        part && describePart(part),
+        part && describeRestoredFiles(part),
       ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),
@@ -179,7 +179,7 @@ function formatFacts(report: Report): string[] {
 const MOST_ROWS = 12;
 
 /** A part that was restored with errors is recorded as not restored. */
-const describePart = ({ restored, all }: PartFact): string =>
+const describeRestoredFiles = ({ restored, all }: PartFact): string =>
   restored.files === 0
     ? 'this run tested only a part of the files'
     : `this run restored ${restored.files} of the ${count(all.files, 'file')} in the backup`;
@@ -200,15 +200,14 @@ function formatBasis(report: Report, colours: Palette): string[] {
 
 /** A TypeScript drill of a stored backup may also compare with fixtures, which the basis does not mention. */
 function formatComparisons(basis: Basis, report: Report): string[] {
-  const withFixtures = basis.subjects
-    ? listData(report).filter(({ expectedFrom }) => expectedFrom.includes('fixtures'))
-    : [];
+  const rows = basis.subjects ? listData(report) : [];
+  const withFixtures = rows.filter(({ expectedFrom }) => expectedFrom.includes('fixtures'));
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
   // "Except" says nothing if it covers the whole table of data.
-  const others = listData(report).every(({ name }) => basis.except?.includes(name))
+  const others = rows.every(({ name }) => basis.except?.includes(name))
     ? (basis.subjects ?? []).filter(({ name }) => basis.isPartial && !basis.except?.includes(name))
     : [];
   return [

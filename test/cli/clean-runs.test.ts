@@ -43,7 +43,9 @@ test('removes old runs so that the rest verifies, and the removed ones are named
 test('warns if the ledger is signed and no key is passed, since the removals are not signed then', async () => {
   const { exitCode, stderr } = await clean();
   expect(exitCode).toBe(0);
-  expect(stderr).toContain('warning: the old runs were removed, but the removal is not signed');
+  expect(stderr).toContain(
+    'warning: the old runs were removed, but the removal is not signed, because you did not pass --signing-key',
+  );
   expect(stderr).toContain('--signing-key');
   const unsigned = await verify();
   expect(unsigned.exitCode).toBe(2);

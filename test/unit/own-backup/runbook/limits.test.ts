@@ -3,7 +3,11 @@ import { limitOfLab } from '../../../../src/own-backup/runbook/limits.ts';
 
 test.for([
   [125, "Unable to find image 'alpine:3.20' locally", 'the image alpine:3.20'],
-  [6, 'curl: (6) Could not resolve host: s3.example.com', 'so it cannot reach s3.example.com'],
+  [
+    6,
+    'curl: (6) Could not resolve host: s3.example.com',
+    'the lab is isolated from your network, so it cannot reach s3.example.com',
+  ],
   [
     1,
     'Fatal: Get "https://s3.example.com/": dial tcp: lookup s3.example.com: no such host',
