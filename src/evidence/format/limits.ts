@@ -4,5 +4,5 @@ export const EVIDENCE_LIMITS = [
   'that the machine which ran the drills was honest: whoever controls it and the key can write any journal',
   'that the scope is right: your business may need other drills and objects',
   'that backups which no drill has read can be restored: most drills test a method on data of their own',
-  'that nobody changed reports/index.html, the page of all runs: it is unsigned, since it follows from the ledger',
+  'that nobody changed reports/index.html, the page of all runs: it is not signed, because it is generated from the ledger',
 ] as const;

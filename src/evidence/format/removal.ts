@@ -51,6 +51,8 @@ export function listRemovals(entries: readonly LedgerEntry[]) {
       ...first,
       own,
       startedAt,
+      /** Undefined if the run did not end. */
+      verdict: ends.get(run)?.verdict,
       /** Whether any key has signed it. */
       isSigned: own.some(({ signature }) => signature),
       /** How long the run had its files. */

@@ -53,6 +53,7 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
     check(10, (findings) => checkFindings(all, findings)),
     artifacts.result(12, null),
   ];
+  const undecided = listUndecided(points, { ...pinned, requiresFrequency: requiresFrequency(reports) });
   return {
     path: reports.path,
     runs: reports.runs.length,
@@ -75,7 +76,9 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
     red: listRed(reports, pinned.now),
     /** What has to be known with the results, the newest run first. */
     circumstances: describeCircumstances(reports),
-    exitCode: exitCodeOf(points, { ...pinned, requiresFrequency: requiresFrequency(reports) }),
+    /** The unproven points that cause exit code 2, unless a point has failed. */
+    undecided,
+    exitCode: exitCodeOf(points, undecided),
   };
 }
 
@@ -151,14 +154,19 @@ const ABOUT_CONTENT: ReadonlySet<PointNumber> = new Set([1, 4, 5, 6]);
 const ESSENTIAL: ReadonlySet<PointNumber> = new Set([...ABOUT_CONTENT, 7]);
 const ABOUT_TIME: ReadonlySet<PointNumber> = new Set([2, 3]);
 
-/** Returns 0 for passed, 1 for failed, 2 for not decided: a point without which the others mean nothing was not shown. */
-function exitCodeOf(
+/** Returns the unproven points without which the others mean nothing, in their order. */
+function listUndecided(
   points: readonly PointResult[],
   { timeAuthority, requiresFrequency: hasRule }: Pinned & { readonly requiresFrequency: boolean },
-): 0 | 1 | 2 {
-  if (points.some(({ outcome }) => outcome === 'failed')) return 1;
+): PointNumber[] {
   const open = points.filter(({ outcome }) => outcome === 'not shown').map(({ point }) => point);
   const isEssential = (point: PointNumber): boolean =>
     ESSENTIAL.has(point) || (timeAuthority !== null && ABOUT_TIME.has(point)) || (hasRule && point === 8);
-  return open.some(isEssential) ? 2 : 0;
+  return [...new Set(open)].filter(isEssential).sort((a, b) => a - b);
+}
+
+/** Returns 0 for passed, 1 for failed, 2 for not decided. */
+function exitCodeOf(points: readonly PointResult[], undecided: readonly PointNumber[]): 0 | 1 | 2 {
+  if (points.some(({ outcome }) => outcome === 'failed')) return 1;
+  return undecided.length > 0 ? 2 : 0;
 }

@@ -176,8 +176,7 @@ function checkEntries(
 function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, findings: Findings) {
   const plans = runs.flatMap(plansOf).toSorted((a, b) => a.recordedAt.localeCompare(b.recordedAt));
   const unsigned: string[] = [];
-  const verdicts = new Map(entries.filter(isEnd).map(({ run, verdict }) => [run, verdict]));
-  for (const { entry, run, directory, at, startedAt, own } of listRemovals(entries)) {
+  for (const { entry, verdict, directory, at, startedAt, own } of listRemovals(entries)) {
     if (startedAt === undefined) continue;
     const keep = plans.findLast(({ recordedAt }) => recordedAt <= at)?.facts?.retention?.keep;
     const until = keep && new Date(Date.parse(startedAt) + parseDuration(keep) * 1000).toISOString();
@@ -189,7 +188,7 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
         got: `removed at ${at}`,
       });
     else if (!until && keys.length > 0 && !own.some((one) => isSignedBy(keys, one)))
-      unsigned.push(`${directory} (${verdicts.get(run) ?? 'did not end'})`);
+      unsigned.push(`${directory} (${verdict ?? 'did not end'})`);
   }
   if (unsigned.length > 0)
     findings.cannotShow(
