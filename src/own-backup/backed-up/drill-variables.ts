@@ -1,6 +1,5 @@
 // Reads the drill's `env`: values, files of this machine, and files of the backup.
-import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { stat, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { openDecrypted } from '../../store/archives/decrypt.ts';
@@ -55,13 +54,20 @@ async function readOwn<T extends object>(
 ): Promise<T | Variables> {
   if (typeof entry !== 'string') return entry;
   const file = resolvePath(base, entry);
-  if (!existsSync(file))
+  if (await isMissing(file))
     throw usage(
       `${file}: no such file, but \`env\` in the drill names it`,
       'Create the file, or correct its path. A relative path starts from the directory of the drill file.',
     );
   return readVariablesFile({ ...kind, file, outer: { ...process.env, ...earlier } });
 }
+
+/** Any other error, such as a directory that the user may not enter, is reported when the file is read. */
+const isMissing = (file: string): Promise<boolean> =>
+  stat(file).then(
+    () => false,
+    (error: unknown) => (error as NodeJS.ErrnoException).code === 'ENOENT',
+  );
 
 /** Its values can't refer to a variable of this machine. @throws DrillError as `findFile` */
 const readFromBackup = (
