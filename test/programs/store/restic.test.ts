@@ -278,6 +278,8 @@ describe('a restic repository', { ...needs('restic'), timeout: 240_000 }, () => 
     await using server = await serveRepository(join(stage.path, 'repo'));
     const store = await open(`rest:http://me:Geheimnis@${server.url}/`);
     expect(store.name).toBe(`restic repository rest:http://me@${server.url}/`);
+    // One command creates the cache first: restic runs without a cache if it finds one that another restic is just creating.
+    await store.points();
     expect(await readText(await pickItem(store, join(data, 'dumps/shop-*.dump'), { now }))).toBe('second');
     expect(await listRestored(await pickItem(store, join(data, 'uploads'), { now }))).toHaveLength(4);
     expect(server.requests.length).toBeGreaterThan(5);
