@@ -8,7 +8,7 @@ import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
-import { listData } from '../report/view/drill/data-view.ts';
+import { type DataRow, listData } from '../report/view/drill/data-view.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -21,6 +21,7 @@ import { buildProduction } from '../report/view/drill/production-view.ts';
 import { type Basis, describeBasis } from '../drill/verdict/basis.ts';
 import { isDecidedByUnproven } from '../drill/verdict/verdict.ts';
 import { count } from '../support/count.ts';
+import { formatSize } from '../support/size.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(
@@ -154,7 +155,10 @@ function formatCounts(checks: readonly CheckResult[]): string {
 /** The same as on the first screen of the report. */
 function formatFacts(report: Report): string[] {
   const [backup, recovery, age] = listFacts(report);
-  const rows = listData(report);
+  const rows = listData(report).map((row) => {
+    const part = report.stored?.parts?.find(({ of }) => of === row.name);
+    return part ? asPartial(row, part) : row;
+  });
   const widthOf = (field: 'name' | 'restored'): number => Math.max(...rows.map((row) => row[field].length));
   return [
     ...[backup, recovery, age].flatMap(({ label, value, notes, caveats = [] }) => [
@@ -163,12 +167,10 @@ function formatFacts(report: Report): string[] {
     ]),
     ...(rows.length > 0 ? ['  data:'] : []),
     ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expectedWithUnit, expectedFrom, newest }) => {
-      const part = report.stored?.parts?.find(({ of }) => of === name);
       const notes = [
         size,
         expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
         newest && `newest data from ${newest}`,
-        part && describeRestoredFiles(part),
       ];
       return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
     }),
@@ -178,11 +180,12 @@ function formatFacts(report: Report): string[] {
 
 const MOST_ROWS = 12;
 
-/** A part that was restored with errors is recorded as not restored. */
-const describeRestoredFiles = ({ restored, all }: PartFact): string =>
-  restored.files === 0
-    ? 'this run tested only a part of the files'
-    : `this run restored ${restored.files} of the ${count(all.files, 'file')} in the backup`;
+/** The row has the count and the size of the whole backup. A part that was restored with errors is recorded as not restored. */
+const asPartial = (row: DataRow, { restored, all }: PartFact): DataRow => ({
+  ...row,
+  restored: restored.files === 0 ? row.restored : `${restored.files} of ${count(all.files, 'file')}`,
+  size: `a partial restore, as \`part\` in the drill file asks; the backup has ${formatSize(all.bytes)}`,
+});
 
 /** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {
@@ -206,15 +209,12 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
-  // "Except" says nothing if it covers the whole table of data.
-  const others = rows.every(({ name }) => basis.except?.includes(name))
-    ? (basis.subjects ?? []).filter(({ name }) => basis.isPartial && !basis.except?.includes(name))
-    : [];
+  // "Except" would mislead if it covered the whole table of data.
+  const isAllExcepted =
+    basis.isPartial && rows.length > 0 && rows.every(({ name }) => basis.except?.includes(name));
+  const lacking = basis.comparedWith === 'production' ? 'production' : 'production or earlier backups';
   return [
-    `  restored data: ${describeBasis(basis)}`,
-    ...(others.length > 0
-      ? [`    the comparison covered only ${others.map(({ name }) => name).join(', ')}`]
-      : []),
+    `  restored data: ${isAllExcepted ? `not compared with ${lacking}` : describeBasis(basis)}`,
     ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
     ...reasons.map(({ subject, detail }) => `    for ${subject}, ${detail}`),
   ];

@@ -149,7 +149,7 @@ describe('validate', () => {
   test('prints a refusal with its remedy, and keeps its exit code', async () => {
     const { stdout, exitCode } = await validate('secret');
     expect(stdout).toMatch(
-      /would refuse to start:\n +secret key: the compose file declares the secret "key" as `external`.*\n +what to do: In the compose file, read the secret from a file with `file:`/,
+      /would refuse to start:\n +secret "key": the compose file declares it as `external`.*\n +what to do: In the compose file, read the secret from a file with `file:`/,
     );
     expect(exitCode).toBe(0);
   });

@@ -88,7 +88,7 @@ function replacedAfter(...failed: Parameters<typeof standInAfter>): Reply | unde
   return (
     standIn && {
       isThere: true,
-      detail: `no registry is reachable, so the drill will use a substitute image with ${standIn.software}`,
+      detail: `no registry is reachable, so the drill will not test this image; swarm-drill will build a substitute image with ${standIn.software}`,
     }
   );
 }

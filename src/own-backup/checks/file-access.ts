@@ -147,9 +147,7 @@ function summarise(objections: readonly Objection[], compared: number): Observat
     };
   return {
     compared,
-    differences: faults.map(
-      (text) => `${text}: keep the owners and permissions in the backup (cp -a, rsync -a)`,
-    ),
+    differences: faults,
     ...(faults.length === 0 && { detail: `tested as the services' users in ${count(compared, 'volume')}` }),
     excluded: textsOf('remark').map((what) => ({ what, count: 1 })),
   };

@@ -38,16 +38,10 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 }
 
 function describeEmpty(parts: readonly { readonly name: string; readonly isRestored: boolean }[]): string {
-  const restored = parts.filter(({ isRestored }) => isRestored).map(({ name }) => name);
-  const skipped = parts.filter(({ isRestored }) => !isRestored).map(({ name }) => name);
-  return [
-    restored.length > 0 &&
-      `${restored.join(', ')} ${restored.length === 1 ? 'has' : 'have'} no files, or only empty files, after the restore`,
-    skipped.length > 0 &&
-      `the drill restores nothing to ${skipped.join(', ')}, for which \`swarm-drill init\` found no files in the backup`,
-  ]
-    .filter(Boolean)
-    .join('; ');
+  const names = parts.map(({ name }) => name).join(' and ');
+  const skipped = parts.flatMap(({ name, isRestored }) => (isRestored ? [] : name)).join(' and ');
+  const empty = `${names} ${parts.length === 1 ? 'is' : 'are'} empty after the restore (0 bytes of data)`;
+  return skipped ? `${empty}. For ${skipped}, the drill file says that the backup has no files` : empty;
 }
 
 function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {
@@ -110,7 +104,7 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored. Change the backup job so that it also saves the data that the symlinks point to`,
+          unproven: `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored. To see where the symlinks point, run \`ls -l\` in that directory in production. Then change the backup job so that it also saves that data`,
         };
       },
     }));

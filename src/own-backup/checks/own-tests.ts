@@ -104,7 +104,7 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
     .filter((line) => line !== '')
     .map((line) => (drill.backup === undefined ? withoutArguments(line, tests) : line));
   const withLastLine = (text: string): string =>
-    [text, ...lines.slice(-1).filter(isLegible)].join('; last line of output: ');
+    [text, ...lines.slice(-1).map((line) => (isLegible(line) ? line : '…'))].join('; last line of output: ');
   if (exitCode === 0) return { compared: 1, differences: [], detail: withLastLine('the tests passed') };
   const reason =
     exitCode === undefined

@@ -109,7 +109,7 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
   if (worthless.length === answers.length) {
     const all =
       answers.length === 1
-        ? 'the drill has one expectation, and it also passes'
+        ? `the only expectation, "${worthless.join('')}", also passes`
         : `all ${answers.length} expectations also pass`;
     return `${all} without any data, so nothing shows that the application can use the restored data. ${advice}`;
   }

@@ -138,4 +138,4 @@ export const externalNetworksOf = (stacks: readonly StackFacts[]): string[] =>
 export const describeExternalValues = (values: number): string =>
   values === 0
     ? 'none'
-    : `${values} found, and the drill file has a value for ${values === 1 ? 'it' : 'each'}, which is enough for a drill`;
+    : `${values} found; the drill will use the ${values === 1 ? 'value' : 'values'} from the drill file`;

@@ -98,7 +98,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} named "${name}"`,
     known.length === 0
-      ? `The compose files have no ${what} at all. Add the ${what} to a compose file, or remove "${name}" from the drill.`
+      ? `Check the spelling of "${name}" in the drill. If it is correct, add the ${what} to a compose file: they define no ${what} yet.`
       : suggestNames(name, known),
   );
 }

@@ -101,8 +101,8 @@ function findImpossible(job: Job, places: readonly Place[]): Row[] {
   const values = (orchestratorOf(job).storesSecrets ? [] : listExternalValues(job.stacks)).map(
     ({ kind, name }) =>
       stop(
-        `${kind} ${name}`,
-        `the compose file declares the ${kind} "${name}" as \`external\`, but \`docker compose\` does not support external ${kind}s`,
+        `${kind} "${name}"`,
+        `the compose file declares it as \`external\`, but \`docker compose\` does not support external ${kind}s`,
         `In the compose file, read the ${kind} from a file with \`file:\`. Then, in the drill file, remove "${name}" from \`${kind}s:\`.`,
       ),
   );

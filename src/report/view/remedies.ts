@@ -63,7 +63,8 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
     'The restored files differ from what the drill found when it first listed the backup, so something may have written to the backup during the drill. Run the drill again when the backup job has finished. If it fails again, check the backup for damage.',
   'swarm-of-file':
     'The backup of the swarm state does not match the list of objects that was saved with it. Make a new backup while nobody changes the swarm, and run the drill again.',
-  'file-access': 'Correct the backup job, make a new backup, and run the drill again.',
+  'file-access':
+    'Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`. Then make a new backup, and run the drill again.',
   'database-intact':
     'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
   'backup-recent': BACKUP_JOB,
@@ -135,7 +136,7 @@ const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
 
 const NEW_DATABASE =
-  'Check which database your backup job dumps. If it dumps the database that the application uses, add the `database:` field as shown above. If it dumps a different one, add the database of the application to the backup job, or run the `accept` command if that database needs no backup.';
+  'Check which database your backup job dumps. If it dumps the database that the application uses, add the `database:` field that the finding suggests. If it dumps a different one, add the database of the application to the backup job, or run the `accept` command if that database needs no backup.';
 
 export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
   [

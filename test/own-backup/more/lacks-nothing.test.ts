@@ -154,7 +154,7 @@ describe('files', needs('root'), () => {
     [
       'with an empty directory are not proven',
       'empty',
-      /^inconclusive: .*uploads\/media has no files, or only empty files, after the restore/,
+      /^inconclusive: .*uploads\/media is empty after the restore/,
     ],
     [
       'that are links to another disk are not proven',

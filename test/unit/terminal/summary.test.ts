@@ -408,7 +408,7 @@ test.for([
   expect(text).toContain(
     `: met by this partial restore\n    this time is for a restore of only a part of "uploads"; ${rest}\n`,
   );
-  expect(text).toContain('this run restored 3 of the 40 files in the backup');
+  expect(text).toMatch(/uploads +3 of 40 files +a partial restore, .* the backup has 4\.0 kB/);
 });
 
 test('only counts an unproven check of a volume that has failed another check', () => {

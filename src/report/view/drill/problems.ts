@@ -1,5 +1,6 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
 import type { CheckResult } from '../../../model/check.ts';
+import { CHECK_RULES } from '../../../model/check-kinds.ts';
 import type { Report } from '../../schema.ts';
 
 export interface Problem {
@@ -15,7 +16,9 @@ export interface Problem {
 export function listFaults(check: CheckResult, { stored, job }: Report): Problem[] {
   const { differences, findings = [], comparison } = check;
   const acceptable = [...findings, ...(comparison?.changes ?? [])];
-  if (!(stored ?? job) && acceptable.length === 0) return [];
+  // A TypeScript drill runs these checks too, when it restores a stored backup.
+  const isOfBackup = !isNamedByUser(check) && !Object.hasOwn(CHECK_RULES, check.kind ?? '');
+  if (!(stored ?? job) && !isOfBackup && acceptable.length === 0) return [];
   return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
 }
 

@@ -143,9 +143,7 @@ function describeAge(report: Report): Fact {
     label: 'Data age',
     value: formatRpa(report.actual, NOT_MEASURED),
     notes: [...notes, ...(writes === undefined ? [] : [writes])],
-    caveats: hasOlderPart(report)
-      ? ['this is the age of the oldest part of the backup, not of the newest part']
-      : [],
+    caveats: hasOlderPart(report) ? ['this is the age of the oldest database or volume in the backup'] : [],
     ...state,
   };
 }
@@ -160,12 +158,14 @@ function hasOlderPart(report: Report): boolean {
   return (report.actual.rpaSeconds ?? 0) > age + HOUR;
 }
 
-/** Returns undefined if the drill made no test writes, or could not look for them. */
+/** Returns undefined if the drill made no test writes, could not look for them, or learned nothing from them. */
 function describeLostWrites(report: Report): string | undefined {
   const { lostWrites, lostBeforeBackup, acknowledgedWrites } = report.actual;
   if (lostWrites === null) return undefined;
   if (lostWrites === 0)
-    return `no data loss (the drill made ${pluralize(acknowledgedWrites, 'test write')}, and none was lost)`;
+    return `the drill made ${pluralize(acknowledgedWrites, 'test write')}, and none was lost`;
+  // A backup from before the drill cannot contain any of them.
+  if (lostBeforeBackup === 0 && listSources(report).length > 0) return undefined;
   return lostBeforeBackup === 0
     ? `${pluralize(lostWrites, 'test write')} made after the backup ${lostWrites === 1 ? 'was' : 'were'} not restored${againstObjective(report, 'RPO').isMissed ? '' : ', as expected'}`
     : `${formatInteger(lostWrites)} of ${pluralize(acknowledgedWrites, 'test write')} lost`;
