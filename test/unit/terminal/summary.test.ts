@@ -426,3 +426,22 @@ test('only counts an unproven check of a volume that has failed another check', 
 test('counts further problems in a sentence of their own', () => {
   expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(/ UTC\. See below for 1 more problem$/);
 });
+
+test.for([
+  [['uploads'], 'compared with production (except uploads)'],
+  [['db', 'uploads'], 'not compared with production'],
+] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
+  const report = sampleWithLoss();
+  const basis = { ...report.basis, comparedWith: 'production', isPartial: true, except };
+  expect(formatDrill({ ...report, basis } as unknown as Report, PLAIN)).toContain(`  restored data: ${text}`);
+});
+
+test('mentions test writes after an existing backup only if earlier ones were lost, too', () => {
+  const report = sampleWithLoss();
+  const ageWith = (lostBeforeBackup: number): string | undefined => {
+    const actual = { ...report.actual, acknowledgedWrites: 13, lostWrites: 13, lostBeforeBackup };
+    return formatDrill({ ...report, actual }, PLAIN).find((line) => line.startsWith('  data age: '));
+  };
+  expect(ageWith(0)).not.toContain('test write');
+  expect(ageWith(2)).toContain('13 of 13 test writes lost');
+});
