@@ -114,7 +114,7 @@ export function describeChange(
   const has = now === null ? 'gone' : withUnit(now);
   if (since === takenAt) return `${thing}: ${has}, production had ${had}${reason}`;
   if (now === null)
-    return `${thing}: missing from the backup of ${today}, but it had ${had} on ${then}${reason}`;
+    return `${thing}: missing from the backup of ${today}, but it had ${had} in the backup of ${then}${reason}`;
   const trend = now < (before ?? 0) ? 'down from' : 'up from';
   return `${thing}: ${has} on ${today}, ${trend} ${had} on ${then}${reason}`;
 }

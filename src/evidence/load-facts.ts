@@ -9,7 +9,7 @@ import { EvidenceFacts, resolveKeys } from './format/facts.ts';
 
 export const FACTS_FILE = projectFile('evidence.yml');
 const HINT =
-  'Correct the file. The valid fields are listed in docs/evidence.schema.json. Nothing was started.';
+  'Correct the file at that line; docs/evidence.schema.json describes its format. No drill was started.';
 
 export type LoadedFacts = NonNullable<Awaited<ReturnType<typeof loadFacts>>>;
 

@@ -176,7 +176,9 @@ export function parseYaml<T>(schema: z.ZodType<T>, text: string, source: YamlSou
 
 /** Of several documents the library says which of its functions to call. */
 const describeSyntaxError = ({ code, message }: YAMLParseError): string =>
-  code === 'MULTIPLE_DOCS' ? 'expected one document, got a second one after `---`' : message;
+  code === 'MULTIPLE_DOCS'
+    ? 'expected one document, got a second one after `---`'
+    : message.replace(/^Missing closing (.)quote$/, 'a closing quote ($1) is missing');
 
 /** Returns what can be understood of a text with mistakes; undefined for none of it. */
 export function salvageYaml(text: string): unknown {

@@ -36,14 +36,12 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
     (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
   );
   const ofUnproven = (check: CheckResult): string[] => formatUnproven(check, checks);
+  const listed = [...formatDoubts(report), ...required.flatMap(ofUnproven)];
   return [
     ...formatList(red('failed'), formatFailures(report)),
-    ...formatList(`${yellow('unproven')} (neither passed nor failed)`, [
-      ...formatDoubts(report),
-      ...required.flatMap(ofUnproven),
-    ]),
+    ...formatList(`${yellow('unproven')} (neither passed nor failed)`, listed),
     ...(isBlocked
-      ? formatOmitted(optional)
+      ? formatOmitted(optional, listed.length > 0)
       : formatList(`${yellow('unproven')}, but not required for the verdict`, optional.flatMap(ofUnproven))),
     ...formatList(yellow('warnings'), listWarnings(report).map(formatItem)),
     ...formatList(
@@ -56,15 +54,21 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
 const formatList = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`  ${heading}:`, ...lines];
 
-/** A line to copy into the drill file stands alone. */
-const formatItem = (text: string): string => `    - ${text.replace(/: (- \{ .* \})$/, ':\n        $1')}`;
+const ITEM = '    - ';
+
+/** A line to copy into the drill file stands alone. The report has the whole of each checksum. */
+const formatItem = (text: string): string =>
+  ITEM +
+  text.replace(/: (- \{ .* \})$/, ':\n        $1').replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
 
 const formatRemedy = (advice: string): string => `      what to do: ${asReachedHere(advice)}`;
 
-const formatOmitted = ({ length }: readonly CheckResult[]): string[] =>
-  length === 0
+const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
+  const noun = areOthersListed ? 'more unproven check' : 'unproven check';
+  return length === 0
     ? []
-    : [`  see the report for ${count(length, 'unproven check')} that cannot change the verdict`];
+    : [`  not listed here: ${count(length, noun)} that cannot change the verdict (see the report)`];
+};
 
 /** Such a check did not apply, and its findings are in the list of warnings. */
 export const isOnlyWarning = (check: CheckResult): boolean =>
@@ -72,10 +76,14 @@ export const isOnlyWarning = (check: CheckResult): boolean =>
 
 /** Each remedy follows the failures that it is for. Expectations that fail for the same reason share a line. */
 const formatFailures = (report: Report): string[] =>
-  listRemedies(report).flatMap(({ checks, advice }) => [
-    ...new Set(checks.flatMap((check) => formatFailure(check, report))),
-    formatRemedy(advice),
-  ]);
+  listRemedies(report).flatMap(({ checks, advice }) => {
+    const lines = [...new Set(checks.flatMap((check) => formatFailure(check, report)))];
+    const { length } = lines.filter((line) => line.startsWith(ITEM));
+    return [
+      ...lines,
+      formatRemedy(length > 1 ? `${advice} This applies to the ${length} failures above.` : advice),
+    ];
+  });
 
 function formatFailure(check: CheckResult, report: Report): string[] {
   const faults = listFaults(check, report);
@@ -130,7 +138,9 @@ function formatProblems(problems: readonly Problem[], condition = 'this is expec
 function formatNamed(check: CheckResult, all: readonly CheckResult[]): string {
   const { kind, name, detail } = check;
   const noun = kind === 'expectation' ? 'expectation' : 'check';
-  return formatItem(`${noun} "${name}": ${detail}${formatPosition(check, all)}`);
+  // A name such as "files match" would otherwise read as the result.
+  const failed = check.result === 'fail' ? ' failed' : '';
+  return formatItem(`${noun} "${name}"${failed}: ${detail}${formatPosition(check, all)}`);
 }
 
 /** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */

@@ -60,7 +60,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const removed = adviseOnRemovedNodes(report);
   const advice = `what to do: ${asReachedHere(adviseOn(report))}`;
   const isAdvised =
-    verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.endsWith(advice));
+    verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.includes(advice));
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -181,11 +181,22 @@ function formatFacts(report: Report): string[] {
 const MOST_ROWS = 12;
 
 /** The row has the count and the size of the whole backup. A part that was restored with errors is recorded as not restored. */
-const asPartial = (row: DataRow, { restored, all }: PartFact): DataRow => ({
-  ...row,
-  restored: restored.files === 0 ? row.restored : `${restored.files} of ${count(all.files, 'file')}`,
-  size: `a partial restore, as \`part\` in the drill file asks; the backup has ${formatSize(all.bytes)}`,
-});
+function asPartial(row: DataRow, { restored, all }: PartFact): DataRow {
+  const [files, bytes] = [count(all.files, 'file'), formatSize(all.bytes)];
+  return restored.files === 0
+    ? {
+        ...row,
+        restored: 'failed',
+        size: `${PARTIAL}, but it did not succeed; the backup has ${files} (${bytes})`,
+      }
+    : {
+        ...row,
+        restored: `${restored.files} of ${files}`,
+        size: `${PARTIAL}; the whole backup has ${bytes}`,
+      };
+}
+
+const PARTIAL = 'the drill file asks for a partial restore (`part`)';
 
 /** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {
@@ -212,9 +223,13 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   // "Except" would mislead if it covered the whole table of data.
   const isAllExcepted =
     basis.isPartial && rows.length > 0 && rows.every(({ name }) => basis.except?.includes(name));
-  const lacking = basis.comparedWith === 'production' ? 'production' : 'production or earlier backups';
+  const names = rows.map(({ name }) => name).join(', ');
+  const lacking =
+    basis.comparedWith === 'production'
+      ? `the backup has a manifest of production, but ${names} could not be compared with it`
+      : 'not compared with production or earlier backups';
   return [
-    `  restored data: ${isAllExcepted ? `not compared with ${lacking}` : describeBasis(basis)}`,
+    `  restored data: ${isAllExcepted ? lacking : describeBasis(basis)}`,
     ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
     ...reasons.map(({ subject, detail }) => `    for ${subject}, ${detail}`),
   ];

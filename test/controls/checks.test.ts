@@ -124,7 +124,7 @@ const groups: readonly (readonly Control[])[] = [
         /^attributes\/user: .*attributes was/m,
         /^sparse: .*sparse was true, is false/m,
         /^empty\/deep\/down is missing/m,
-        /^extra is unexpected \(it was not there before\)/m,
+        /^extra: unexpected file or directory \(the original data did not have it\)/m,
         /^the top-level directory: .*mode was/m,
       ],
       harm: (restored) =>

@@ -368,7 +368,7 @@ const CONTROLS: readonly Control[] = [
     'hollow',
     'the file of a secret is neither in git nor in the backup',
     'unproven',
-    /db_password has secrets/,
+    /db_password, which has secrets/,
   ],
   ['has-all', 'lacking', 'a table of the backup before is missing', 'fail', /customers/],
   [

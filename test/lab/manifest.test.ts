@@ -73,7 +73,7 @@ const broken: readonly {
     aspect: 'content',
     what: 'a new file',
     by: 'open(b"names/new\\n", "x")',
-    difference: '"names/new\\n" is unexpected (it was not there before)',
+    difference: '"names/new\\n": unexpected file or directory (the original data did not have it)',
   },
   {
     aspect: 'content',
@@ -286,7 +286,9 @@ describe('the check', () => {
       excluded: expect.arrayContaining([{ what: 'uploads/probes', count: 2 }]) as unknown,
     });
     expect(await observe([])).toMatchObject({
-      differences: ['uploads/probes is unexpected (it was not there before), with 1 entry in it'],
+      differences: [
+        'uploads/probes: unexpected file or directory (the original data did not have it), with 1 entry in it',
+      ],
     });
   });
 

@@ -14,7 +14,7 @@ import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
-const LOST = '../.env has secrets, and would be lost if the machine that runs the drill broke down';
+const LOST = 'a restore needs ../.env, which has secrets and may exist only on this machine';
 const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
 
 let home: string;
@@ -83,8 +83,8 @@ test.for([
   await write('notes/.env', text);
   expect(await check()).toMatch(
     result === 'not checked'
-      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env would be lost/
-      : new RegExp(`^${result}: .*\\.env .*would be lost`),
+      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: a restore needs \.\.\/\.env, which may exist only on this machine/
+      : new RegExp(`^${result}: .*\\.env, which .*may exist only on this machine`),
   );
 });
 
@@ -103,7 +103,7 @@ test('secrets and configs count, but not those of a service that is left out, no
     'leave-out': { job: 'makes backups' },
     from: { directory: '../../bk', env: '../.env' },
   });
-  expect(said.match(/\S+(?= has secrets)/g)).toEqual(['../seal', '../app']);
+  expect(said.match(/\S+(?=, which has secrets)/g)).toEqual(['../seal', '../app']);
 });
 
 describe('the backup', () => {
@@ -113,9 +113,7 @@ describe('the backup', () => {
       await write(`bk/${path}`, ENV);
       const said = await check();
       expect(said).toContain(`../.env is in the backup as /${path}`);
-      expect(said).toContain(
-        'seen: ../stack.yml would be lost if the machine that runs the drill broke down',
-      );
+      expect(said).toContain('seen: a restore needs ../stack.yml, which may exist only on this machine');
     },
   );
 

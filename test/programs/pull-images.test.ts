@@ -124,7 +124,10 @@ test('is checked without a lab as a run looks for it', async () => {
   const name = `${open.address}/shop/checked:1`;
   const path = await tarOf(parseImageName(`${name}@${now}`), now);
   expect(await checkImage({ name: `${name}@${now}` })).toMatchObject({ isThere: true });
-  expect(await checkImage({ name, archives: [path] })).toEqual({ isThere: true, detail: `archive ${path}` });
+  expect(await checkImage({ name, archives: [path] })).toEqual({
+    isThere: true,
+    detail: `will be loaded from the archive ${path}`,
+  });
   open.remove('shop/checked', gone);
   expect(await checkImage({ name: `${name}@${gone}`, archives: [join(home, 'none.tar')] })).toMatchObject({
     isThere: false,

@@ -138,7 +138,7 @@ class Tally {
       this.#ownWrites++;
       const directory = this.#open.at(-1);
       if (directory?.was.path === parentOf(is.path)) directory.hasOwnWrite = true;
-    } else this.#onOneSide(is, 'extra', ' is unexpected (it was not there before)');
+    } else this.#onOneSide(is, 'extra', ': unexpected file or directory (the original data did not have it)');
   }
 
   result(): Comparison {

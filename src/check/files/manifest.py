@@ -22,7 +22,7 @@ from json.encoder import encode_basestring_ascii as quoted
 from multiprocessing import get_context
 
 # A bind mount of a single file is mounted here instead.
-SINGLE = b"/single/file"
+SINGLE = b"/single/mounted-file"
 IS_SINGLE = os.path.exists(SINGLE)
 ROOT = os.path.dirname(SINGLE) if IS_SINGLE else b"/data"
 EXCLUDED = tuple(map(os.fsencode, sys.argv[1:]))

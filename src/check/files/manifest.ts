@@ -33,7 +33,7 @@ export async function readManifest(
   const isFile = name.startsWith('/') && (await node.exec(['sh', '-c', IS_FILE, name])).trim() === 'file';
   const running = await node.startTool({
     argv: ['python3', '-c', PROGRAM, ...excluded],
-    volumes: { [name]: isFile ? '/single/file:ro' : '/data:ro' },
+    volumes: { [name]: isFile ? '/single/mounted-file:ro' : '/data:ro' },
   });
   const isHidden = areNamesHidden(name);
   const manifest = await keepManifest(running.io, async () => {

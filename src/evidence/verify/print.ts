@@ -44,7 +44,7 @@ export function renderVerification(verification: Verification): string {
     {
       0: 'passed: nothing failed',
       1: `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
-      2: `not decided: nothing failed, but ${nameUndecided(verification)} unproven; the other points do not block the result`,
+      2: `not decided: nothing failed, but the required ${nameUndecided(verification)} unproven`,
     }[exitCode],
   ].join('\n');
 }
@@ -73,7 +73,7 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
 const CONCLUSIONS: Readonly<Record<Verification['exitCode'], string>> = {
   0: 'what to conclude: These are the results as they were signed, including drills that did not recover.',
   1: 'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
-  2: 'what to conclude: No inconsistency was found, but the evidence cannot be verified yet. Resolve the points that the next line names, and verify again.',
+  2: 'what to conclude: No inconsistency was found, but the evidence counts as verified only when all required points pass. The other points are optional. Follow the advice under each required point that is unproven, and verify again.',
 };
 
 /** Names each run with its date and its key, the newest first. */
@@ -111,7 +111,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
       ...(problems ?? []).map(({ where, what }) => `${where}: ${what}`),
       ...(notShown ?? []),
     ];
-    return `hidden runs: it cannot be ruled out that a run was removed to hide its result (point 7): ${reason.split('\n')[0]}`;
+    return `hidden runs: unknown. Someone may have removed a run to hide its result; see point 7: ${reason.split('\n')[0]}`;
   }
   return `hidden runs: none of the ${recorded} in the ledger; removed: ${of('removed').length}, with files elsewhere: ${of('elsewhere').length}`;
 }

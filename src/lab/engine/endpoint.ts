@@ -30,7 +30,7 @@ function unknownEngine(address: string): Error {
   const known = contexts.length > 0 ? quoteNames(contexts) : 'none';
   return usage(
     `"${address}" is neither an engine address nor a docker context (known contexts: ${known})`,
-    'Set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock, tcp://host:2375 or ssh://user@host.',
+    'This value comes from --engine, DOCKER_HOST or DOCKER_CONTEXT. Remove that setting, or set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock, tcp://host:2375 or ssh://user@host.',
   );
 }
 

@@ -32,7 +32,8 @@ export async function checkImage(
   for (const path of archives) {
     const list = await listArchive(path).catch((error: DrillError) => error);
     const found = findInArchive(name, path, list, source?.platform ?? platformOf(process.arch));
-    if (typeof found !== 'string') return { isThere: true, detail: found.fact.source };
+    if (typeof found !== 'string')
+      return { isThere: true, detail: `will be loaded from the ${found.fact.source}` };
     reasons.push(found);
   }
   const ofEngine = built && (await (source ?? hostSource).findBuilt(name));
@@ -88,7 +89,7 @@ function replacedAfter(...failed: Parameters<typeof standInAfter>): Reply | unde
   return (
     standIn && {
       isThere: true,
-      detail: `no registry is reachable, so the drill will not test this image; swarm-drill will build a substitute image with ${standIn.software}`,
+      detail: `cannot be pulled (${isOffline() ? 'offline mode is on' : 'no registry is reachable'}), but the drill can still run: swarm-drill will build a substitute image with ${standIn.software}. To test the real image, run the drill with access to its registry`,
     }
   );
 }

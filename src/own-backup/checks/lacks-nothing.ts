@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { runInVolume } from '../../containers/volume.ts';
 import type { Check } from '../../model/check.ts';
+import { NOTHING_IN_BACKUP } from '../../model/released-words.ts';
 import { count } from '../../support/count.ts';
 import { excuse } from '../application/findings.ts';
 import { nameOf } from '../compose/names.ts';
@@ -41,7 +42,9 @@ function describeEmpty(parts: readonly { readonly name: string; readonly isResto
   const names = parts.map(({ name }) => name).join(' and ');
   const skipped = parts.flatMap(({ name, isRestored }) => (isRestored ? [] : name)).join(' and ');
   const empty = `${names} ${parts.length === 1 ? 'is' : 'are'} empty after the restore (0 bytes of data)`;
-  return skipped ? `${empty}. For ${skipped}, the drill file says that the backup has no files` : empty;
+  return skipped
+    ? `${empty}. The current reason for ${skipped} in the drill file, "${NOTHING_IN_BACKUP}", says nothing about production`
+    : empty;
 }
 
 function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {

@@ -98,7 +98,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} named "${name}"`,
     known.length === 0
-      ? `Check the spelling of "${name}" in the drill. If it is correct, add the ${what} to a compose file: they define no ${what} yet.`
+      ? `The compose files of the drill define no ${what} at all. Define the ${what} in one of them, and use the same name in the drill. Or remove "${name}" from the drill.`
       : suggestNames(name, known),
   );
 }

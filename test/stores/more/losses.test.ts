@@ -88,10 +88,19 @@ test.each(Object.entries(CUT).map(([name, [service, , , reason]]) => [service, n
 
 test.each([
   ['mongo', /collection shop\.orders \(mongo\): 600 documents on \S+ 6,000 on/],
-  ['mongo', /collection shop\.reviews \(mongo\): missing from the backup of \S+ but it had 40 documents on/],
-  ['minio', /bucket invoices \(minio\): missing from the backup of \S+ but it had 4 objects on/],
+  [
+    'mongo',
+    /collection shop\.reviews \(mongo\): missing from the backup of \S+ but it had 40 documents in the backup of/,
+  ],
+  [
+    'minio',
+    /bucket invoices \(minio\): missing from the backup of \S+ but it had 4 objects in the backup of/,
+  ],
   ['broker', /vhost mail \(broker\): missing from the backup of/],
-  ['couchdb', /database tags \(couchdb\): missing from the backup of \S+ but it had 7 documents on/],
+  [
+    'couchdb',
+    /database tags \(couchdb\): missing from the backup of \S+ but it had 7 documents in the backup of/,
+  ],
   ['etcd', /keys \(etcd\): 10 objects on \S+ 100 on/],
   ['sessions', /keys in db0 \(sessions\): 50 objects on [^,]+, 500 on/],
   ['mysql', /table posts \(mysql\): 90 rows on [^,]+, down from 900 on/],

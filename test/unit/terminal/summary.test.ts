@@ -127,7 +127,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   expect(listsOf(red)).toEqual([
     '  failed:',
     '    - uploads is missing',
-    '  see the report for 1 unproven check that cannot change the verdict',
+    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
     '  warnings:',
     '    - unknown format',
   ]);
@@ -281,7 +281,7 @@ test('gives the position of an expectation whose text is hidden', () => {
     },
   ];
   expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN)).toContain(
-    '    - expectation "web: cat <hidden>: succeeds": no (entry 2 under `expect` in the drill file)',
+    '    - expectation "web: cat <hidden>: succeeds" failed: no (entry 2 under `expect` in the drill file)',
   );
 });
 
@@ -408,7 +408,9 @@ test.for([
   expect(text).toContain(
     `: met by this partial restore\n    this time is for a restore of only a part of "uploads"; ${rest}\n`,
   );
-  expect(text).toMatch(/uploads +3 of 40 files +a partial restore, .* the backup has 4\.0 kB/);
+  expect(text).toMatch(
+    /uploads +3 of 40 files +the drill file asks for a partial restore .* backup has 4\.0 kB/,
+  );
 });
 
 test('only counts an unproven check of a volume that has failed another check', () => {
@@ -420,7 +422,7 @@ test('only counts an unproven check of a volume that has failed another check', 
   };
   expect(textWith('another')).toContain('no older backup');
   expect(textWith(failed.subject)).not.toContain('no older backup');
-  expect(textWith(failed.subject)).toContain('see the report for 1 unproven check');
+  expect(textWith(failed.subject)).toContain('not listed here: 1 unproven check');
 });
 
 test('counts further problems in a sentence of their own', () => {
@@ -429,7 +431,10 @@ test('counts further problems in a sentence of their own', () => {
 
 test.for([
   [['uploads'], 'compared with production (except uploads)'],
-  [['db', 'uploads'], 'not compared with production'],
+  [
+    ['db', 'uploads'],
+    'the backup has a manifest of production, but db, uploads could not be compared with it',
+  ],
 ] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
   const report = sampleWithLoss();
   const basis = { ...report.basis, comparedWith: 'production', isPartial: true, except };
@@ -444,4 +449,23 @@ test('mentions test writes after an existing backup only if earlier ones were lo
   };
   expect(ageWith(0)).not.toContain('test write');
   expect(ageWith(2)).toContain('13 of 13 test writes lost');
+});
+
+test('says which failures share a remedy, and shortens checksums', () => {
+  const report = buildReport(recoveredSample());
+  const detail = `content was 7 bytes with SHA-256 ${'ab'.repeat(32)}, is empty`;
+  const checks = ['a', 'b'].map((name) => ({
+    ...report.checks[0],
+    name,
+    result: 'fail',
+    detail,
+    differences: [],
+  }));
+  const text = formatDrill({ ...report, verdict: 'not-recovered', checks } as unknown as Report, PLAIN).join(
+    '\n',
+  );
+  expect(text).toContain('check "b" failed: content was 7 bytes with SHA-256 abababab, is empty\n');
+  expect(text.match(/what to do: .*/g)).toEqual([
+    expect.stringMatching(/ This applies to the 2 failures above\.$/),
+  ]);
 });

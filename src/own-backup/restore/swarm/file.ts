@@ -71,11 +71,16 @@ async function inWordsOfDrill<T>(field: string, read: () => Promise<T>): Promise
       code,
       // As with every store: a key that does not fit is a mistake in the drill.
       blame: code.startsWith('wrong-') ? 'usage' : blame,
-      hint: hint && toFields(hint, field),
+      hint: hint && explainFields(toFields(hint, field), field),
       cause: error.cause,
     });
   }
 }
+
+const explainFields = (hint: string, field: string): string =>
+  hint.includes(`\`${field}.`)
+    ? `${hint.replace(/\.$/, '')}. Set the field in the drill file; its value is the path of the file that holds the secret.`
+    : hint;
 
 const toFields = (text: string, field: string): string =>
   text

@@ -35,12 +35,8 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
     const describe = (some: typeof all): string =>
       some.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ');
     if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
-    const others =
-      accepted.length > 0
-        ? `. No action is needed for the other mounts that were not compared: ${describe(accepted)}`
-        : '';
     const advice = adviceFor(open.map(([mount]) => mount));
-    return { unproven: `some mounts could not be compared: ${describe(open)}. ${advice}${others}` };
+    return { unproven: `some mounts could not be compared: ${describe(open)}. ${advice}` };
   },
 });
 

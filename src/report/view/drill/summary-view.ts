@@ -143,7 +143,11 @@ function describeAge(report: Report): Fact {
     label: 'Data age',
     value: formatRpa(report.actual, NOT_MEASURED),
     notes: [...notes, ...(writes === undefined ? [] : [writes])],
-    caveats: hasOlderPart(report) ? ['this is the age of the oldest database or volume in the backup'] : [],
+    caveats: hasOlderPart(report)
+      ? [
+          'this is the age of the oldest data in the backup, such as a dump that the backup job no longer renews',
+        ]
+      : [],
     ...state,
   };
 }

@@ -237,9 +237,9 @@ describe('entries that are there on one side', () => {
       compared: 3,
       mismatched: 3,
       differences: [
-        'a is unexpected (it was not there before)',
-        'c is unexpected (it was not there before)',
-        'e is unexpected (it was not there before)',
+        'a: unexpected file or directory (the original data did not have it)',
+        'c: unexpected file or directory (the original data did not have it)',
+        'e: unexpected file or directory (the original data did not have it)',
       ],
     });
     expect(await compare([a, c, e], [b, d])).toMatchObject({ mismatched: 5, missing: 3 });
@@ -257,7 +257,7 @@ describe('entries that are there on one side', () => {
     });
     expect(found.aspects).toContainEqual({ aspect: 'content', compared: 5002, mismatched: 5001 });
     expect((await compare([], many)).differences).toEqual([
-      'many is unexpected (it was not there before), with 5000 entries in it',
+      'many: unexpected file or directory (the original data did not have it), with 5000 entries in it',
     ]);
   });
 
@@ -282,7 +282,7 @@ describe('the worst differences come first', () => {
     const is = [file('a', { mode: '0600' }), file('b', { sha256: 'bb' }), file('c'), link('d', 'b')];
     expect((await compare(was, is)).differences).toEqual([
       'e is missing',
-      'c is unexpected (it was not there before)',
+      'c: unexpected file or directory (the original data did not have it)',
       'b: content was 5 bytes with SHA-256 aa, is 5 bytes with SHA-256 bb',
       'd: target was a, is b',
       'a: mode was 0644, is 0600',
@@ -342,7 +342,7 @@ describe('writes of swarm-drill itself', () => {
     const { differences, ownWrites } = await compare(was, is);
     expect(ownWrites).toBe(1);
     expect(differences).toEqual([
-      'notes/late-1 is unexpected (it was not there before)',
+      'notes/late-1: unexpected file or directory (the original data did not have it)',
       'other: mtime was 1970-01-01T00:00:01.000000000Z, is 1970-01-01T00:00:02.000000000Z',
     ]);
   });
