@@ -26,17 +26,32 @@ const CUT = {
     'whole/mongo.archive.gz',
     /is damaged or truncated/,
   ],
-  plain: ['mongo', { load: '/forms/mongo-oplog.archive' }, 'forms/mongo-oplog.archive', /^mongorestore: /],
+  plain: [
+    'mongo',
+    { load: '/forms/mongo-oplog.archive' },
+    'forms/mongo-oplog.archive',
+    /^the restore command failed in service mongo: mongorestore: /,
+  ],
   folder: [
     'mongo',
     { load: '/forms/mongo-folder' },
     'forms/mongo-folder/shop/orders.bson.gz',
-    /^mongorestore: /,
+    /^the restore command failed in service mongo: mongorestore: /,
   ],
   mirror: ['minio', { load: '/whole/minio' }, 'whole/minio/photos/2026/7.jpg', /left 1 object incomplete/],
-  definitions: ['broker', { load: '/whole/definitions.json' }, 'whole/definitions.json', /^rabbitmqctl: /],
+  definitions: [
+    'broker',
+    { load: '/whole/definitions.json' },
+    'whole/definitions.json',
+    /^the restore command failed in service broker: rabbitmqctl: /,
+  ],
   documents: ['couchdb', { load: '/whole/couchdb' }, 'whole/couchdb/notes.json', /ends too early/],
-  snapshot: ['etcd', { load: '/whole/etcd.db' }, 'whole/etcd.db', /^etcdctl: /],
+  snapshot: [
+    'etcd',
+    { load: '/whole/etcd.db' },
+    'whole/etcd.db',
+    /^the restore command failed in service etcd: etcdctl: /,
+  ],
   rdb: ['sessions', { redis: '/whole/redis.rdb' }, 'whole/redis.rdb', /cannot load the data file/],
   aof: [
     'sessions',
@@ -87,7 +102,7 @@ test.each(Object.entries(CUT).map(([name, [service, , , reason]]) => [service, n
 );
 
 test.each([
-  ['mongo', /collection shop\.orders \(mongo\): 600 documents on \S+ 6,000 on/],
+  ['mongo', /collection shop\.orders \(mongo\): 600 documents on \S+ down from 6,000 on/],
   [
     'mongo',
     /collection shop\.reviews \(mongo\): missing from the backup of \S+ but it had 40 documents in the backup of/,
@@ -101,8 +116,8 @@ test.each([
     'couchdb',
     /database tags \(couchdb\): missing from the backup of \S+ but it had 7 documents in the backup of/,
   ],
-  ['etcd', /keys \(etcd\): 10 objects on \S+ 100 on/],
-  ['sessions', /keys in db0 \(sessions\): 50 objects on [^,]+, 500 on/],
+  ['etcd', /keys \(etcd\): 10 objects on \S+ down from 100 on/],
+  ['sessions', /keys in db0 \(sessions\): 50 objects on [^,]+, down from 500 on/],
   ['mysql', /table posts \(mysql\): 90 rows on [^,]+, down from 900 on/],
   ['postgres', /table notes \(postgres\): missing from the backup of/],
 ])('%s: names what the night before had: %s', (name, loss) => {
