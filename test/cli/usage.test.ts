@@ -167,7 +167,7 @@ test.each([
     `"${address}" is neither an engine address nor a docker context (known contexts: `,
   );
   expect(stderr).toContain(
-    'what to do: Set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock',
+    'Remove that setting, or set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock',
   );
   expect(stderr).not.toContain('    at ');
 });

@@ -127,7 +127,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   expect(listsOf(red)).toEqual([
     '  failed:',
     '    - uploads is missing',
-    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
+    '  not listed here: 1 unproven check that cannot change the verdict (see the report)',
     '  warnings:',
     '    - unknown format',
   ]);
@@ -468,4 +468,12 @@ test('says which failures share a remedy, and shortens checksums', () => {
   expect(text.match(/what to do: .*/g)).toEqual([
     expect.stringMatching(/ This applies to the 2 failures above\.$/),
   ]);
+});
+
+test('says that the omitted unproven checks are not those that it lists', () => {
+  const report = buildReport(recoveredSample());
+  const checks = [true, false].map((required) => ({ ...report.checks[0], result: 'unproven', required }));
+  expect(listsOf({ ...report, verdict: 'inconclusive', checks } as unknown as Report)).toContain(
+    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
+  );
 });
