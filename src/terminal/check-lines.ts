@@ -61,7 +61,8 @@ const formatItem = (text: string): string =>
   ITEM +
   text.replace(/: (- \{ .* \})$/, ':\n        $1').replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
 
-const formatRemedy = (advice: string): string => `      what to do: ${asReachedHere(advice)}`;
+const formatRemedy = (advice: string, scope = ''): string =>
+  `      what to do: ${scope}${asReachedHere(advice)}`;
 
 const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
   const noun = areOthersListed ? 'more unproven check' : 'unproven check';
@@ -81,7 +82,7 @@ const formatFailures = (report: Report): string[] =>
     const { length } = lines.filter((line) => line.startsWith(ITEM));
     return [
       ...lines,
-      formatRemedy(length > 1 ? `${advice} This applies to the ${length} failures above.` : advice),
+      formatRemedy(advice, checks.length > 1 && length > 1 ? `(for the last ${length} failures) ` : ''),
     ];
   });
 

@@ -58,7 +58,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const shown = result.map((line) => audience.show(line, name).replaceAll(HASHED_VALUE, HIDDEN));
   const forecast = report.stored?.restoreForecast;
   const removed = adviseOnRemovedNodes(report);
-  const advice = `what to do: ${asReachedHere(adviseOn(report))}`;
+  const advice = asReachedHere(adviseOn(report));
   const isAdvised =
     verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.includes(advice));
   const printed = audience
@@ -72,7 +72,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...explainMasks(shown.join('\n'), audience),
     ...shown.slice(1),
     ...printed,
-    ...(isAdvised ? [] : [`  ${advice}`]),
+    ...(isAdvised ? [] : [`  what to do: ${advice}`]),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
     ...formatKept(report),
@@ -224,10 +224,9 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const isAllExcepted =
     basis.isPartial && rows.length > 0 && rows.every(({ name }) => basis.except?.includes(name));
   const names = rows.map(({ name }) => name).join(', ');
-  const lacking =
-    basis.comparedWith === 'production'
-      ? `the backup has a manifest of production, but ${names} could not be compared with it`
-      : 'not compared with production or earlier backups';
+  const isExplained = report.checks.some((check) => check.kind === kind && check.result === 'unproven');
+  const why = isExplained ? '' : `, because production's manifest has no counts that apply to ${names}`;
+  const lacking = `not compared with production${basis.comparedWith === 'production' ? why : ' or earlier backups'}`;
   return [
     `  restored data: ${isAllExcepted ? lacking : describeBasis(basis)}`,
     ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),

@@ -26,7 +26,7 @@ export const doctorSubcommand = new Command('doctor')
   });
 
 function conclude(rows: readonly DoctorRow[], hasLab: boolean): string {
-  if (!hasLab) return 'Drills cannot run on this machine yet: see what to do above.';
+  if (!hasLab) return 'Drills cannot run on this machine yet. Fix each item that is marked "failed" above.';
   return rows.every(({ state }) => state === 'ok')
     ? 'Drills can run on this machine.'
     : 'Drills can run on this machine, but with the limitations listed above.';
@@ -40,7 +40,7 @@ async function checkTar(): Promise<DoctorRow[]> {
     return [];
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    const detail = `${error.message}. Drills of your own backups need GNU tar; other drills run without it`;
+    const detail = `for drills of your own backups, ${error.message}. Other drills run without GNU tar`;
     return [{ subject: 'tar', state: 'unproven', detail, fix: error.hint ?? '' }];
   }
 }

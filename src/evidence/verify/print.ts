@@ -40,7 +40,7 @@ export function renderVerification(verification: Verification): string {
     ...EVIDENCE_LIMITS.map((limit) => `  - ${limit}`),
     '',
     describeHidden(verification),
-    CONCLUSIONS[exitCode],
+    exitCode === 2 ? adviseOnUndecided(verification) : CONCLUSIONS[exitCode],
     {
       0: 'passed: nothing failed',
       1: `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
@@ -51,6 +51,9 @@ export function renderVerification(verification: Verification): string {
 
 const nameUndecided = ({ undecided }: Verification): string =>
   undecided.length === 1 ? `point ${undecided.join('')} is` : `points ${undecided.join(', ')} are`;
+
+const adviseOnUndecided = ({ undecided }: Verification): string =>
+  `what to conclude: No inconsistency was found, but the evidence is not verified yet. Follow the advice above under ${undecided.map((point) => `point ${point}`).join(' and ')}, and verify again. The other unproven points are optional.`;
 
 const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
@@ -70,10 +73,9 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   12: 'the restored backup files match your copies of them (--artifact)',
 };
 
-const CONCLUSIONS: Readonly<Record<Verification['exitCode'], string>> = {
+const CONCLUSIONS: Readonly<Record<0 | 1, string>> = {
   0: 'what to conclude: These are the results as they were signed, including drills that did not recover.',
   1: 'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
-  2: 'what to conclude: No inconsistency was found, but the evidence counts as verified only when all required points pass. The other points are optional. Follow the advice under each required point that is unproven, and verify again.',
 };
 
 /** Names each run with its date and its key, the newest first. */
@@ -111,7 +113,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
       ...(problems ?? []).map(({ where, what }) => `${where}: ${what}`),
       ...(notShown ?? []),
     ];
-    return `hidden runs: unknown. Someone may have removed a run to hide its result; see point 7: ${reason.split('\n')[0]}`;
+    return `hidden runs: none found. But a run could have been removed to hide its result, because point 7 did not pass: ${reason.split('\n')[0]}`;
   }
   return `hidden runs: none of the ${recorded} in the ledger; removed: ${of('removed').length}, with files elsewhere: ${of('elsewhere').length}`;
 }

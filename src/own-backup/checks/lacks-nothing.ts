@@ -2,7 +2,6 @@
 import { posix } from 'node:path';
 import { runInVolume } from '../../containers/volume.ts';
 import type { Check } from '../../model/check.ts';
-import { NOTHING_IN_BACKUP } from '../../model/released-words.ts';
 import { count } from '../../support/count.ts';
 import { excuse } from '../application/findings.ts';
 import { nameOf } from '../compose/names.ts';
@@ -38,24 +37,26 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
   return target.kind === 'load' && item?.kind === 'directory' ? topsOf(item.entries) : undefined;
 }
 
-function describeEmpty(parts: readonly { readonly name: string; readonly isRestored: boolean }[]): string {
-  const names = parts.map(({ name }) => name).join(' and ');
-  const skipped = parts.flatMap(({ name, isRestored }) => (isRestored ? [] : name)).join(' and ');
-  const empty = `${names} ${parts.length === 1 ? 'is' : 'are'} empty after the restore (0 bytes of data)`;
-  return skipped
-    ? `${empty}. The current reason for ${skipped} in the drill file, "${NOTHING_IN_BACKUP}", says nothing about production`
-    : empty;
+function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
+  if (target.kind === 'empty') return `the backup has no files for ${name}`;
+  return tops?.hasFiles && !tops.hasData
+    ? `all files in ${name} are empty (0 bytes) after the restore`
+    : `${name} is empty after the restore`;
 }
+
+const joinTexts = (parts: readonly { readonly text: string }[]): string =>
+  parts.map(({ text }) => text).join(', and ');
 
 function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {
   const { targets, session } = restored;
-  const parts = targets.flatMap((target) =>
-    findEmptyParts(target, topsIn(restored, target), { targets, stacks: session.stacks }).map((name) => ({
+  const parts = targets.flatMap((target) => {
+    const tops = topsIn(restored, target);
+    return findEmptyParts(target, tops, { targets, stacks: session.stacks }).map((name) => ({
       name,
       entry: target.name,
-      isRestored: target.kind !== 'empty',
-    })),
-  );
+      text: describeEmpty(name, target, tops),
+    }));
+  });
   if (parts.length === 0) return [];
   const check: Check = {
     kind: 'places-have-data',
@@ -68,12 +69,12 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
       const open = parts.filter((_, index) => !matches[index]);
       if (open.length > 0)
         return {
-          unproven: `${describeEmpty(open)}. ${adviseOnEmpty(
+          unproven: `${joinTexts(open)}. ${adviseOnEmpty(
             open.map(({ name }) => name),
             context,
           )}`,
         };
-      return { compared: parts.length, differences: [], findings: [excuse(describeEmpty(parts))] };
+      return { compared: parts.length, differences: [], findings: [excuse(joinTexts(parts))] };
     },
   };
   return [check];

@@ -4,6 +4,8 @@ import type { StoredEntry } from '../../store/store.ts';
 export interface Tops {
   /** Whether some file has contents: a `.keep` has none. */
   readonly hasData: boolean;
+  /** Whether there is any file, even an empty one. */
+  readonly hasFiles: boolean;
   /** Folders at the top without a file or a link below them. */
   readonly emptyFolders: readonly string[];
   /** Whether at least half of what is at the top are symbolic links. */
@@ -15,11 +17,13 @@ export function topsCollector() {
   const folders = new Set<string>();
   const filled = new Set<string>();
   let hasData = false;
+  let hasFiles = false;
   let [tops, links] = [0, 0];
   return {
     add({ path, type, bytes }: StoredEntry): void {
       const hasContents = type === 'file' && bytes > 0;
       hasData ||= hasContents;
+      hasFiles ||= type === 'file';
       const end = path.indexOf('/');
       if (end >= 0) {
         if (hasContents || type === 'symlink') filled.add(path.slice(0, end));
@@ -31,6 +35,7 @@ export function topsCollector() {
     },
     tops: (): Tops => ({
       hasData,
+      hasFiles,
       emptyFolders: [...folders].filter((name) => !filled.has(name)).sort(),
       areLinks: links > 0 && 2 * links >= tops,
     }),

@@ -95,10 +95,11 @@ function findUsers(
 }
 
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
+  const withArticle = `${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what}`;
   return usage(
-    `${where}: no stack has ${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what} named "${name}"`,
+    `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `The compose files of the drill define no ${what} at all. Define the ${what} in one of them, and use the same name in the drill. Or remove "${name}" from the drill.`
+      ? `This field needs the name of ${withArticle}, but the compose files of the drill define none. Correct or remove the field, or define the ${what} in a compose file.`
       : suggestNames(name, known),
   );
 }

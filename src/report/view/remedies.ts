@@ -43,18 +43,16 @@ const FIND_LAST_GOOD = 'To find the newest complete backup, run this drill with 
 export const REPAIR =
   'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
 
-const AFTER_RUNBOOK =
-  'Fix the runbook first, and run the drill again. The runbook error may have caused this failure, too.';
-const AFTER_BACKUP =
-  'Fix the other failures first, and run the drill again. They may have caused this failure, too.';
+const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
+const AFTER_BACKUP = 'The missing or damaged data may be the cause. Fix that first, and run the drill again.';
 
 const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'baseline-rows': FIX_JOB,
   'baseline-files': FIX_JOB,
   'matches-production':
-    'Production had this data when the backup was made. Check that the backup job saves it, that the compose files define its volume, and that the drill file has a target for it under `restore`. If the data is excluded on purpose, run the `accept` command that is shown with the failure.',
+    'Production had this data when the backup was made. Check that the backup job saves it, that the compose files define its volume, and that the drill file has a target for it under `restore`. If the data is excluded on purpose, run the suggested `accept` command.',
   'has-all':
-    'If production still has the data, fix the backup job. If the data was deleted on purpose, run the `accept` command that is shown with the failure.',
+    'If production still has the data, fix the backup job. If the data was deleted on purpose, run the suggested `accept` command.',
   'files-arrived': NOTHING_RESTORED,
   'dump-loaded': NOTHING_RESTORED,
   'database-has-rows': NOTHING_RESTORED,
@@ -72,11 +70,11 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'whole-in-time':
     'This drill restored only a part of the data, and estimated the time of a full restore from that part. Make the restore faster, or agree on a longer RTO.',
   'files-whole':
-    'Keep the older backups. Run the drill with `--in-full <file>` to list the damaged paths in that file, and check those paths in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the `accept` command that is shown with the failure.',
+    'Keep the older backups. Run the drill with `--in-full <file>` to list the damaged paths in that file, and check those paths in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
   'rows-find-files':
-    'Look for the missing files in production. To save some of their names in a file, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the `accept` command that is shown with the failure.',
+    'Look for the missing files in production. To save some of their names in a file, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the suggested `accept` command.',
   'application-answers':
-    'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the `accept` command that is shown with the failure.',
+    'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
   'services-run': READ_LOG,
   'own-tests':
     'The report has the output of the command under `tests` in the drill file. To debug the tests against the restored application, run the drill with `--keep`, which leaves the lab running.',
@@ -131,12 +129,12 @@ function adviseOnExpectation({ checks, runbooks, job }: Report): string {
 }
 
 const IN_THE_LAB =
-  'The drill cannot tell whether the backup or the lab makes the service fail. Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the `accept` command that is shown with the finding.';
+  'The drill cannot tell whether the backup or the lab makes the service fail. Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the suggested `accept` command.';
 const OF_FOLDERS =
-  'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the `accept` command that is shown with the finding.';
+  'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
 
 const NEW_DATABASE =
-  'Check which database your backup job dumps. If it dumps the database that the application uses, add the `database:` field that the finding suggests. If it dumps a different one, add the database of the application to the backup job, or run the `accept` command if that database needs no backup.';
+  'Check which database your backup job dumps. If it dumps the database that the application uses, add the `database:` field that is suggested. If it dumps a different one, add the database of the application to the backup job, or run the `accept` command if that database needs no backup.';
 
 export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
   [

@@ -96,7 +96,7 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
       code: 'wrong-key',
       hint: needsPassphrase
         ? 'Use --passphrase-file to pass the passphrase that the file was encrypted with.'
-        : 'Use --identity-file to pass the private key (age identity) of a recipient that the file was encrypted for.',
+        : `${byPassphrase ? 'Remove the passphrase, and use' : 'Use'} --identity-file to pass a private key (age identity) that matches one of the public keys that the backup was encrypted for.`,
     },
   );
 }

@@ -433,7 +433,7 @@ test.for([
   [['uploads'], 'compared with production (except uploads)'],
   [
     ['db', 'uploads'],
-    'the backup has a manifest of production, but db, uploads could not be compared with it',
+    "not compared with production, because production's manifest has no counts that apply to db, uploads",
   ],
 ] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
   const report = sampleWithLoss();
@@ -466,7 +466,7 @@ test('says which failures share a remedy, and shortens checksums', () => {
   );
   expect(text).toContain('check "b" failed: content was 7 bytes with SHA-256 abababab, is empty\n');
   expect(text.match(/what to do: .*/g)).toEqual([
-    expect.stringMatching(/ This applies to the 2 failures above\.$/),
+    expect.stringMatching(/^what to do: \(for the last 2 failures\) A real recovery/),
   ]);
 });
 

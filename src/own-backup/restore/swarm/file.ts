@@ -71,18 +71,22 @@ async function inWordsOfDrill<T>(field: string, read: () => Promise<T>): Promise
       code,
       // As with every store: a key that does not fit is a mistake in the drill.
       blame: code.startsWith('wrong-') ? 'usage' : blame,
-      hint: hint && explainFields(toFields(hint, field), field),
+      hint: hint && toAdvice(hint, field),
       cause: error.cause,
     });
   }
 }
 
-const explainFields = (hint: string, field: string): string =>
-  hint.includes(`\`${field}.`)
-    ? `${hint.replace(/\.$/, '')}. Set the field in the drill file; its value is the path of the file that holds the secret.`
-    : hint;
+/** A hint shows each field with its value. */
+const toAdvice = (hint: string, field: string): string =>
+  hint === toFields(hint, field)
+    ? hint
+    : `Edit the drill file. ${toFields(hint, field, ': <path of the file>')}`;
 
-const toFields = (text: string, field: string): string =>
+const toFields = (text: string, field: string, value = ''): string =>
   text
     .replaceAll(', --passphrase-fd', '')
-    .replaceAll(/--(identity|passphrase|unlock-key)-file/g, (_option, key: string) => `\`${field}.${key}\``);
+    .replaceAll(
+      /--(identity|passphrase|unlock-key)-file/g,
+      (_option, key: string) => `\`${field}.${key}${value}\``,
+    );
