@@ -292,11 +292,11 @@ test('prints each remedy below its failures, and last those that may be a conseq
   const outline = (...kinds: string[]): string[] =>
     formatDrill({ ...report, verdict: 'not-recovered', checks: kinds.map(failing) }, PLAIN)
       .join('\n')
-      .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )\S+ \S+ \S+/gm) ?? [];
+      .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )(?:\(.*?\) )?\S+ \S+ \S+/gm) ?? [];
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'The backup is'],
-    ...['files-arrived', 'dump-loaded', 'Check the log'],
-    ...['expectation', 'Fix the other'],
+    ...['files-arrived', 'dump-loaded', '(for the last 2 failures) Check the log'],
+    ...['expectation', 'The missing or'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
     ...['backup-recent', 'The backup is'],
@@ -305,7 +305,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
   expect(outline('runbook-works', 'dump-loaded', 'backup-recent')).toEqual([
     ...['runbook-works', 'Correct the runbook'],
     ...['backup-recent', 'The backup is'],
-    ...['dump-loaded', 'Fix the runbook'],
+    ...['dump-loaded', 'The runbook error'],
   ]);
 });
 
@@ -426,7 +426,7 @@ test('only counts an unproven check of a volume that has failed another check', 
 });
 
 test('counts further problems in a sentence of their own', () => {
-  expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(/ UTC\. See below for 1 more problem$/);
+  expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(/\w\. See below for 1 more problem$/);
 });
 
 test.for([
