@@ -60,7 +60,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const removed = adviseOnRemovedNodes(report);
   const advice = asReachedHere(adviseOn(report));
   const isAdvised =
-    verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.includes(advice));
+    verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.endsWith(advice));
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);

@@ -167,7 +167,7 @@ test.each([
     `"${address}" is neither an engine address nor a docker context (known contexts: `,
   );
   expect(stderr).toContain(
-    'Remove that setting, or set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock',
+    'what to do: This value comes from --engine, DOCKER_HOST or DOCKER_CONTEXT. Remove that setting, or set --engine or DOCKER_HOST to a full address, such as unix:///var/run/docker.sock',
   );
   expect(stderr).not.toContain('    at ');
 });
@@ -198,7 +198,7 @@ test('doctor names a tar that is not GNU tar, with the remedy', async () => {
   const env = { PATH: `${bin}:${process.env['PATH']}` };
   const { stdout } = await swarmDrillWith(env, 'doctor', '--engine', 'tcp://127.0.0.1:9');
   expect(stdout).toMatch(
-    /unproven +tar: for drills of your own backups, GNU tar is required, .* bsdtar 3\.5\.3\. Other drills run without GNU tar\s+what to do: Install GNU tar/,
+    /unproven +tar: for drills of your own backups, GNU tar is required, but this machine has bsdtar 3\.5\.3\. Other drills run without GNU tar\s+what to do: Install GNU tar/,
   );
 });
 

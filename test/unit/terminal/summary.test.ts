@@ -409,7 +409,7 @@ test.for([
     `: met by this partial restore\n    this time is for a restore of only a part of "uploads"; ${rest}\n`,
   );
   expect(text).toMatch(
-    /uploads +3 of 40 files +the drill file asks for a partial restore .* backup has 4\.0 kB/,
+    /uploads +3 of 40 files +the drill file asks for a partial restore \(`part`\); the whole backup has 4\.0 kB/,
   );
 });
 
@@ -426,7 +426,9 @@ test('only counts an unproven check of a volume that has failed another check', 
 });
 
 test('counts further problems in a sentence of their own', () => {
-  expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(/\w\. See below for 1 more problem$/);
+  expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(
+    / on \d{4}-\d\d-\d\d\. See below for 1 more problem$/,
+  );
 });
 
 test.for([

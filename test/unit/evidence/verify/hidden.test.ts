@@ -43,7 +43,7 @@ test('says why it is not known whether a run was hidden', async () => {
   await reports.addRun();
   const verification = await verifyEvidence(reports.path, await pin(reports, { keys: [] }));
   expect(renderVerification(verification)).toMatch(
-    /\nhidden runs: none found\. But .* point 7 did not pass: ledger.sigstore.json: signed by [0-9a-f]{16}; pass that public key with --key\nwhat to conclude: No inconsistency .*\nnot decided: nothing failed, but the required points 1, 7 are unproven/,
+    /\nhidden runs: none found\. But a run could have been removed to hide its result, because point 7 did not pass: ledger.sigstore.json: signed by [0-9a-f]{16}; pass that public key with --key\nwhat to conclude: No inconsistency .*\nnot decided: nothing failed, but the required points 1, 7 are unproven/,
   );
 });
 
