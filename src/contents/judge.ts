@@ -20,7 +20,7 @@ export function observeChanges(
   const { of, before, production } = compared;
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
-    return notChecked('there is no earlier backup to compare with');
+    return notChecked('the drill has no counts from an earlier backup yet');
   const comparable = countComparable(compared, changes);
   if (comparable === 0)
     return notChecked('no count of an earlier backup or of production is comparable with this backup');

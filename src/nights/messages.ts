@@ -58,9 +58,11 @@ export async function sendMessage(
   print: (text: string) => void,
 ): Promise<void> {
   const deliveries = await deliver(message, recipients);
+  // After an error, "delivered" alone would read as if something had worked after all.
+  const what = message.event === 'failed' ? ' a notification that no drill ran' : '';
   for (const delivery of deliveries)
     if (message.event !== 'start' || delivery.result === 'failed')
-      print(`notify: ${describeDelivery(delivery)}`);
+      print(`notify: ${describeDelivery(delivery)}${delivery.result === 'delivered' ? what : ''}`);
   await recordDeliveries(reports, message, deliveries).catch((error: unknown) =>
     print(`warning: the delivery status of the notifications was not recorded: ${reasonOf(error)}`),
   );

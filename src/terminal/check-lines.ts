@@ -1,7 +1,7 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import { isNotApplicable, isUnresolved } from '../report/check-status.ts';
+import { isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
 import {
   isNamedByUser,
@@ -35,18 +35,20 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
   const isBlocked = checks.some(
     (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
   );
-  const ofUnproven = (check: CheckResult): string[] => formatUnproven(check, checks);
-  const listed = [...formatDoubts(report), ...required.flatMap(ofUnproven)];
+  const ofUnproven = (check: CheckResult): string => formatItem(describeUnproven(check, checks));
+  const listed = [...formatDoubts(report), ...required.map(ofUnproven)];
   return [
     ...formatList(red('failed'), formatFailures(report)),
     ...formatList(`${yellow('unproven')} (neither passed nor failed)`, listed),
     ...(isBlocked
       ? formatOmitted(optional, listed.length > 0)
-      : formatList(`${yellow('unproven')}, but not required for the verdict`, optional.flatMap(ofUnproven))),
+      : formatList(`${yellow('unproven')}, but not required for the verdict`, optional.map(ofUnproven))),
     ...formatList(yellow('warnings'), listWarnings(report).map(formatItem)),
     ...formatList(
       dim('not checked'),
-      isBlocked ? [] : checks.filter(isNotApplicable).map((check) => formatNamed(check, checks)),
+      isBlocked
+        ? []
+        : checks.filter(isNotApplicable).map((check) => formatItem(describeNamed(check, checks))),
     ),
   ];
 }
@@ -54,15 +56,11 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
 const formatList = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`  ${heading}:`, ...lines];
 
-const ITEM = '    - ';
-
 /** A line to copy into the drill file stands alone. The report has the whole of each checksum. */
 const formatItem = (text: string): string =>
-  ITEM +
-  text.replace(/: (- \{ .* \})$/, ':\n        $1').replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
-
-const formatRemedy = (advice: string, scope = ''): string =>
-  `      what to do: ${scope}${asReachedHere(advice)}`;
+  `    - ${text}`
+    .replace(/: (- \{ .* \})$/, ':\n        $1')
+    .replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
 
 const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
   const noun = areOthersListed ? 'more unproven check' : 'unproven check';
@@ -75,73 +73,80 @@ const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: bool
 export const isOnlyWarning = (check: CheckResult): boolean =>
   check.notChecked === true && !check.required && isUnresolved(check) && listDoubts(check).length === 0;
 
+/** A problem, with the lines that belong under it. */
+interface Item extends Problem {
+  readonly details?: readonly string[];
+}
+
 /** Each remedy follows the failures that it is for. Expectations that fail for the same reason share a line. */
 const formatFailures = (report: Report): string[] =>
   listRemedies(report).flatMap(({ checks, advice }) => {
-    const lines = [...new Set(checks.flatMap((check) => formatFailure(check, report)))];
-    const { length } = lines.filter((line) => line.startsWith(ITEM));
-    return [
-      ...lines,
-      formatRemedy(advice, checks.length > 1 && length > 1 ? `(for the last ${length} failures) ` : ''),
-    ];
+    const all = checks.flatMap((check) => listFailure(check, report));
+    const items = [...new Map(all.map((item) => [item.text, item])).values()];
+    const isShared = checks.length > 1 && items.length > 1;
+    return formatGroup(items, `${isShared ? `(for the ${items.length} failures just above) ` : ''}${advice}`);
   });
 
-function formatFailure(check: CheckResult, report: Report): string[] {
-  const faults = listFaults(check, report);
-  if (faults.length === 0) return [formatNamed(check, report.checks), ...formatOtherDifferences(check)];
-  // The difference of a test suite includes its output. The detail has only the last line of it.
-  if (check.kind === 'own-tests') return [formatItem(check.detail)];
-  const [label, condition] = reportsDataLoss(check)
-    ? ['data loss: ', 'the data was deleted on purpose']
-    : ['', undefined];
-  const position = formatPosition(check, report.checks);
-  return formatProblems(
-    faults.map((fault) => ({ ...fault, text: `${label}${fault.text}${position}` })),
-    condition,
-  );
-}
-
-/** The detail of a check has only one of its differences. */
-const formatOtherDifferences = ({ detail, differences }: CheckResult): string[] =>
-  differences
-    .filter((text) => !detail.includes(text) && !text.includes('\n'))
-    .slice(0, MOST_DIFFERENCES)
-    .map((text) => `      also: ${text}`);
-
 const formatDoubts = (report: Report): string[] =>
-  listDoubtRemedies(report).flatMap(({ checks, advice }) => [
-    ...checks.flatMap((check) => formatProblems(listDoubts(check))),
-    formatRemedy(advice),
-  ]);
+  listDoubtRemedies(report).flatMap(({ checks, advice }) =>
+    formatGroup(
+      checks.flatMap((check) => limitProblems(listDoubts(check))),
+      advice,
+    ),
+  );
 
-function formatUnproven(check: CheckResult, all: readonly CheckResult[]): string[] {
-  return isNamedByUser(check)
-    ? [formatNamed(check, all)]
-    : [
-        formatItem(`${check.notChecked ? 'not checked (required): ' : ''}${check.detail}`),
-        `      (name of the check in the report: "${check.name}")`,
-      ];
-}
-
-function formatProblems(problems: readonly Problem[], condition = 'this is expected'): string[] {
-  const more = problems.length - MOST_PROBLEMS;
+/** The `accept` commands come last, because the advice says when to use them. */
+function formatGroup(items: readonly Item[], advice: string): string[] {
+  const commands = [...new Set(items.flatMap(({ accept }) => accept ?? []))];
   return [
-    ...problems
-      .slice(0, MOST_PROBLEMS)
-      .flatMap(({ text, accept }) => [
-        formatItem(text),
-        ...(accept === undefined ? [] : [`      if ${condition}, run: ${accept}`]),
-      ]),
-    ...(more > 0 ? [formatItem(`the report lists ${count(more, 'more problem')} of this check`)] : []),
+    ...items.flatMap(({ text, details = [] }) => [
+      formatItem(text),
+      ...details.map((detail) => `      ${detail}`),
+    ]),
+    `      what to do: ${asReachedHere(advice)}`,
+    ...(commands.length > 1
+      ? ['      to accept one of these as expected:', ...commands.map((command) => `        ${command}`)]
+      : commands.map((command) => `      to accept this as expected: ${command}`)),
   ];
 }
 
-function formatNamed(check: CheckResult, all: readonly CheckResult[]): string {
+function listFailure(check: CheckResult, report: Report): Item[] {
+  const faults = listFaults(check, report);
+  if (faults.length === 0)
+    return [{ text: describeNamed(check, report.checks), details: listOtherDifferences(check) }];
+  // The difference of a test suite includes its output. The detail has only the last line of it.
+  if (check.kind === 'own-tests') return [{ text: check.detail }];
+  const label = reportsDataLoss(check) ? 'data loss: ' : '';
+  const position = formatPosition(check, report.checks);
+  return limitProblems(faults.map((fault) => ({ ...fault, text: `${label}${fault.text}${position}` })));
+}
+
+/** The detail of a check has only one of its differences. If a sentence of advice follows it, more examples would read as part of that advice. */
+const listOtherDifferences = ({ detail, differences }: CheckResult): string[] =>
+  (/\. [A-Z]/.test(detail) ? [] : differences)
+    .filter((text) => !detail.includes(text) && !text.includes('\n'))
+    .slice(0, MOST_DIFFERENCES)
+    .map((text) => `another difference: ${text}`);
+
+function limitProblems(problems: readonly Problem[]): Problem[] {
+  const more = problems.length - MOST_PROBLEMS;
+  return [
+    ...problems.slice(0, MOST_PROBLEMS),
+    ...(more > 0 ? [{ text: `the report lists ${count(more, 'more problem')} of this check` }] : []),
+  ];
+}
+
+const describeUnproven = (check: CheckResult, all: readonly CheckResult[]): string =>
+  isNamedByUser(check)
+    ? describeNamed(check, all)
+    : `${check.notChecked ? 'not checked (required): ' : ''}${check.detail}`;
+
+function describeNamed(check: CheckResult, all: readonly CheckResult[]): string {
   const { kind, name, detail } = check;
   const noun = kind === 'expectation' ? 'expectation' : 'check';
   // A name such as "files match" would otherwise read as the result.
-  const failed = check.result === 'fail' ? ' failed' : '';
-  return formatItem(`${noun} "${name}"${failed}: ${detail}${formatPosition(check, all)}`);
+  const result = { fail: ' failed', unproven: ' is unproven', pass: '', 'not checked': '' }[statusOf(check)];
+  return `${noun} "${name}"${result}: ${detail}${formatPosition(check, all)}`;
 }
 
 /** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */

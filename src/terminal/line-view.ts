@@ -54,9 +54,13 @@ export class LineView {
     if (!this.#isVerbose) return this.#showPhase(drill, event);
     if (event.event === 'phase') this.print(`${name}: ${phaseLabel(event.phase)}`);
     if (event.event !== 'step-end' || step?.parent !== null) return;
-    const line = `${name}:   ${step.name} ${formatSeconds(event.t - step.start)}`;
+    const time = formatSeconds(event.t - step.start);
     this.print(
-      event.error === null ? line : red(`${line}, failed: ${this.audience.show(event.error, name)}`),
+      event.error === null
+        ? `${name}:   ${step.name} ${time}`
+        : red(
+            `${name}:   the step "${step.name}" failed after ${time}: ${this.audience.show(event.error, name)}`,
+          ),
     );
   }
 

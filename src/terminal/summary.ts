@@ -2,13 +2,12 @@
 import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import type { PartFact } from '../model/part.ts';
 import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
-import { type DataRow, listData } from '../report/view/drill/data-view.ts';
+import { describeComparedData, listData } from '../report/view/drill/data-view.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -18,10 +17,9 @@ import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../report/view/drill/production-view.ts';
-import { type Basis, describeBasis } from '../drill/verdict/basis.ts';
+import type { Basis } from '../drill/verdict/basis.ts';
 import { isDecidedByUnproven } from '../drill/verdict/verdict.ts';
 import { count } from '../support/count.ts';
-import { formatSize } from '../support/size.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
 export function formatSummary(
@@ -74,9 +72,16 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...printed,
     ...(isAdvised ? [] : [`  what to do: ${advice}`]),
     ...(removed === undefined ? [] : [`    ${removed}`]),
-    ...(forecast ? formatRestoreProblems(forecast, colours).map((line) => audience.show(line, name)) : []),
+    ...formatRealRestore(report, colours).map((line) => audience.show(line, name)),
     ...formatKept(report),
   ];
+}
+
+/** Unless the verdict is green, the table of data and the unproven checks already say what a real restore would skip. */
+function formatRealRestore({ verdict, stored }: Report, colours: Palette): string[] {
+  const forecast = stored?.restoreForecast;
+  if (!forecast) return [];
+  return formatRestoreProblems(verdict === 'recovered' ? forecast : { ...forecast, gaps: [] }, colours);
 }
 
 const ONLY_IN_LAB =
@@ -155,10 +160,7 @@ function formatCounts(checks: readonly CheckResult[]): string {
 /** The same as on the first screen of the report. */
 function formatFacts(report: Report): string[] {
   const [backup, recovery, age] = listFacts(report);
-  const rows = listData(report).map((row) => {
-    const part = report.stored?.parts?.find(({ of }) => of === row.name);
-    return part ? asPartial(row, part) : row;
-  });
+  const rows = listData(report);
   const widthOf = (field: 'name' | 'restored'): number => Math.max(...rows.map((row) => row[field].length));
   return [
     ...[backup, recovery, age].flatMap(({ label, value, notes, caveats = [] }) => [
@@ -179,24 +181,6 @@ function formatFacts(report: Report): string[] {
 }
 
 const MOST_ROWS = 12;
-
-/** The row has the count and the size of the whole backup. A part that was restored with errors is recorded as not restored. */
-function asPartial(row: DataRow, { restored, all }: PartFact): DataRow {
-  const [files, bytes] = [count(all.files, 'file'), formatSize(all.bytes)];
-  return restored.files === 0
-    ? {
-        ...row,
-        restored: 'failed',
-        size: `${PARTIAL}, but it did not succeed; the backup has ${files} (${bytes})`,
-      }
-    : {
-        ...row,
-        restored: `${restored.files} of ${files}`,
-        size: `${PARTIAL}; the whole backup has ${bytes}`,
-      };
-}
-
-const PARTIAL = 'the drill file asks for a partial restore (`part`)';
 
 /** The line of a green verdict already has its basis. A drill that ran no check has compared nothing. */
 function formatBasis(report: Report, colours: Palette): string[] {
@@ -220,17 +204,10 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
-  // "Except" would mislead if it covered the whole table of data.
-  const isAllExcepted =
-    basis.isPartial && rows.length > 0 && rows.every(({ name }) => basis.except?.includes(name));
-  const names = rows.map(({ name }) => name).join(', ');
-  const isExplained = report.checks.some((check) => check.kind === kind && check.result === 'unproven');
-  const why = isExplained ? '' : `, because production's manifest has no counts that apply to ${names}`;
-  const lacking = `not compared with production${basis.comparedWith === 'production' ? why : ' or earlier backups'}`;
   return [
-    `  restored data: ${isAllExcepted ? lacking : describeBasis(basis)}`,
+    `  restored data: ${describeComparedData(basis, rows)}`,
     ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
-    ...reasons.map(({ subject, detail }) => `    for ${subject}, ${detail}`),
+    ...reasons.map(({ subject, detail }) => `    ${subject}: ${detail}`),
   ];
 }
 

@@ -51,6 +51,7 @@ test.for([
     'restore: { db: { postgres: TODO-dump } }',
     'restore.db.postgres still has the placeholder TODO-dump',
   ],
+  ['an env file below a file', 'env: good.drill.yml/backup.env', 'backup.env: not a directory'],
   [
     'what Docker refuses',
     'env: ../missing.env',
@@ -66,6 +67,7 @@ test.for([
   const listed = await swarmDrill('list');
   expect(listed.exitCode).toBe(2);
   expect(listed.stdout).toMatch(/good .*\n.*shop /);
+  expect(listed.stderr).toContain('The drill in drills/shop.drill.yml cannot start:\n');
   expect(listed.stderr).toContain(reason);
 });
 

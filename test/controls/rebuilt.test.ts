@@ -213,9 +213,9 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
     const faults = {
       'db: roles and grants match': /shop.* no longer accepts the password/,
       './uploads: files match': /tulip\.jpg is missing/,
-      'web:/etc/apt: files match': /new: unexpected file or directory \(the original data did not have it\)/,
+      'web:/etc/apt: files match': /unexpected file or directory: "new"/,
       './site: files match': /^css\/main\.css: /,
-      './motd.txt: files match': /^mounted-file: /,
+      './motd.txt: files match': /^the mounted file: /,
       'sessions: keys match': /1 key is missing, and 1 key has another value/,
       ...(deploy && {
         'inventory matches': /^(?=.*\.Env: )(?=.*\.Networks: )/s,

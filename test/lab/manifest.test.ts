@@ -55,25 +55,26 @@ const broken: readonly {
     aspect: 'content',
     what: 'one byte of a file, with the same size and time',
     by: 'open("modes/0600", "r+b").write(b"x")',
-    difference: /^modes\/0600: content was 100 bytes with SHA-256 \w{64}, is 100 bytes with SHA-256 \w{64}$/,
+    difference:
+      /^modes\/0600: content changed from 100 bytes with SHA-256 \w{64} to 100 bytes with SHA-256 \w{64}$/,
   },
   {
     aspect: 'content',
     what: 'one byte of a large file',
     by: 'with open("large", "r+b") as file: file.seek(1500000); file.write(b"x")',
-    difference: /^large: content was 2097152 bytes/,
+    difference: /^large: content changed from 2097152 bytes/,
   },
   {
     aspect: 'content',
     what: 'one byte of a file whose name is not UTF-8',
     by: String.raw`open(b"names/not-utf8-\xff\xfe", "r+b").write(b"x")`,
-    difference: /^names\/not-utf8-\\xff\\xfe: content was/,
+    difference: /^names\/not-utf8-\\xff\\xfe: content changed from/,
   },
   {
     aspect: 'content',
     what: 'a new file',
     by: 'open(b"names/new\\n", "x")',
-    difference: '"names/new\\n": unexpected file or directory (the original data did not have it)',
+    difference: 'unexpected file or directory: "names/new\\n"',
   },
   {
     aspect: 'content',
@@ -86,61 +87,62 @@ const broken: readonly {
     aspect: 'FIFOs',
     what: 'a file in its place',
     by: 'os.remove("special/fifo"); os.close(os.open("special/fifo", os.O_CREAT, 0o644))',
-    difference: 'special/fifo: was a FIFO, is a file',
+    difference: 'special/fifo: changed from a FIFO to a file',
   },
   {
     aspect: 'owner',
     what: 'another group',
     by: 'os.chown("modes/0640", -1, 7)',
-    difference: 'modes/0640: owner was 1001:2001, is 1001:7',
+    difference: 'modes/0640: owner changed from 1001:2001 to 1001:7',
   },
   {
     aspect: 'owner',
     what: 'the owner of a symbolic link',
     by: 'os.lchown("links/dangling", 7, -1)',
-    difference: 'links/dangling: owner was 1234:5678, is 7:5678',
+    difference: 'links/dangling: owner changed from 1234:5678 to 7:5678',
   },
   {
     aspect: 'mode',
     what: 'other permissions',
     by: 'os.chmod("modes/0755", 0o750)',
-    difference: 'modes/0755: mode was 0755, is 0750',
+    difference: 'modes/0755: mode changed from 0755 to 0750',
   },
   {
     aspect: 'set-uid bits',
     what: 'chmod u-s',
     by: 'os.chmod("modes/4755", 0o755)',
-    difference: 'modes/4755: set-uid mode was 4000, is 0000',
+    difference: 'modes/4755: set-uid mode changed from 4000 to 0000',
   },
   {
     aspect: 'mtime',
     what: 'a time five seconds later',
     by: 'touch(b"./modes/0444", 5 * 10**9)',
-    difference: /^modes\/0444: mtime was/,
+    difference: /^modes\/0444: mtime changed from/,
   },
   {
     aspect: 'mtime below a second',
     what: 'a time one nanosecond off',
     by: 'touch(b"./links/relative", 1 if times[b"./links/relative"] % 10**9 == 0 else -1)',
-    difference: /^links\/relative: mtime was/,
+    difference: /^links\/relative: mtime changed from/,
   },
   {
     aspect: 'mtime before 1970',
     what: 'a time that became 1970',
     by: 'touch(b"./times/1969", 86_400 * 10**9)',
-    difference: 'times/1969: mtime was 1969-12-31T00:00:00.123456789Z, is 1970-01-01T00:00:00.123456789Z',
+    difference:
+      'times/1969: mtime changed from 1969-12-31T00:00:00.123456789Z to 1970-01-01T00:00:00.123456789Z',
   },
   {
     aspect: 'mtime after 2038',
     what: 'a time 32 bits earlier',
     by: 'touch(b"./times/2100", -(2**32) * 10**9)',
-    difference: /^times\/2100: mtime was 2100-01-01T00:00:00.123456789Z, is 1963/,
+    difference: /^times\/2100: mtime changed from 2100-01-01T00:00:00.123456789Z to 1963/,
   },
   {
     aspect: 'mtime after 2262',
     what: 'a time in another year',
     by: 'touch(b"./times/2300", -(2**32) * 10**9)',
-    difference: /^times\/2300: mtime was 2300-01-01T00:00:00.123456789Z, is 2163/,
+    difference: /^times\/2300: mtime changed from 2300-01-01T00:00:00.123456789Z to 2163/,
   },
   {
     aspect: 'sockets',
@@ -152,19 +154,19 @@ const broken: readonly {
     aspect: 'devices',
     what: 'another number',
     by: 'os.remove("special/characters"); os.mknod("special/characters", 0o20600, os.makedev(1, 5))',
-    difference: 'special/characters: device was 1:7, is 1:5',
+    difference: 'special/characters: device changed from 1:7 to 1:5',
   },
   {
     aspect: 'file flags',
     what: 'a removed flag',
     by: 'import fcntl, struct; fcntl.ioctl(open("attributes/no-dump", "rb"), 0x40086602, struct.pack("q", 0))',
-    difference: 'attributes/no-dump: flags was d, is none',
+    difference: 'attributes/no-dump: flags changed from d to none',
   },
   {
     aspect: 'symbolic links',
     what: 'another target',
     by: 'os.remove("links/absolute"); os.symlink("elsewhere", "links/absolute")',
-    difference: 'links/absolute: target was /etc/hostname, is elsewhere',
+    difference: 'links/absolute: target changed from /etc/hostname to elsewhere',
   },
   {
     aspect: 'symbolic links',
@@ -177,50 +179,50 @@ const broken: readonly {
     what: 'one name of four becomes a separate file',
     by: 'shutil.copy2("links/hard-0", "links/copy"); os.rename("links/copy", "links/hard-0")',
     entries: 4,
-    difference: 'links/hard-0: number of names was 4 (first links/hard-0), is 1',
+    difference: 'links/hard-0: number of names changed from 4 (first links/hard-0) to 1',
   },
   {
     aspect: 'extended attributes',
     what: 'another value',
     by: 'os.setxattr("attributes/user", "user.comment", b"other")',
     difference:
-      /^attributes\/user: attributes was user\.binary \(\w+\), user\.comment \(\w+\), is user\.binary/,
+      /^attributes\/user: attributes changed from user\.binary \(\w+\), user\.comment \(\w+\) to user\.binary/,
   },
   {
     aspect: 'file capabilities',
     what: 'a missing one',
     by: 'os.removexattr("attributes/capability", "security.capability")',
-    difference: /^attributes\/capability: capability was security\.capability \(\w+\), is none$/,
+    difference: /^attributes\/capability: capability changed from security\.capability \(\w+\) to none$/,
   },
   {
     aspect: 'ACLs',
     what: 'a missing default ACL of a directory',
     by: 'os.removexattr("attributes/default-acl", "system.posix_acl_default")',
-    difference: /^attributes\/default-acl: ACL was system\.posix_acl_default \(\w+\), is none$/,
+    difference: /^attributes\/default-acl: ACL changed from system\.posix_acl_default \(\w+\) to none$/,
   },
   {
     aspect: 'sparse files',
     what: 'a hole filled with zeros',
     by: 'subprocess.run(["cp", "--sparse=never", "-p", "sparse", "full"], check=True); os.rename("full", "sparse")',
-    difference: 'sparse: sparse was true, is false',
+    difference: 'sparse: sparse changed from true to false',
   },
   {
     aspect: 'root directory',
     what: 'its owner',
     by: 'os.chown(".", 7, 7); os.chmod(".", 0o2751)',
-    difference: 'the top-level directory: owner was 1000:1000, is 7:7',
+    difference: 'the top-level directory: owner changed from 1000:1000 to 7:7',
   },
   {
     aspect: 'root directory',
     what: 'its mode',
     by: 'os.chmod(".", 0o2700)',
-    difference: 'the top-level directory: mode was 0751, is 0700',
+    difference: 'the top-level directory: mode changed from 0751 to 0700',
   },
   {
     aspect: 'root directory',
     what: 'its time',
     by: 'touch(b".", -5 * 10**9)',
-    difference: /^the top-level directory: mtime was/,
+    difference: /^the top-level directory: mtime changed from/,
   },
 ];
 
@@ -270,7 +272,7 @@ describe('the check', () => {
     });
     expect(await filesMatch(() => Promise.resolve(files), baseline).observe()).toMatchObject({
       mismatched: 1,
-      differences: [expect.stringMatching(/^attributes\/acl: ACL was/)],
+      differences: [expect.stringMatching(/^attributes\/acl: ACL changed from/)],
     });
   });
 
@@ -286,9 +288,7 @@ describe('the check', () => {
       excluded: expect.arrayContaining([{ what: 'uploads/probes', count: 2 }]) as unknown,
     });
     expect(await observe([])).toMatchObject({
-      differences: [
-        'uploads/probes: unexpected file or directory (the original data did not have it), with 1 entry in it',
-      ],
+      differences: ['unexpected file or directory: "uploads/probes", with 1 entry in it'],
     });
   });
 

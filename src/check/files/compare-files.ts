@@ -3,7 +3,7 @@
 import { FILE_ASPECTS, type Aspect } from '../../model/aspect.ts';
 import type { AspectSeen } from '../../model/check.ts';
 import { namesOwnWrite } from '../../model/own-writes.ts';
-import { isBefore, nameOf, type Entry } from './entry.ts';
+import { isBefore, nameOf, SINGLE_FILE, type Entry } from './entry.ts';
 import { compareEntries, isContent, presence, type Seen } from './file-aspects.ts';
 import type { FileManifest } from './manifest.ts';
 import { countByFolder } from './without-names.ts';
@@ -68,8 +68,8 @@ type Severity = (typeof SEVERITIES)[number];
 
 interface Difference {
   readonly path: string;
-  /** What follows the path in the sentence. */
-  readonly what: string;
+  /** Returns the sentence, given the readable path. */
+  readonly say: (name: string) => string;
   /** Of a missing or new directory: how many entries are below it. */
   within: number;
 }
@@ -129,7 +129,7 @@ class Tally {
     this.#closeUpTo(was.path);
     this.#countEntry(was);
     this.#missing++;
-    this.#onOneSide(was, 'missing', ' is missing');
+    this.#onOneSide(was, 'missing', (name) => `${name} is missing`);
   }
 
   extra(is: Entry): void {
@@ -138,7 +138,7 @@ class Tally {
       this.#ownWrites++;
       const directory = this.#open.at(-1);
       if (directory?.was.path === parentOf(is.path)) directory.hasOwnWrite = true;
-    } else this.#onOneSide(is, 'extra', ': unexpected file or directory (the original data did not have it)');
+    } else this.#onOneSide(is, 'extra', (name) => `unexpected file or directory: ${quote(name)}`);
   }
 
   result(): Comparison {
@@ -177,19 +177,19 @@ class Tally {
     if (differing.length === 0) return;
     const severity = differing.some(({ aspect }) => isContent(aspect)) ? 'content' : 'metadata';
     const what = differing.map(({ difference }) => difference).join('; ');
-    this.#add(severity, { path, what: `: ${what}`, within: 0 });
+    this.#add(severity, { path, say: (name) => `${name}: ${what}`, within: 0 });
   }
 
-  #onOneSide(entry: Entry, severity: 'missing' | 'extra', what: string): void {
+  #onOneSide(entry: Entry, severity: 'missing' | 'extra', say: Difference['say']): void {
     const aspect = presence(entry);
-    this.#count([{ aspect, difference: what }]);
+    this.#count([{ aspect, difference: severity }]);
     if (this.#loses.includes(aspect)) return;
     if (this.#whole?.severity === severity && entry.path.startsWith(`${this.#whole.path}/`)) {
       this.#mismatched++;
       this.#whole.within++;
       return;
     }
-    const difference = { path: entry.path, severity, what, within: 0 };
+    const difference = { path: entry.path, severity, say, within: 0 };
     this.#whole = entry.type === 'd' ? difference : undefined;
     this.#add(severity, difference);
   }
@@ -214,5 +214,13 @@ class Tally {
   }
 }
 
-const describe = ({ path, what, within }: Difference): string =>
-  `${path === '.' ? 'the top-level directory' : nameOf(path)}${what}${within > 0 ? `, with ${within} ${within > 1 ? 'entries' : 'entry'} in it` : ''}`;
+/** A name with control characters already has its quotes. */
+const quote = (name: string): string => (name.startsWith('"') ? name : `"${name}"`);
+
+const NAMES = new Map([
+  ['.', 'the top-level directory'],
+  [SINGLE_FILE, 'the mounted file'],
+]);
+
+const describe = ({ path, say, within }: Difference): string =>
+  `${say(NAMES.get(path) ?? nameOf(path))}${within > 0 ? `, with ${within} ${within > 1 ? 'entries' : 'entry'} in it` : ''}`;

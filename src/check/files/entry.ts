@@ -44,3 +44,6 @@ export function nameOf(bytes: string): string {
   }
 }
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** The path that a bind mount of a single file has in its list of entries. */
+export const SINGLE_FILE = 'mounted-file';

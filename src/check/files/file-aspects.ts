@@ -12,7 +12,7 @@ export interface Seen {
 
 interface Row {
   readonly aspect: FileAspect;
-  /** As in `mode was 0755, is 0644`. */
+  /** As in `mode changed from 0755 to 0644`. */
   readonly called: string;
   /** Undefined for an entry that does not have the aspect. */
   readonly value: (entry: Entry) => string | undefined;
@@ -101,14 +101,14 @@ export function compareEntries(was: Entry, is: Entry, hasTime = true): Seen[] {
       {
         // The one that methods may lose: a symbolic link that became a file, or the other way round.
         aspect: [was, is].map(presence).find((aspect) => aspect !== 'content') ?? 'content',
-        difference: `was a ${TYPES[was.type]?.[0] ?? was.type}, is a ${TYPES[is.type]?.[0] ?? is.type}`,
+        difference: `changed from a ${TYPES[was.type]?.[0] ?? was.type} to a ${TYPES[is.type]?.[0] ?? is.type}`,
       },
     ];
   const seen = ROWS.flatMap(({ aspect, called, value, otherwise = 'none', mayAppear = false }): Seen[] => {
     const [before, now] = [value(was), value(is)];
     if (before === undefined && (now === undefined || mayAppear)) return [];
     if (before === now) return [{ aspect }];
-    return [{ aspect, difference: `${called} was ${before ?? otherwise}, is ${now ?? otherwise}` }];
+    return [{ aspect, difference: `${called} changed from ${before ?? otherwise} to ${now ?? otherwise}` }];
   });
   // Last: a time is often different because something else is.
   if (hasTime) seen.push(...compareTimes(was.mtime, is.mtime));
@@ -138,7 +138,7 @@ const FRACTION = 'mtime below a second';
 function compareTimes(was: string, is: string): Seen[] {
   const aspect = rangeOf(was);
   if (was === is) return was.endsWith('.000000000') ? [{ aspect }] : [{ aspect }, { aspect: FRACTION }];
-  const difference = `mtime was ${moment(was)}, is ${moment(is)}`;
+  const difference = `mtime changed from ${moment(was)} to ${moment(is)}`;
   const apart = nanoseconds(was) - nanoseconds(is);
   return apart > -SECOND && apart < SECOND
     ? [{ aspect }, { aspect: FRACTION, difference }]

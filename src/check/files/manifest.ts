@@ -7,7 +7,7 @@ import { DrillError } from '../../support/errors.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { compressInMemory, decompressInMemory } from '../../support/compress-in-memory.ts';
 import { iterate } from '../../support/backports/backports.ts';
-import type { Entry } from './entry.ts';
+import { type Entry, SINGLE_FILE } from './entry.ts';
 import { areNamesHidden } from './without-names.ts';
 
 /** A volume, or the source of a bind mount, on the node that holds it. */
@@ -33,7 +33,7 @@ export async function readManifest(
   const isFile = name.startsWith('/') && (await node.exec(['sh', '-c', IS_FILE, name])).trim() === 'file';
   const running = await node.startTool({
     argv: ['python3', '-c', PROGRAM, ...excluded],
-    volumes: { [name]: isFile ? '/single/mounted-file:ro' : '/data:ro' },
+    volumes: { [name]: isFile ? `/single/${SINGLE_FILE}:ro` : '/data:ro' },
   });
   const isHidden = areNamesHidden(name);
   const manifest = await keepManifest(running.io, async () => {

@@ -125,7 +125,7 @@ async function printCheck(file: string): Promise<FoundManifests | undefined> {
   console.log(
     findings.length === 0
       ? '\nChecked the drill and its backup: nothing is missing.'
-      : '\nValidation of the drill found these problems:',
+      : '\nThe drill file was written. Checking it found these problems:',
   );
   for (const text of findings) console.log(audienceOf(process.stdout).show(text).replaceAll(/^/gm, '  '));
   return manifests;

@@ -25,8 +25,11 @@ export const listSubcommand = new Command('list')
     const history = await readLastResults(reports);
     const rows = drills.map((drill) => describeDrill(drill, history.get(drill.name)));
     console.log(json ? JSON.stringify(rows, undefined, 2) : formatTable(tabulate(rows)));
-    for (const { mistake } of drills)
-      if (mistake) process.exitCode = reportError(mistake) && EXIT.inconclusive;
+    for (const { mistake, file } of drills) {
+      if (!mistake) continue;
+      console.error(`\nThe drill in ${relative(process.cwd(), file)} cannot start:`);
+      process.exitCode = reportError(mistake) && EXIT.inconclusive;
+    }
   });
 
 type Row = ReturnType<typeof describeDrill>;

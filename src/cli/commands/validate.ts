@@ -100,7 +100,7 @@ const withLastTime = (need: CheckedNeed, last: Occurrence | undefined): CheckedN
 export const describeMistake = (mistake: Error): CheckedNeed => ({
   subject: 'drill',
   state: 'missing',
-  detail: [reasonOf(mistake), shownOutput(mistake).replaceAll(/^(?=.)/gm, '            ')]
+  detail: [`cannot start: ${reasonOf(mistake)}`, shownOutput(mistake).replaceAll(/^(?=.)/gm, '            ')]
     .filter(Boolean)
     .join('\n'),
   fix: hintOf(mistake),

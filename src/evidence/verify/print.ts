@@ -13,7 +13,7 @@ const ORDER: readonly Outcome[] = ['failed', 'not shown', 'passed', 'not applica
 const SHOWN = 20;
 
 export function renderVerification(verification: Verification): string {
-  const { runs, drills, files, path, points, red, circumstances, exitCode } = verification;
+  const { runs, drills, files, path, points, essential, red, circumstances } = verification;
   return [
     `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
@@ -32,6 +32,7 @@ export function renderVerification(verification: Verification): string {
         number,
         title,
         points.filter(({ point }) => String(point) === number),
+        essential.some((point) => String(point) === number),
       ),
     ),
     '',
@@ -39,21 +40,30 @@ export function renderVerification(verification: Verification): string {
     'What these checks can never prove:',
     ...EVIDENCE_LIMITS.map((limit) => `  - ${limit}`),
     '',
-    describeHidden(verification),
-    exitCode === 2 ? adviseOnUndecided(verification) : CONCLUSIONS[exitCode],
-    {
-      0: 'passed: nothing failed',
-      1: `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
-      2: `not decided: nothing failed, but the required ${nameUndecided(verification)} unproven`,
-    }[exitCode],
+    ...describeHidden(verification),
+    ...conclude(verification),
   ].join('\n');
 }
 
-const nameUndecided = ({ undecided }: Verification): string =>
-  undecided.length === 1 ? `point ${undecided.join('')} is` : `points ${undecided.join(', ')} are`;
-
-const adviseOnUndecided = ({ undecided }: Verification): string =>
-  `what to conclude: No inconsistency was found, but the evidence is not verified yet. Follow the advice above under ${undecided.map((point) => `point ${point}`).join(' and ')}, and verify again. The other unproven points are optional.`;
+/** The last line is the result. */
+function conclude({ exitCode, points, undecided }: Verification): string[] {
+  if (exitCode === 0)
+    return [
+      'what to conclude: These are the results as they were signed, including drills that did not recover.',
+      'passed: nothing failed',
+    ];
+  if (exitCode === 1)
+    return [
+      'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
+      `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
+    ];
+  const names = `${undecided.length === 1 ? 'point' : 'points'} ${undecided.join(', ')}`;
+  const risk = undecided.includes(7) ? ', so it is not known whether a run was hidden' : '';
+  return [
+    `what to do: Resolve what is listed under ${names}, and verify again. Optional points may stay unproven.`,
+    `not decided: nothing failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven${risk}`,
+  ];
+}
 
 const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
@@ -65,17 +75,12 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   4: 'no file of a run was changed, removed or added',
   5: 'the reports match the journals that were recorded during the drills',
   6: 'the verdicts match the results of the checks',
-  7: 'the ledger (the list of runs) matches the stored runs, and none of its entries was changed or removed',
+  7: 'the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
   8: 'the drills ran as often as required',
-  9: 'each kind of swarm object, such as secrets, was checked or excluded on purpose',
+  9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',
   11: 'each run was reviewed by someone other than the person who ran it',
   12: 'the restored backup files match your copies of them (--artifact)',
-};
-
-const CONCLUSIONS: Readonly<Record<0 | 1, string>> = {
-  0: 'what to conclude: These are the results as they were signed, including drills that did not recover.',
-  1: 'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
 };
 
 /** Names each run with its date and its key, the newest first. */
@@ -101,24 +106,26 @@ function renderAbsent({ absent }: Verification): string[] {
   return ['Runs in the ledger whose files are not here:', ...limit(lines), ''];
 }
 
-/** Answers in one line what an auditor asks first. */
-function describeHidden({ absent, points, recorded }: Verification): string {
+/** Answers in one line what an auditor asks first, unless the result does. */
+function describeHidden({ absent, points, recorded, exitCode, undecided }: Verification): string[] {
   const of = (wanted: string): string[] =>
     absent.filter(({ state }) => state === wanted).map(({ run }) => run);
   const hidden = of('hidden');
-  if (hidden.length > 0) return `hidden runs: ${hidden.length}: ${limit(hidden).join(', ')}`;
-  const { outcome, problems, notShown } = points.find(({ point }) => point === 7) ?? {};
-  if (outcome !== 'passed') {
-    const [reason = ''] = [
-      ...(problems ?? []).map(({ where, what }) => `${where}: ${what}`),
-      ...(notShown ?? []),
-    ];
-    return `hidden runs: none found. But a run could have been removed to hide its result, because point 7 did not pass: ${reason.split('\n')[0]}`;
-  }
-  return `hidden runs: none of the ${recorded} in the ledger; removed: ${of('removed').length}, with files elsewhere: ${of('elsewhere').length}`;
+  if (hidden.length > 0) return [`hidden runs: ${hidden.length}: ${limit(hidden).join(', ')}`];
+  if (exitCode === 2 && undecided.includes(7)) return [];
+  if (points.find(({ point }) => point === 7)?.outcome !== 'passed')
+    return ['hidden runs: not known, because point 7 did not pass'];
+  return [
+    `hidden runs: none of the ${recorded} in the ledger; removed: ${of('removed').length}, with files elsewhere: ${of('elsewhere').length}`,
+  ];
 }
 
-function renderPoint(number: string, title: string, results: readonly PointResult[]): string[] {
+function renderPoint(
+  number: string,
+  title: string,
+  results: readonly PointResult[],
+  isEssential: boolean,
+): string[] {
   const outcome = ORDER.find((one) => results.some((result) => result.outcome === one)) ?? 'not applicable';
   const several = new Set(results.map(({ run }) => run)).size > 1;
   const lines = (pick: (result: PointResult) => readonly string[]): string[] => {
@@ -135,8 +142,9 @@ function renderPoint(number: string, title: string, results: readonly PointResul
   const details = [...limit(problems), ...limit(open)];
   const seen = several || details.length > 0 ? [] : lines((result) => result.seen).slice(0, 3);
   const label = outcome === 'not shown' ? 'unproven' : outcome;
+  const weight = isEssential ? ' [essential]' : ' [optional]';
   return [
-    `${number.padStart(2)}  ${label.padEnd(14)}  ${title}`,
+    `${number.padStart(2)}  ${label.padEnd(14)}  ${title}${outcome === 'not shown' ? weight : ''}`,
     ...[...details, ...seen].map(
       (line) => `${' '.repeat(20)}${line.replaceAll('\n', `\n${' '.repeat(22)}`)}`,
     ),

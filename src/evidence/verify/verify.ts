@@ -53,7 +53,10 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
     check(10, (findings) => checkFindings(all, findings)),
     artifacts.result(12, null),
   ];
-  const undecided = listUndecided(points, { ...pinned, requiresFrequency: requiresFrequency(reports) });
+  const essential = listEssential(pinned, reports);
+  const undecided = essential.filter((one) =>
+    points.some(({ point, outcome }) => point === one && outcome === 'not shown'),
+  );
   return {
     path: reports.path,
     runs: reports.runs.length,
@@ -76,6 +79,8 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
     red: listRed(reports, pinned.now),
     /** What has to be known with the results, the newest run first. */
     circumstances: describeCircumstances(reports),
+    /** The points that may not stay unproven. */
+    essential,
     /** The unproven points that cause exit code 2, unless a point has failed. */
     undecided,
     exitCode: exitCodeOf(points, undecided),
@@ -150,19 +155,14 @@ const isJournal = (file: string): boolean => /^[^/]+\/journal\.jsonl$/.test(file
 
 /** Points about what a run itself has. */
 const ABOUT_CONTENT: ReadonlySet<PointNumber> = new Set([1, 4, 5, 6]);
-/** Points without which the others mean nothing. */
-const ESSENTIAL: ReadonlySet<PointNumber> = new Set([...ABOUT_CONTENT, 7]);
-const ABOUT_TIME: ReadonlySet<PointNumber> = new Set([2, 3]);
+const ABOUT_TIME: readonly PointNumber[] = [2, 3];
 
-/** Returns the unproven points without which the others mean nothing, in their order. */
-function listUndecided(
-  points: readonly PointResult[],
-  { timeAuthority, requiresFrequency: hasRule }: Pinned & { readonly requiresFrequency: boolean },
-): PointNumber[] {
-  const open = points.filter(({ outcome }) => outcome === 'not shown').map(({ point }) => point);
-  const isEssential = (point: PointNumber): boolean =>
-    ESSENTIAL.has(point) || (timeAuthority !== null && ABOUT_TIME.has(point)) || (hasRule && point === 8);
-  return [...new Set(open)].filter(isEssential).sort((a, b) => a - b);
+/** Returns the points without which the others mean nothing, in their order. */
+function listEssential({ timeAuthority }: Pinned, reports: Reports): PointNumber[] {
+  const essential: PointNumber[] = [...ABOUT_CONTENT, 7];
+  if (timeAuthority !== null) essential.push(...ABOUT_TIME);
+  if (requiresFrequency(reports)) essential.push(8);
+  return essential.sort((a, b) => a - b);
 }
 
 /** Returns 0 for passed, 1 for failed, 2 for not decided. */

@@ -50,7 +50,6 @@ const STAND_INS: Readonly<Record<string, StandIn>> = {
 export const standInFor = ({ repository }: ImageName): StandIn | undefined =>
   STAND_INS[repository.replace(/^(?:.+\/)?library\//, '')];
 
-/** Describes the replacement of a service's image; undefined if the lab has the real one. @param written name in the compose file */
-export const replacementOf = (written: string, images: readonly ImageFact[]): string | undefined =>
-  images.find(({ origin, reference }) => origin === 'debian' && reference === parseImageName(written).local)
-    ?.source;
+/** Whether the lab has a substitute in place of this image. @param written name in the compose file */
+export const isSubstituted = (written: string, images: readonly ImageFact[]): boolean =>
+  images.some(({ origin, reference }) => origin === 'debian' && reference === parseImageName(written).local);

@@ -176,8 +176,8 @@ function describeBroken(
   const isOne = broken === 1;
   const wrong =
     zeros === broken
-      ? `${isOne ? 'has' : 'have'} zeros instead of ${isOne ? 'its' : 'their'} contents`
-      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} with zeros instead of contents` : ''}`;
+      ? `${isOne ? 'is' : 'are'} filled with zero bytes`
+      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} of them filled with zero bytes` : ''}`;
   return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in ${folder}${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
 }
 

@@ -1,5 +1,5 @@
 // The checks of a drill of a stored backup: is it recent, has everything arrived, can the stack be used.
-import { replacementOf } from '../../lab/named/stand-ins.ts';
+import { isSubstituted } from '../../lab/named/stand-ins.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import { NEWEST_FILE } from '../../store/age.ts';
@@ -169,7 +169,7 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
     const age = (now - Number(at)) / 1000;
     return age <= rpo
       ? []
-      : [`${name}: ${path} is ${formatAge(age)} old${by}, but the RPO is ${formatAge(rpo)}`];
+      : [`${name}: ${path} is ${formatSeconds(age)} old${by}, but the RPO is ${formatAge(rpo)}`];
   });
   const oldest = Math.max(0, ...files.map(({ at }) => (now - Number(at)) / 1000));
   return recorded({
@@ -183,7 +183,7 @@ function isRecent({ stored, swarm }: RestoredStacks['found'], rpo: number): Chec
       excluded: stored.flatMap(({ item }) => item.doubts.map((what) => ({ what, count: 1 }))),
       detail:
         differences.join('; ') ||
-        `the oldest part is ${formatAge(oldest)} old, and the RPO is ${formatAge(rpo)}`,
+        `the oldest part is ${formatSeconds(oldest)} old, and the RPO is ${formatAge(rpo)}`,
     },
   });
 }
@@ -194,8 +194,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     reply.missing === 'service' &&
     servicesOf(session)
       .filter(({ fullName }) => question.services.some((one) => one.fullName === fullName))
-      .map(({ image }) => replacementOf(image, session.swarm.lab.images))
-      .find((one) => one !== undefined);
+      .find(({ image }) => isSubstituted(image, session.swarm.lab.images));
   const differences = reply.holds ? [] : [describeAnswer(question, reply)];
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
@@ -206,7 +205,8 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   const [doubt] = [
     reply.unasked,
     change && `probable cause: ${change.reason}. ${USE_COMPOSE}`,
-    replaced && `the lab may be at fault: the service runs a ${replaced}`,
+    replaced &&
+      `the cause may be that the image ${replaced.image} could not be pulled, and the service ran a substitute. Make that image available, and run the drill again`,
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
   ].filter((one) => typeof one === 'string');
@@ -219,7 +219,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     observation:
       doubt === undefined
         ? { compared: 1, differences, detail: describeReply(reply) }
-        : { unproven: `${reply.found}; ${doubt}` },
+        : { unproven: describeDoubt(reply, doubt) },
   });
 }
 
@@ -227,6 +227,12 @@ function describeReply({ holds, found, missing }: Reply): string {
   if (missing === 'service') return `a service is not ready: ${found}`;
   return holds || missing !== undefined ? found : `got ${found}`;
 }
+
+/** The log of a service that did not start is long, so the probable cause comes before it. */
+const describeDoubt = ({ found, missing }: Reply, doubt: string): string =>
+  missing === 'service'
+    ? `a service is not ready; ${doubt.replace(/\.$/, '')}. The error was: ${found}`
+    : `${found}; ${doubt}`;
 
 /** Why a service does not run is the whole reason, whatever it was asked. */
 function describeAnswer({ claim }: Question, reply: Reply): string {

@@ -34,7 +34,7 @@ export const everyPlaceHasEntry = ({
     const advice = first && !second ? describeEntry(first) : adviseOnEntries(missingEntries);
     const texts = missingEntries.map(({ text }) => text).join(', ');
     return {
-      unproven: `the drill restores nothing to ${texts}. ${advice}`,
+      unproven: `the drill has no restore target for ${texts}. ${advice}`,
     };
   },
 });

@@ -26,7 +26,7 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven:
           `everything in the archive ${path} is inside the top-level directory "${folder}", so the files were restored to ${posix.join(name, folder)}, which may be one level too deep. ` +
-          `To restore only the contents of that directory, change the restore target ${name} to \`{ files: ${path}/${folder} }\`. If the extra directory is what you want, add a trailing slash, which only turns this check off: \`{ files: ${path}/ }\``,
+          `To restore only the contents of that directory, change the restore target ${name} to \`{ files: ${path}/${folder} }\`. If the application does expect them in ${posix.join(name, folder)}, confirm that with a trailing slash: \`{ files: ${path}/ }\``,
       }),
     };
   });

@@ -38,14 +38,15 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 }
 
 function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
-  if (target.kind === 'empty') return `the backup has no files for ${name}`;
+  if (target.kind === 'empty')
+    return `${name} was not restored, because the backup had no data for ${name} when the drill file was written`;
   return tops?.hasFiles && !tops.hasData
     ? `all files in ${name} are empty (0 bytes) after the restore`
     : `${name} is empty after the restore`;
 }
 
 const joinTexts = (parts: readonly { readonly text: string }[]): string =>
-  parts.map(({ text }) => text).join(', and ');
+  parts.map(({ text }) => text).join('; ');
 
 function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check[] {
   const { targets, session } = restored;

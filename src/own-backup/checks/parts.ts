@@ -78,7 +78,8 @@ export function judgeEstimate(
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
-  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, and the RTO is ${formatSeconds(rto)}`;
+  const isSame = !isLowerBound && formatSeconds(whole) === formatSeconds(tonight);
+  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}${isSame ? ' (hardly longer than this partial one)' : ''}, and the RTO is ${formatSeconds(rto)}`;
   if (whole > rto * (1 + TOLERANCE)) return { compared: 1, differences: [text], detail: text };
   if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
   return isLowerBound

@@ -10,7 +10,7 @@ const SHOWN_VARIABLES = 10;
 export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
   if (copy.is === 'missing') {
     const reason = copy.reason ?? 'no copy was found in git or the backup';
-    return `a restore needs ${name}, which ${hasSecrets ? 'has secrets and ' : ''}may exist only on this machine: ${reason}`;
+    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, and may exist only on this machine: ${reason}`;
   }
   if (copy.is === 'stated') return `${name} is ${copy.where}, but the drill cannot verify that copy`;
   if (copy.is !== 'other') return `${name} is ${copy.where}`;

@@ -99,7 +99,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `This field needs the name of ${withArticle}, but the compose files of the drill define none. Correct or remove the field, or define the ${what} in a compose file.`
+      ? `The compose files of the drill define no ${what} at all. Define the ${what} there, or remove this field from the drill file.`
       : suggestNames(name, known),
   );
 }

@@ -1,7 +1,7 @@
 // Another version of a database server than the compose file names: what it loads or refuses may say nothing about the user's own.
 import { DATABASES } from '../../databases/all.ts';
 import { parseImageName } from '../../lab/named/name.ts';
-import { replacementOf, standInFor } from '../../lab/named/stand-ins.ts';
+import { isSubstituted, standInFor } from '../../lab/named/stand-ins.ts';
 import type { ImageFact } from '../../lab/lab.ts';
 import { type DrillError, labFailure } from '../../support/errors.ts';
 import { databaseOfKind, kindOfImage } from '../../databases/recognise.ts';
@@ -14,7 +14,7 @@ const NEEDS_OTHER =
 export function judgeOf(image: string, images: readonly ImageFact[], head: Buffer) {
   const name = parseImageName(image);
   const { software } = standInFor(name) ?? {};
-  if (software === undefined || replacementOf(image, images) === undefined)
+  if (software === undefined || !isSubstituted(image, images))
     return { replaced: undefined, unproven: undefined, explain: (error: DrillError) => error };
   const replaced = `a locally built substitute (${software}), because the image ${image} could not be pulled`;
   const [written] = DATABASES.flatMap(({ dumps }) => dumps?.versionIn?.(head) ?? []);

@@ -65,7 +65,10 @@ async function decryptAge(
           'is encrypted with age for an SSH key, but the drill file does not name the private key',
           'In the drill file, add `key: <path of the private SSH key>` under `from`.',
         )
-      : usage('is encrypted with age, but the drill has no key for it', adviseOnKey('AGE_PASSPHRASE'));
+      : usage(
+          'is encrypted with age, but the drill file names no key to decrypt it',
+          adviseOnKey('AGE_PASSPHRASE'),
+        );
   }
   const decrypter = new Decrypter();
   if (passphrase !== undefined) decrypter.addPassphrase(passphrase);

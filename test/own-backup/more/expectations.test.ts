@@ -98,7 +98,9 @@ describe('a drill', needs('restic'), () => {
   test('that forgets a volume runs, names it, and is inconclusive', () => {
     expect(reports.forgotten).toMatchObject({
       verdict: 'inconclusive',
-      reason: expect.stringContaining('the drill restores nothing to uploads (used by service db)') as string,
+      reason: expect.stringContaining(
+        'the drill has no restore target for uploads (used by service db)',
+      ) as string,
     });
   });
 

@@ -191,7 +191,7 @@ describe('encrypted with age', () => {
     await expect(pick('age', '/backup/shop.dump')).rejects.toMatchObject({
       blame: 'usage',
       message: expect.stringMatching(
-        /\.age: is encrypted with age, but the drill has no key for it \(archives in /,
+        /\.age: is encrypted with age, but the drill file names no key to decrypt it \(archives in /,
       ) as string,
     });
   });

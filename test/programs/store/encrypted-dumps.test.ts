@@ -70,7 +70,7 @@ test.for(Object.entries(STORES))(
     await expect(requireKey(await pick(source))).rejects.toMatchObject({
       blame: 'usage',
       message: expect.stringMatching(
-        /^\/dumps\/shop\.sql\.age: is encrypted with age, but the drill has no key for it \(/,
+        /^\/dumps\/shop\.sql\.age: is encrypted with age, but the drill file names no key to decrypt it \(/,
       ) as string,
       hint: expect.stringContaining('`key`') as string,
     });

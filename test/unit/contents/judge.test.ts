@@ -41,7 +41,7 @@ test('a loss names the table, both numbers, both dates, and the command that acc
 
 test('without an earlier backup there is nothing to compare with', () => {
   expect(judge(night(11, { orders: 1 }), { before: [] })).toEqual({
-    unproven: 'there is no earlier backup to compare with',
+    unproven: 'the drill has no counts from an earlier backup yet',
     isOpen: true,
   });
 });

@@ -56,7 +56,10 @@ test('prints why a step failed', () => {
     { t: 1, event: 'step', id: 1, parent: null, name: 'pg_restore', harness: false, at: '' },
     { t: 2.5, event: 'step-end', id: 1, error: 'relation exists' },
   ]);
-  expect(lines).toEqual(['total-loss: restore', 'total-loss:   pg_restore 1.5 s, failed: relation exists']);
+  expect(lines).toEqual([
+    'total-loss: restore',
+    'total-loss:   the step "pg_restore" failed after 1.5 s: relation exists',
+  ]);
 });
 
 test('prints a wait once, after two seconds', () => {

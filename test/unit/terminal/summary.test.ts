@@ -114,7 +114,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   const failed = { ...passed, result: 'fail', differences: [text], findings: [{ is: 'fault', text }] };
   expect(listsOf({ ...report, checks: minor })).toEqual([
     '  unproven, but not required for the verdict:',
-    '    - check "c": not queried',
+    '    - check "c" is unproven: not queried',
     '  warnings:',
     '    - unknown format',
     '  not checked:',
@@ -133,7 +133,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   ]);
 });
 
-test('prints the message of an unproven required check once, before the name of the check', () => {
+test('prints the message of an unproven required check once, without the name of the check', () => {
   const events = recoveredSample().map((event, index, all): JournalEvent =>
     event.event === 'check' && index === all.findIndex((one) => one.event === 'check')
       ? {
@@ -154,7 +154,7 @@ test('prints the message of an unproven required check once, before the name of 
   expect(listsOf(report).slice(0, 3)).toEqual([
     '  unproven (neither passed nor failed):',
     '    - no dump',
-    '      (name of the check in the report: "d")',
+    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
   ]);
 });
 
@@ -167,7 +167,9 @@ test('gives a problem that may not be the fault of the backup its remedy once, n
     ['not-recovered', report.checks],
   ] as const) {
     const text = formatDrill({ ...report, verdict, checks: [...others, doubt] } as Report, PLAIN).join('\n');
-    expect(text).toMatch(/- web does not run\n.* run: accept web\n {6}what to do: The drill cannot tell/);
+    expect(text).toMatch(
+      /- web does not run\n {6}what to do: The drill cannot tell.*\n {6}to accept this as expected: accept web$/m,
+    );
     expect(text.match(/what to do: The drill cannot tell/g)).toHaveLength(1);
   }
 });
@@ -201,7 +203,7 @@ test('explains no mask of a check that is not printed', () => {
 test('lists a data loss among the failures, with the command that accepts it and its remedy', () => {
   const text = formatDrill(sampleWithLoss(), PLAIN).join('\n');
   expect(text).toMatch(
-    /\n {2}failed:\n( {4}- data loss: .*\n {6}if the data was deleted on purpose, run: .*\n){2} {6}what to do: .*--last-good/,
+    /\n {2}failed:\n( {4}- data loss: .*\n){2} {6}what to do: .*--last-good`\.\n {6}to accept one of these as expected:\n {8}.* accept shop db\/order_items .*\n {8}.* accept shop uploads\/\. /,
   );
   expect(text).not.toContain('table orders');
 });
@@ -212,7 +214,9 @@ test('lists the problems of a first backup without speaking of a loss or of olde
     check.comparison ? { ...check, comparison: { ...check.comparison, backups: 0, last: undefined } } : check,
   );
   const text = formatDrill({ ...report, checks } as Report, PLAIN).join('\n');
-  expect(text).toMatch(/ {2}failed:\n {4}- table order_items .*\n {6}if this is expected, run: /);
+  expect(text).toMatch(
+    / {2}failed:\n {4}- table order_items .*\n {4}- .*\n {6}what to do: .*\n {6}to accept one of these/,
+  );
   expect(text).not.toMatch(/data loss|--last-good/);
 });
 
@@ -295,7 +299,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
       .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )(?:\(.*?\) )?\S+ \S+ \S+/gm) ?? [];
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'The backup is'],
-    ...['files-arrived', 'dump-loaded', '(for the last 2 failures) Check the log'],
+    ...['files-arrived', 'dump-loaded', '(for the 2 failures just above) Check the log'],
     ...['expectation', 'The missing or'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
@@ -406,12 +410,72 @@ test.for([
   const stored = { ...report.stored, parts: [part] };
   const text = formatDrill({ ...report, stored } as unknown as Report, PLAIN).join('\n');
   expect(text).toContain(
-    `: met by this partial restore\n    this time is for a restore of only a part of "uploads"; ${rest}\n`,
+    `: met by this partial restore\n    measured with only some of the files of uploads; ${rest}\n`,
   );
   expect(text).toMatch(
     /uploads +3 of 40 files +the drill file asks for a partial restore \(`part`\); the whole backup has 4\.0 kB/,
   );
 });
+
+test.for([
+  ['fail', /uploads +failed a check +see the failures\. Note: .* 4\.0 kB in 40 files/],
+  ['pass', /uploads +0 of 40 files +the drill file asks/],
+] as const)('a partial restore of no file is a failure only if a check has failed: %s', ([result, row]) => {
+  const report = sampleWithLoss();
+  const part = { of: 'uploads', all: { files: 40, bytes: 4000 }, restored: { files: 0, bytes: 0 } };
+  const checks = report.checks.map((check) => (check.subject === 'uploads' ? { ...check, result } : check));
+  const partial = { ...report, checks, stored: { ...report.stored, parts: [part] } };
+  expect(formatDrill(partial as unknown as Report, PLAIN).join('\n')).toMatch(row);
+});
+
+test.for([
+  ['recovered', true],
+  ['not-recovered', false],
+] as const)(
+  'repeats what a real restore would skip only below a green verdict: %s',
+  ([verdict, isRepeated]) => {
+    const report = sampleWithLoss();
+    const gaps = [{ subject: 'radio', detail: 'it has no restore target', isDeclared: false }];
+    const stored = {
+      ...report.stored,
+      restoreForecast: { refusals: [], requirements: [], warnings: [], gaps },
+    };
+    const text = formatDrill({ ...report, verdict, stored } as unknown as Report, PLAIN).join('\n');
+    expect(text).toMatch(/radio +not restored/);
+    expect(text.includes('a real restore would skip:')).toBe(isRepeated);
+  },
+);
+
+test.for([
+  [{ kind: 'dump-loaded' }, ['    - a is missing', '    - b is missing']],
+  [
+    { kind: undefined },
+    [
+      '    - check "mine" failed: 2 differences, for example: a is missing',
+      '      another difference: b is missing',
+    ],
+  ],
+  [
+    { kind: undefined, detail: '2 differences, for example: a is missing. Declare it' },
+    ['    - check "mine" failed: 2 differences, for example: a is missing. Declare it'],
+  ],
+] as const)(
+  'a TypeScript drill names a failed check unless it is a check of a backup: %o',
+  ([own, lines]) => {
+    const report = buildReport(recoveredSample());
+    const failed = {
+      ...report.checks[0],
+      name: 'mine',
+      result: 'fail',
+      mismatched: 2,
+      differences: ['a is missing', 'b is missing'],
+      detail: '2 differences, for example: a is missing',
+      ...own,
+    };
+    const lists = listsOf({ ...report, verdict: 'not-recovered', checks: [failed] as Checks });
+    expect(lists).toEqual(['  failed:', ...lines]);
+  },
+);
 
 test('only counts an unproven check of a volume that has failed another check', () => {
   const report = sampleWithLoss();
@@ -435,7 +499,7 @@ test.for([
   [['uploads'], 'compared with production (except uploads)'],
   [
     ['db', 'uploads'],
-    "not compared with production, because production's manifest has no counts that apply to db, uploads",
+    'only the list of volumes and databases was compared with production, not the data in db, uploads',
   ],
 ] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
   const report = sampleWithLoss();
@@ -468,7 +532,7 @@ test('says which failures share a remedy, and shortens checksums', () => {
   );
   expect(text).toContain('check "b" failed: content was 7 bytes with SHA-256 abababab, is empty\n');
   expect(text.match(/what to do: .*/g)).toEqual([
-    expect.stringMatching(/^what to do: \(for the last 2 failures\) A real recovery/),
+    expect.stringMatching(/^what to do: \(for the 2 failures just above\) A real recovery/),
   ]);
 });
 

@@ -78,10 +78,10 @@ async function inWordsOfDrill<T>(field: string, read: () => Promise<T>): Promise
 }
 
 /** A hint shows each field with its value. */
-const toAdvice = (hint: string, field: string): string =>
-  hint === toFields(hint, field)
-    ? hint
-    : `Edit the drill file. ${toFields(hint, field, ': <path of the file>')}`;
+function toAdvice(hint: string, field: string): string {
+  const withFields = toFields(hint, field, ': <path of the file>');
+  return withFields === hint ? hint : `Edit the drill file. ${withFields}`;
+}
 
 const toFields = (text: string, field: string, value = ''): string =>
   text

@@ -1,5 +1,5 @@
 // Reports the volumes and bind mounts that no check compares. Unless they are disposable, the drill is inconclusive.
-import { type Check, notChecked, summariseDifferences } from '../../../model/check.ts';
+import { type Check, notChecked } from '../../../model/check.ts';
 import { type DataMount, disposableLine } from './data-mounts.ts';
 
 export interface Uncompared {
@@ -36,11 +36,12 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
       some.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ');
     if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
     const advice = adviceFor(open.map(([mount]) => mount));
-    return { unproven: `some mounts could not be compared: ${describe(open)}. ${advice}` };
+    const others = accepted.length > 0 ? `. Other mounts need no comparison: ${describe(accepted)}` : '';
+    return { unproven: `some mounts could not be compared: ${describe(open)}. ${advice}${others}` };
   },
 });
 
-/** Adds the advice to a failure in which nothing was restored, as with a cache. */
+/** Adds the advice to a failure in which nothing is as it was before the backup, as with a cache that its service fills again. */
 export const withDisposableHint = (mounts: readonly DataMount[], check: Check): Check => ({
   ...check,
   async observe() {
@@ -48,7 +49,8 @@ export const withDisposableHint = (mounts: readonly DataMount[], check: Check): 
     if ('unproven' in seen) return seen;
     const { compared, differences, mismatched = differences.length } = seen;
     if (mismatched === 0 || mismatched < compared) return seen;
-    const detail = `${summariseDifferences({ mismatched, differences })}. ${adviceFor(mounts)}`;
+    const [first = 'the data has changed'] = differences;
+    const detail = `${first}${mismatched > 1 ? ', among other differences' : ''}. ${adviceFor(mounts)}`;
     return { ...seen, detail };
   },
 });

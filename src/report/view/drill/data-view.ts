@@ -1,6 +1,8 @@
 // The table of restored data: a row for each database and volume, with what was expected, the newest record and a trend.
+import { type Basis, describeBasis } from '../../../drill/verdict/basis.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import type { DataFact } from '../../../model/data.ts';
+import type { PartFact } from '../../../model/part.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { singularOf } from '../../../support/count.ts';
 import { formatSize } from '../../../support/size.ts';
@@ -59,8 +61,29 @@ export function listData(report: Report): DataRow[] {
   const skipped = openGapsOf(report)
     .filter(({ subject }) => !restored.some(({ name }) => name === subject))
     .map(({ subject }) => ({ ...emptyRow(subject, report), restored: 'not restored' }));
-  const rows = [...restored, ...skipped];
+  const rows = [...restored, ...skipped].map((row) => {
+    const part = stored?.parts?.find(({ of }) => of === row.name);
+    return part ? asPartial(row, part) : row;
+  });
   return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
+}
+
+/** The checks count the whole backup. A part that was restored with errors is recorded as 0 files. */
+function asPartial(row: DataRow, { restored, all }: PartFact): DataRow {
+  const files = formatCount(all.files, 'files');
+  const size = `the drill file asks for a partial restore (\`part\`); the whole backup has ${formatSize(all.bytes)}`;
+  return restored.files === 0 && row.hasFailed
+    ? { ...row, restored: 'failed a check', size: `see the failures. Note: ${size} in ${files}` }
+    : { ...row, restored: `${formatInteger(restored.files)} of ${files}`, size };
+}
+
+/** As `describeBasis`, but "except" would mislead if it covered every row. The comparison has then only found data that was not restored. */
+export function describeComparedData(basis: Basis, rows: readonly DataRow[]): string {
+  const names = rows.map(({ name }) => name);
+  if (names.length === 0 || !names.every((name) => basis.except?.includes(name))) return describeBasis(basis);
+  return basis.comparedWith === 'production'
+    ? `only the list of volumes and databases was compared with production, not the data in ${names.join(', ')}`
+    : describeBasis({ ...basis, comparedWith: 'nothing' });
 }
 
 /** The count of a failed check says most, then one that is too low, then one that has an expected count. */

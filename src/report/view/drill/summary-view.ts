@@ -133,7 +133,7 @@ function describePartial({ of, estimate }: PartFact, { checks }: Report): string
     : `copying the other files would add an estimated ${time} at most`;
   // With an RTO, a check has estimated the whole recovery.
   const whole = checks.find(({ kind }) => kind === 'whole-in-time');
-  return [`this time is for a restore of only a part of "${of}"; ${whole?.detail ?? rest}`];
+  return [`measured with only some of the files of ${of}; ${whole?.detail ?? rest}`];
 }
 
 function describeAge(report: Report): Fact {

@@ -57,103 +57,113 @@ describe('a difference belongs to one aspect', () => {
       'content',
       file('f'),
       file('f', { size: 6, sha256: 'bb' }),
-      'content was 5 bytes with SHA-256 aa, is 6 bytes with SHA-256 bb',
+      'content changed from 5 bytes with SHA-256 aa to 6 bytes with SHA-256 bb',
     ],
-    ['content', file('f'), directory('f', { mode: '0644' }), 'was a file, is a directory'],
+    ['content', file('f'), directory('f', { mode: '0644' }), 'changed from a file to a directory'],
     [
       'devices',
       other('c', 'f', { device: '1:3' }),
       other('c', 'f', { device: '1:5' }),
-      'device was 1:3, is 1:5',
+      'device changed from 1:3 to 1:5',
     ],
     [
       'devices',
       other('b', 'f', { device: '1:3' }),
       other('c', 'f', { device: '1:3' }),
-      'was a block device, is a character device',
+      'changed from a block device to a character device',
     ],
-    ['FIFOs', other('p', 'f'), file('f'), 'was a FIFO, is a file'],
-    ['sockets', other('s', 'f'), file('f'), 'was a socket, is a file'],
-    ['file flags', file('f', { flags: 'id' }), file('f', { flags: 'i' }), 'flags was d, is none'],
-    ['immutable files', file('f', { flags: 'id' }), file('f', { flags: 'd' }), 'protection was i, is none'],
-    ['owner', file('f'), file('f', { owner: '7:7' }), 'owner was 0:0, is 7:7'],
-    ['mode', file('f', { mode: '4755' }), file('f', { mode: '4750' }), 'mode was 0755, is 0750'],
+    ['FIFOs', other('p', 'f'), file('f'), 'changed from a FIFO to a file'],
+    ['sockets', other('s', 'f'), file('f'), 'changed from a socket to a file'],
+    ['file flags', file('f', { flags: 'id' }), file('f', { flags: 'i' }), 'flags changed from d to none'],
+    [
+      'immutable files',
+      file('f', { flags: 'id' }),
+      file('f', { flags: 'd' }),
+      'protection changed from i to none',
+    ],
+    ['owner', file('f'), file('f', { owner: '7:7' }), 'owner changed from 0:0 to 7:7'],
+    ['mode', file('f', { mode: '4755' }), file('f', { mode: '4750' }), 'mode changed from 0755 to 0750'],
     [
       'set-uid bits',
       file('f', { mode: '4755' }),
       file('f', { mode: '0755' }),
-      'set-uid mode was 4000, is 0000',
+      'set-uid mode changed from 4000 to 0000',
     ],
     [
       'set-uid bits',
       file('f', { mode: '0777' }),
       file('f', { mode: '1777' }),
-      'set-uid mode was 0000, is 1000',
+      'set-uid mode changed from 0000 to 1000',
     ],
     [
       'mtime',
       file('f', { mtime: '1500000000.123456789' }),
       file('f', { mtime: '1600000000.123456789' }),
-      'mtime was 2017-07-14T02:40:00.123456789Z, is 2020-09-13T12:26:40.123456789Z',
+      'mtime changed from 2017-07-14T02:40:00.123456789Z to 2020-09-13T12:26:40.123456789Z',
     ],
     [
       'mtime below a second',
       file('f', { mtime: '1500000000.123456789' }),
       file('f', { mtime: '1500000000.123456788' }),
-      'mtime was 2017-07-14T02:40:00.123456789Z, is 2017-07-14T02:40:00.123456788Z',
+      'mtime changed from 2017-07-14T02:40:00.123456789Z to 2017-07-14T02:40:00.123456788Z',
     ],
     [
       'mtime below a second',
       file('f', { mtime: '-2.700000000' }),
       file('f', { mtime: '-1.000000000' }),
-      'mtime was 1969-12-31T23:59:58.700000000Z, is 1969-12-31T23:59:59.000000000Z',
+      'mtime changed from 1969-12-31T23:59:58.700000000Z to 1969-12-31T23:59:59.000000000Z',
     ],
     [
       'mtime before 1970',
       file('f', { mtime: '-86400.000000000' }),
       file('f', { mtime: '0.000000000' }),
-      'mtime was 1969-12-31T00:00:00.000000000Z, is 1970-01-01T00:00:00.000000000Z',
+      'mtime changed from 1969-12-31T00:00:00.000000000Z to 1970-01-01T00:00:00.000000000Z',
     ],
     [
       'mtime after 2038',
       file('f', { mtime: '4102444800.000000000' }),
       file('f', { mtime: '2147483647.000000000' }),
-      'mtime was 2100-01-01T00:00:00.000000000Z, is 2038-01-19T03:14:07.000000000Z',
+      'mtime changed from 2100-01-01T00:00:00.000000000Z to 2038-01-19T03:14:07.000000000Z',
     ],
     [
       'mtime after 2262',
       file('f', { mtime: '10413792000.000000000' }),
       file('f', { mtime: '0.000000000' }),
-      'mtime was 2300-01-01T00:00:00.000000000Z, is 1970-01-01T00:00:00.000000000Z',
+      'mtime changed from 2300-01-01T00:00:00.000000000Z to 1970-01-01T00:00:00.000000000Z',
     ],
-    ['symbolic links', link('f', 'here'), link('f', 'there'), 'target was here, is there'],
-    ['symbolic links', link('f', 'here'), file('f'), 'was a symbolic link, is a file'],
-    ['hard links', file('f', { links: 2, first: 'a' }), file('f'), 'number of names was 2 (first a), is 1'],
+    ['symbolic links', link('f', 'here'), link('f', 'there'), 'target changed from here to there'],
+    ['symbolic links', link('f', 'here'), file('f'), 'changed from a symbolic link to a file'],
+    [
+      'hard links',
+      file('f', { links: 2, first: 'a' }),
+      file('f'),
+      'number of names changed from 2 (first a) to 1',
+    ],
     [
       'hard links',
       file('f', { links: 2, first: 'a' }),
       file('f', { links: 2, first: 'b' }),
-      'number of names was 2 (first a), is 2 (first b)',
+      'number of names changed from 2 (first a) to 2 (first b)',
     ],
     [
       'extended attributes',
       file('f', { attributes }),
       file('f', { attributes: { 'system.posix_acl_access': 'a1' } }),
-      'attributes was user.comment (c1), is none',
+      'attributes changed from user.comment (c1) to none',
     ],
     [
       'ACLs',
       file('f', { attributes }),
       file('f', { attributes: { ...attributes, 'system.posix_acl_access': 'a2' } }),
-      'ACL was system.posix_acl_access (a1), is system.posix_acl_access (a2)',
+      'ACL changed from system.posix_acl_access (a1) to system.posix_acl_access (a2)',
     ],
     [
       'file capabilities',
       file('f', { attributes: { 'security.capability': 'c1' } }),
       file('f'),
-      'capability was security.capability (c1), is none',
+      'capability changed from security.capability (c1) to none',
     ],
-    ['sparse files', file('f', { sparse: true }), file('f'), 'sparse was true, is false'],
+    ['sparse files', file('f', { sparse: true }), file('f'), 'sparse changed from true to false'],
     ['root directory', root, directory('.', { owner: '1:1', mtime: '5.000000000' }), ''],
   ];
 
@@ -190,7 +200,7 @@ describe('entries that are there on both sides', () => {
 
   test('counts a new entry as a difference', async () => {
     const { differences } = await compare([file('f')], [file('f', { attributes: { 'user.new': 'n1' } })]);
-    expect(differences).toEqual(['f: attributes was none, is user.new (n1)']);
+    expect(differences).toEqual(['f: attributes changed from none to user.new (n1)']);
   });
 
   test('finds no difference in written zeros that are restored as a hole', async () => {
@@ -202,7 +212,7 @@ describe('entries that are there on both sides', () => {
   test('omits differences declared as lost from the sentence only', async () => {
     const [was, is] = [file('f', { sparse: true }), file('f', { owner: '7:7' })];
     const { aspects, differences } = await compare([was], [is], ['sparse files']);
-    expect(differences).toEqual(['f: owner was 0:0, is 7:7']);
+    expect(differences).toEqual(['f: owner changed from 0:0 to 7:7']);
     expect(aspects).toContainEqual({ aspect: 'sparse files', compared: 1, mismatched: 1 });
   });
 
@@ -237,9 +247,9 @@ describe('entries that are there on one side', () => {
       compared: 3,
       mismatched: 3,
       differences: [
-        'a: unexpected file or directory (the original data did not have it)',
-        'c: unexpected file or directory (the original data did not have it)',
-        'e: unexpected file or directory (the original data did not have it)',
+        'unexpected file or directory: "a"',
+        'unexpected file or directory: "c"',
+        'unexpected file or directory: "e"',
       ],
     });
     expect(await compare([a, c, e], [b, d])).toMatchObject({ mismatched: 5, missing: 3 });
@@ -253,11 +263,11 @@ describe('entries that are there on one side', () => {
       compared: 5003,
       mismatched: 5002,
       missing: 5001,
-      differences: ['many is missing, with 5000 entries in it', 'many.txt: owner was 0:0, is 7:7'],
+      differences: ['many is missing, with 5000 entries in it', 'many.txt: owner changed from 0:0 to 7:7'],
     });
     expect(found.aspects).toContainEqual({ aspect: 'content', compared: 5002, mismatched: 5001 });
     expect((await compare([], many)).differences).toEqual([
-      'many: unexpected file or directory (the original data did not have it), with 5000 entries in it',
+      'unexpected file or directory: "many", with 5000 entries in it',
     ]);
   });
 
@@ -282,10 +292,10 @@ describe('the worst differences come first', () => {
     const is = [file('a', { mode: '0600' }), file('b', { sha256: 'bb' }), file('c'), link('d', 'b')];
     expect((await compare(was, is)).differences).toEqual([
       'e is missing',
-      'c: unexpected file or directory (the original data did not have it)',
-      'b: content was 5 bytes with SHA-256 aa, is 5 bytes with SHA-256 bb',
-      'd: target was a, is b',
-      'a: mode was 0644, is 0600',
+      'unexpected file or directory: "c"',
+      'b: content changed from 5 bytes with SHA-256 aa to 5 bytes with SHA-256 bb',
+      'd: target changed from a to b',
+      'a: mode changed from 0644 to 0600',
     ]);
   });
 
@@ -294,7 +304,9 @@ describe('the worst differences come first', () => {
       [file('f')],
       [file('f', { sha256: 'bb', owner: '7:7', mtime: '5.000000000' })],
     );
-    expect(differences[0]).toMatch(/^f: content was .*; owner was 0:0, is 7:7; mtime was /);
+    expect(differences[0]).toMatch(
+      /^f: content changed from .*; owner changed from 0:0 to 7:7; mtime changed from /,
+    );
   });
 
   test('a missing file at the end of a thousand other times is the first', async () => {
@@ -327,7 +339,7 @@ describe('writes of swarm-drill itself', () => {
     expect(await compareFiles(list(root), list(later, write))).toMatchObject({ mismatched: 0, ownWrites: 1 });
     const other = directory('.', { mtime: '1600000000.000000000', owner: '7:7' });
     expect((await compareFiles(list(root), list(other, write))).differences).toEqual([
-      'the top-level directory: owner was 0:0, is 7:7',
+      'the top-level directory: owner changed from 0:0 to 7:7',
     ]);
   });
 
@@ -342,8 +354,8 @@ describe('writes of swarm-drill itself', () => {
     const { differences, ownWrites } = await compare(was, is);
     expect(ownWrites).toBe(1);
     expect(differences).toEqual([
-      'notes/late-1: unexpected file or directory (the original data did not have it)',
-      'other: mtime was 1970-01-01T00:00:01.000000000Z, is 1970-01-01T00:00:02.000000000Z',
+      'unexpected file or directory: "notes/late-1"',
+      'other: mtime changed from 1970-01-01T00:00:01.000000000Z to 1970-01-01T00:00:02.000000000Z',
     ]);
   });
 

@@ -42,9 +42,16 @@ test('says why it is not known whether a run was hidden', async () => {
   await using reports = await SampleReports.create();
   await reports.addRun();
   const verification = await verifyEvidence(reports.path, await pin(reports, { keys: [] }));
-  expect(renderVerification(verification)).toMatch(
-    /\nhidden runs: none found\. But a run could have been removed to hide its result, because point 7 did not pass: ledger.sigstore.json: signed by [0-9a-f]{16}; pass that public key with --key\nwhat to conclude: No inconsistency .*\nnot decided: nothing failed, but the required points 1, 7 are unproven/,
+  const printed = renderVerification(verification);
+  expect(printed).toMatch(
+    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: signed by [0-9a-f]{16}; pass that public key with --key\n/,
   );
+  expect(printed).toMatch(/ 2 {2}unproven .* \[optional\]\n/);
+  expect(printed).not.toContain('hidden runs: none');
+  expect(printed.split('\n').slice(-2)).toEqual([
+    'what to do: Resolve what is listed under points 1, 7, and verify again. Optional points may stay unproven.',
+    'not decided: nothing failed, but the essential points 1, 7 are unproven, so it is not known whether a run was hidden',
+  ]);
 });
 
 test('names the runs of other CI jobs with their verdicts, those first that did not recover, and passes', async () => {

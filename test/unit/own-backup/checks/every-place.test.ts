@@ -77,7 +77,7 @@ test.for([
   const { [left]: _, ...restore } = ALL;
   expect(await check(restore)).toEqual({
     result: 'unproven',
-    detail: `the drill restores nothing to ${named}. Add \`${line}\` under \`restore\` in the drill file${rest}`,
+    detail: `the drill has no restore target for ${named}. Add \`${line}\` under \`restore\` in the drill file${rest}`,
   });
 });
 
@@ -108,7 +108,9 @@ services: { db: { image: "postgres:17", volumes: ["rows:/var/lib/postgresql/data
 volumes: { rows: {}, logs: {} }`;
   const logs = { empty: 'logs' };
   expect(await check({ logs }, [], compose)).toMatchObject({
-    detail: expect.stringMatching(/^the drill restores nothing to rows \(used by service db\)\. /) as string,
+    detail: expect.stringMatching(
+      /^the drill has no restore target for rows \(used by service db\)\. /,
+    ) as string,
   });
   expect(await check({ logs, db: { empty: 'a copy' } }, [], compose)).toMatchObject({ result: 'pass' });
 });
@@ -124,7 +126,7 @@ services:
       - { type: volume, source: sessions, target: /sessions }
 volumes: { files: { driver: csi }, sessions: { driver_opts: { type: tmpfs, device: tmpfs } } }`;
   expect((await check({}, [], compose)).detail).toMatch(
-    /^the drill restores nothing to files \(used by service web\), web:\/fast\. Add `files: .*`, `web:/,
+    /^the drill has no restore target for files \(used by service web\), web:\/fast\. Add `files: .*`, `web:/,
   );
   expect(await check({ files: { files: 'x' }, 'web:/fast': { empty: 'x' } }, [], compose)).toMatchObject({
     result: 'pass',
