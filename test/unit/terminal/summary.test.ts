@@ -413,14 +413,14 @@ test.for([
     `: met by this partial restore\n    measured with only some of the files of uploads; ${rest}\n`,
   );
   expect(text).toMatch(
-    /uploads +3 of 40 files +the drill file asks for a partial restore \(`part`\); the whole backup has 4\.0 kB/,
+    /uploads +3 of 40 files +the drill file asks for a partial restore; the whole backup has 4\.0 kB/,
   );
 });
 
 test.for([
-  ['fail', /uploads +failed a check +see the failures\. Note: .* 4\.0 kB in 40 files/],
+  ['fail', /uploads +some files +the drill file asks .* 4\.0 kB in 40 files/],
   ['pass', /uploads +0 of 40 files +the drill file asks/],
-] as const)('a partial restore of no file is a failure only if a check has failed: %s', ([result, row]) => {
+] as const)('a partial restore that has failed a check is not shown as 0 files: %s', ([result, row]) => {
   const report = sampleWithLoss();
   const part = { of: 'uploads', all: { files: 40, bytes: 4000 }, restored: { files: 0, bytes: 0 } };
   const checks = report.checks.map((check) => (check.subject === 'uploads' ? { ...check, result } : check));

@@ -71,9 +71,9 @@ export function listData(report: Report): DataRow[] {
 /** The checks count the whole backup. A part that was restored with errors is recorded as 0 files. */
 function asPartial(row: DataRow, { restored, all }: PartFact): DataRow {
   const files = formatCount(all.files, 'files');
-  const size = `the drill file asks for a partial restore (\`part\`); the whole backup has ${formatSize(all.bytes)}`;
+  const size = `the drill file asks for a partial restore; the whole backup has ${formatSize(all.bytes)}`;
   return restored.files === 0 && row.hasFailed
-    ? { ...row, restored: 'failed a check', size: `see the failures. Note: ${size} in ${files}` }
+    ? { ...row, restored: 'some files', size: `${size} in ${files}` }
     : { ...row, restored: `${formatInteger(restored.files)} of ${files}`, size };
 }
 
