@@ -292,7 +292,7 @@ type Control = readonly [
 const CONTROLS: readonly Control[] = [
   ['baseline-rows', 'job', 'the backup job excludes the rows of a table', 'fail', /orders/],
   ['baseline-files', 'job', 'the backup job does not know a new, empty volume', 'fail', /uploads/],
-  ['files-whole', 'damaged', 'the pictures have only zeros', 'fail', /zeros/],
+  ['files-whole', 'damaged', 'the pictures have only zeros', 'fail', /are filled with zero bytes/],
   ['rows-find-files', 'damaged', 'the files are a month older than their rows', 'fail', /photos\.path/],
   [
     'folders-in-use',
@@ -368,7 +368,7 @@ const CONTROLS: readonly Control[] = [
     'hollow',
     'the file of a secret is neither in git nor in the backup',
     'unproven',
-    /db_password, which has secrets/,
+    /db_password has secrets that a restore needs/,
   ],
   ['has-all', 'lacking', 'a table of the backup before is missing', 'fail', /customers/],
   [

@@ -103,7 +103,7 @@ test('secrets and configs count, but not those of a service that is left out, no
     'leave-out': { job: 'makes backups' },
     from: { directory: '../../bk', env: '../.env' },
   });
-  expect(said.match(/\S+(?=, which has secrets)/g)).toEqual(['../seal', '../app']);
+  expect(said.match(/\S+(?= has secrets that a restore needs)/g)).toEqual(['../seal', '../app']);
 });
 
 describe('the backup', () => {
