@@ -84,7 +84,9 @@ test.for([
   expect(await check()).toMatch(
     result === 'not checked'
       ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env is needed for a restore, and may exist only on this machine/
-      : new RegExp(`^${result}: .*\\.env, which .*may exist only on this machine`),
+      : new RegExp(
+          `^${result}: .*\\.env has secrets that a restore needs, and may exist only on this machine`,
+        ),
   );
 });
 
