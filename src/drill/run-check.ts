@@ -44,7 +44,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
     definition: hashDefinition(check),
     seconds: monotonic() - began,
     ...(check.mustDiffer ? turnRound(result) : result),
-    excluded: 'unproven' in observation ? [] : (observation.excluded ?? []).filter(({ count }) => count > 0),
+    excluded: (observation.excluded ?? []).filter(({ count }) => count > 0),
     aspects: aspectsOf(check, observation, result),
     ...('comparison' in observation && { comparison: observation.comparison }),
     ...(data && { data }),

@@ -57,6 +57,7 @@ export type Observation =
       readonly unproven: string;
       /** True if there is nothing to compare, as with the first backup. The check is shown as "not checked", and does not change the verdict. */
       readonly isOpen?: boolean;
+      readonly excluded?: readonly Exclusion[];
       readonly data?: DataFact;
       readonly findings?: readonly FindingFact[];
     };

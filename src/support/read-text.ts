@@ -59,7 +59,7 @@ export function requireSize(bytes: number, name: string, limit: SizeLimit): void
 const unreadable = (file: string, error: unknown): DrillError =>
   usage(
     `${file}: ${systemReason(error)}`,
-    'Check that the path is correct, and that the file exists and is readable.',
+    'Check that the path is correct, and that it names a readable file.',
   );
 
 /**

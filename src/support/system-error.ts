@@ -18,6 +18,7 @@ const HINTS: Readonly<Record<string, string>> = {
 export function systemReason(error: unknown): string {
   // Node.js writes `EACCES: permission denied, open '/path'`.
   const text = reasonOf(error);
+  if (text.startsWith('EISDIR: ')) return 'is a directory';
   return /^[A-Z]+: ([^,]+)/.exec(text)?.[1] ?? text;
 }
 

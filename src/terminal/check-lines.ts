@@ -70,7 +70,7 @@ const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: bool
 };
 
 /** Such a check did not apply, and its findings are in the list of warnings. */
-export const isOnlyWarning = (check: CheckResult): boolean =>
+const isOnlyWarning = (check: CheckResult): boolean =>
   check.notChecked === true && !check.required && isUnresolved(check) && listDoubts(check).length === 0;
 
 /** A problem, with the lines that belong under it. */
@@ -88,12 +88,13 @@ const formatFailures = (report: Report): string[] =>
   });
 
 const formatDoubts = (report: Report): string[] =>
-  listDoubtRemedies(report).flatMap(({ checks, advice }) =>
-    formatGroup(
-      checks.flatMap((check) => limitProblems(listDoubts(check))),
-      advice,
-    ),
-  );
+  listDoubtRemedies(report).flatMap(({ checks, advice }) => {
+    const items = checks.flatMap((check) => limitProblems(listDoubts(check)));
+    return formatGroup(
+      items,
+      `${items.length > 1 ? `(for the ${items.length} problems just above) ` : ''}${advice}`,
+    );
+  });
 
 /** The `accept` commands come last, because the advice says when to use them. */
 function formatGroup(items: readonly Item[], advice: string): string[] {

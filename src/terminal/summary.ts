@@ -12,7 +12,7 @@ import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
-import { formatChecks, isOnlyWarning } from './check-lines.ts';
+import { formatChecks } from './check-lines.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
@@ -151,10 +151,9 @@ function formatChanges(report: Report): string[] {
 
 function formatCounts(checks: readonly CheckResult[]): string {
   if (checks.length === 0) return 'none ran';
-  const warned = checks.filter(isOnlyWarning).length;
-  const notChecked = countStatus(checks, 'not checked') - warned;
+  const notChecked = countStatus(checks, 'not checked');
   const others = `${countSuffix(checks, 'fail')}${countSuffix(checks, 'unproven')}`;
-  return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}${warned > 0 ? `; ${warned} more gave only a warning` : ''}`;
+  return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
 }
 
 /** The same as on the first screen of the report. */
@@ -200,13 +199,14 @@ function formatBasis(report: Report, colours: Palette): string[] {
 function formatComparisons(basis: Basis, report: Report): string[] {
   const rows = basis.subjects ? listData(report) : [];
   const withFixtures = rows.filter(({ expectedFrom }) => expectedFrom.includes('fixtures'));
+  const names = withFixtures.map(({ name }) => name).join(', ');
+  const fixtures = names === '' ? '' : `compared with the fixtures (${names}); `;
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
   return [
-    `  restored data: ${describeComparedData(basis, rows)}`,
-    ...withFixtures.map(({ name }) => `    ${name} was compared with the fixtures`),
+    `  restored data: ${fixtures}${describeComparedData(basis, rows)}`,
     ...reasons.map(({ subject, detail }) => `    ${subject}: ${detail}`),
   ];
 }

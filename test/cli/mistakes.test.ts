@@ -51,7 +51,7 @@ test.for([
     'restore: { db: { postgres: TODO-dump } }',
     'restore.db.postgres still has the placeholder TODO-dump',
   ],
-  ['an env file below a file', 'env: good.drill.yml/backup.env', 'backup.env: not a directory'],
+  ['an env file that is a directory', 'env: ../drills', 'drills: is a directory'],
   [
     'what Docker refuses',
     'env: ../missing.env',

@@ -70,11 +70,7 @@ test.each<[string, () => string[], string[]]>([
     () => restore('--identity-file', at('scribble')),
     ['line 1: expected an age identity'],
   ],
-  [
-    'an empty passphrase file',
-    () => backup('--passphrase-file', at('nothing')),
-    ['expected a passphrase, got nothing'],
-  ],
+  ['an empty passphrase file', () => backup('--passphrase-file', at('nothing')), ['the passphrase is empty']],
   ['an empty recipient file', () => backup('--recipient-file', at('nothing')), ['there is no key in']],
   [
     'a passphrase file that does not exist',

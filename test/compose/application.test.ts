@@ -124,7 +124,7 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: required check "services run" is unproven: app does not run with the restored data, although it runs with empty volumes: the database is of a newer version (from the log of service app)',
+        'inconclusive: required check "services run" is unproven: service app does not run with the restored data, although it runs with empty volumes: the database is of a newer version (from the log of service app)',
       );
     },
   );
@@ -160,7 +160,7 @@ describe('a first night', () => {
       /^not-recovered: .*3 of 3 pictures in media are filled with zero bytes/,
     );
     expect(findings(name)).toContain(
-      'doubt: the service fails with the restored data, although it works with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',
+      'doubt: the application fails with the restored data, although it works with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',
     );
   });
 

@@ -430,7 +430,7 @@ const CONTROLS: readonly Control[] = [
     'pruned',
     'a service removes a secret of the restored swarm',
     'fail',
-    /secret shop-password, but the restored swarm does not have it/,
+    /secret shop-password is missing from the restored swarm/,
   ],
   ['rows-match', 'typescript', 'the dump lacks a table with rows', 'fail', /customers is missing/],
   ['schema-matches', 'typescript', 'the dump lacks a table', 'fail', /customers/],

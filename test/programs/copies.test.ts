@@ -14,7 +14,7 @@ import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
-const LOST = '../.env has secrets that a restore needs, and may exist only on this machine';
+const LOST = '../.env has secrets that a restore needs, and could be lost with this machine';
 const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
 
 let home: string;
@@ -83,9 +83,9 @@ test.for([
   await write('notes/.env', text);
   expect(await check()).toMatch(
     result === 'not checked'
-      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env is needed for a restore, and may exist only on this machine/
+      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env is needed for a restore, and could be lost with this machine/
       : new RegExp(
-          `^${result}: .*\\.env has secrets that a restore needs, and may exist only on this machine`,
+          `^${result}: .*\\.env has secrets that a restore needs, and could be lost with this machine`,
         ),
   );
 });
@@ -116,7 +116,7 @@ describe('the backup', () => {
       const said = await check();
       expect(said).toContain(`../.env is in the backup as /${path}`);
       expect(said).toContain(
-        'seen: ../stack.yml is needed for a restore, and may exist only on this machine',
+        'seen: ../stack.yml is needed for a restore, and could be lost with this machine',
       );
     },
   );

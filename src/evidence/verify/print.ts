@@ -12,8 +12,10 @@ const ORDER: readonly Outcome[] = ['failed', 'not shown', 'passed', 'not applica
 /** Lines of each kind that a person reads; `--json` has all. */
 const SHOWN = 20;
 
-export function renderVerification(verification: Verification): string {
-  const { runs, drills, files, path, points, essential, red, circumstances } = verification;
+/** @param options.hasKey false if the user has passed no key, which is the usual reason for an undecided result */
+export function renderVerification(verification: Verification, { hasKey = true } = {}): string {
+  const { runs, drills, files, path, points, essential, undecided, exitCode, red, circumstances } =
+    verification;
   return [
     `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
@@ -40,13 +42,14 @@ export function renderVerification(verification: Verification): string {
     'What these checks can never prove:',
     ...EVIDENCE_LIMITS.map((limit) => `  - ${limit}`),
     '',
-    ...describeHidden(verification),
-    ...conclude(verification),
+    // The last line says so if point 7 is unproven.
+    ...(exitCode === 2 && undecided.includes(7) ? [] : [describeHidden(verification)]),
+    ...conclude(verification, hasKey),
   ].join('\n');
 }
 
 /** The last line is the result. */
-function conclude({ exitCode, points, undecided }: Verification): string[] {
+function conclude({ exitCode, points, undecided }: Verification, hasKey: boolean): string[] {
   if (exitCode === 0)
     return [
       'what to conclude: These are the results as they were signed, including drills that did not recover.',
@@ -58,10 +61,12 @@ function conclude({ exitCode, points, undecided }: Verification): string[] {
       `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
     ];
   const names = `${undecided.length === 1 ? 'point' : 'points'} ${undecided.join(', ')}`;
-  const risk = undecided.includes(7) ? ', so it is not known whether a run was hidden' : '';
+  const advice = hasKey
+    ? `Resolve what is listed under ${names}, and verify again.`
+    : 'Get the public key from whoever runs the drills, and verify again with `--key <file>`.';
   return [
-    `what to do: Resolve what is listed under ${names}, and verify again. Optional points may stay unproven.`,
-    `not decided: nothing failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven${risk}`,
+    `what to do: ${advice} Optional points may stay unproven.`,
+    `not decided: nothing failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven`,
   ];
 }
 
@@ -75,7 +80,7 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   4: 'no file of a run was changed, removed or added',
   5: 'the reports match the journals that were recorded during the drills',
   6: 'the verdicts match the results of the checks',
-  7: 'the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
+  7: 'no run was hidden: the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
   8: 'the drills ran as often as required',
   9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',
@@ -106,18 +111,21 @@ function renderAbsent({ absent }: Verification): string[] {
   return ['Runs in the ledger whose files are not here:', ...limit(lines), ''];
 }
 
-/** Answers in one line what an auditor asks first, unless the result does. */
-function describeHidden({ absent, points, recorded, exitCode, undecided }: Verification): string[] {
+/** Answers in one line what an auditor asks first. */
+function describeHidden({ absent, points, recorded }: Verification): string {
   const of = (wanted: string): string[] =>
     absent.filter(({ state }) => state === wanted).map(({ run }) => run);
   const hidden = of('hidden');
-  if (hidden.length > 0) return [`hidden runs: ${hidden.length}: ${limit(hidden).join(', ')}`];
-  if (exitCode === 2 && undecided.includes(7)) return [];
+  if (hidden.length > 0) return `hidden runs: ${hidden.length}: ${limit(hidden).join(', ')}`;
   if (points.find(({ point }) => point === 7)?.outcome !== 'passed')
-    return ['hidden runs: not known, because point 7 did not pass'];
-  return [
-    `hidden runs: none of the ${recorded} in the ledger; removed: ${of('removed').length}, with files elsewhere: ${of('elsewhere').length}`,
-  ];
+    return 'hidden runs: not ruled out, because point 7 did not pass';
+  const places = [
+    [recorded - absent.length, 'here'],
+    [of('removed').length, 'removed on purpose'],
+    [of('elsewhere').length, 'stored elsewhere'],
+  ] as const;
+  const where = places.flatMap(([runs, place]) => (runs > 0 ? `${runs} ${place}` : []));
+  return `hidden runs: none. The ledger lists ${count(recorded, 'run')}${where.length > 0 ? `: ${where.join(', ')}` : ''}`;
 }
 
 function renderPoint(

@@ -66,7 +66,7 @@ async function readOwn<T extends object>(
 const isMissing = (file: string): Promise<boolean> =>
   stat(file).then(
     () => false,
-    (error: unknown) => (error as NodeJS.ErrnoException).code === 'ENOENT',
+    (error: unknown) => ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? ''),
   );
 
 /** Its values can't refer to a variable of this machine. @throws DrillError as `findFile` */

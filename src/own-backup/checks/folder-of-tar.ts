@@ -25,8 +25,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven:
-          `everything in the archive ${path} is inside the top-level directory "${folder}", so the files were restored to ${posix.join(name, folder)}, which may be one level too deep. ` +
-          `To restore only the contents of that directory, change the restore target ${name} to \`{ files: ${path}/${folder} }\`. If the application does expect them in ${posix.join(name, folder)}, confirm that with a trailing slash: \`{ files: ${path}/ }\``,
+          `the files of ${name} may be one level too deep: the archive ${path} has a single top-level directory, so they were restored into the subdirectory "${folder}". ` +
+          `If they belong at the top, set the restore target to \`{ files: ${path}/${folder} }\`. If the subdirectory is correct, add a trailing slash to the path (\`{ files: ${path}/ }\`): that only turns this message off`,
       }),
     };
   });

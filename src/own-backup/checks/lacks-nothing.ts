@@ -39,7 +39,7 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 
 function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
   if (target.kind === 'empty')
-    return `${name} was not restored, because the backup had no data for ${name} when the drill file was written`;
+    return `the drill file says to leave ${name} empty, because the backup had no data for it when the drill file was written`;
   return tops?.hasFiles && !tops.hasData
     ? `all files in ${name} are empty (0 bytes) after the restore`
     : `${name} is empty after the restore`;
@@ -52,9 +52,11 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
   const { targets, session } = restored;
   const parts = targets.flatMap((target) => {
     const tops = topsIn(restored, target);
+    const arrived = restored.data.entries.get(target.name);
     return findEmptyParts(target, tops, { targets, stacks: session.stacks }).map((name) => ({
       name,
       entry: target.name,
+      hasFailed: arrived?.kind === 'files' && arrived.compared === 0,
       text: describeEmpty(name, target, tops),
     }));
   });
@@ -67,7 +69,9 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
     covers: [],
     async observe() {
       const matches = await Promise.all(parts.map(({ entry }) => isAsInProduction(restored, entry)));
-      const open = parts.filter((_, index) => !matches[index]);
+      const all = parts.filter((_, index) => !matches[index]);
+      // A target without any file has already failed `files-arrived`. Next to others, it would only be repeated.
+      const open = all.every(({ hasFailed }) => hasFailed) ? all : all.filter(({ hasFailed }) => !hasFailed);
       if (open.length > 0)
         return {
           unproven: `${joinTexts(open)}. ${adviseOnEmpty(

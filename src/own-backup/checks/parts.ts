@@ -36,7 +36,10 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
         return {
           compared,
           differences: differences.map((difference) => `${name}: ${difference}`),
-          ...(hasArrived && { detail: describePart(fact) }),
+          // The fact counts no file of a failed part, so that later drills restore them again.
+          ...(hasArrived
+            ? { detail: describePart(fact) }
+            : { data: { name, unit: 'files', restored: part.files } }),
           excluded: [
             {
               what: 'files that other drills restore in rotation',
@@ -78,8 +81,8 @@ export function judgeEstimate(
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
-  const isSame = !isLowerBound && formatSeconds(whole) === formatSeconds(tonight);
-  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}${isSame ? ' (hardly longer than this partial one)' : ''}, and the RTO is ${formatSeconds(rto)}`;
+  const isSame = !isLowerBound && whole <= tonight * 1.05;
+  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}${isSame ? ' (hardly longer than this partial recovery)' : ''}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}`;
   if (whole > rto * (1 + TOLERANCE)) return { compared: 1, differences: [text], detail: text };
   if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
   return isLowerBound

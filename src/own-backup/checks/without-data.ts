@@ -109,7 +109,7 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
   if (worthless.length === answers.length) {
     const all =
       answers.length === 1
-        ? `the only expectation, "${worthless.join('')}", also passes`
+        ? 'the only expectation of the drill also passes'
         : `all ${answers.length} expectations also pass`;
     return `${all} without any data, so nothing shows that the application can use the restored data. ${advice}`;
   }

@@ -47,8 +47,7 @@ const PLACEHOLDERS = {
   'TODO-table': 'a table that always has rows',
   'TODO-page': 'a page that shows some of the data',
   'TODO-text': 'a text on that page',
-  'TODO-command':
-    'a command that counts something in the data of the service, such as its users, and prints the number',
+  'TODO-command': 'a command that prints a count from the restored data',
 };
 
 /** Tells the user to add an expectation for one of these services. */

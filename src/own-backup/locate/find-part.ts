@@ -29,6 +29,8 @@ export interface FoundPart {
   readonly smallest: (() => StoredItem) | undefined;
   /** Of all that the store lists, for the comparison with earlier backups. */
   readonly ofWhole: { readonly counted: Counted; readonly tops: Tops };
+  /** How many files it has. */
+  readonly files: number;
   /** Whether the backup has files that are not in it. */
   readonly lacksFiles: boolean;
   /** Remembers that it has come back. @param startUp seconds that `smallest` took */
@@ -81,6 +83,7 @@ export async function findPart(
     item: take(new Set([...chosen.map(({ path }) => path), ...folders])),
     smallest: whole.isSlow ? undefined : () => take(new Set([smallest.path])),
     ofWhole: { counted: countFiles(whole.entries), tops: topsOf(whole.entries) },
+    files: chosen.length,
     lacksFiles: chosen.length < choice.files.length,
     async cameBack(seconds, startUp) {
       const measured: Measured = { at: utcNow(), seconds: Math.max(0, seconds - (startUp ?? 0)) };

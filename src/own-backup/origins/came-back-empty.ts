@@ -43,7 +43,7 @@ export function adviseOnEmpty(
   const lines = names.map((name) => `\`${yamlLine({ [name]: { empty: '<why>' } })}\``);
   const mounts = names.map((name) => `${JSON.stringify(name)}: { empty: "<why>" }`).join(', ');
   const declare = isTypeScript
-    ? `add \`mounts: { ${mounts} }\` to the TypeScript drill, in the options of its call of \`stack()\` or \`composeProject()\``
+    ? `add \`mounts: { ${mounts} }\` to the options of \`stack()\` or \`composeProject()\` in the code of the drill`
     : `set ${lines.join(' and ')} under \`restore\` in the drill file`;
   return `If production has data there, fix the backup job. If production has none either, ${declare}.`;
 }

@@ -44,7 +44,8 @@ export const REPAIR =
   'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
 
 const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
-const AFTER_BACKUP = 'The missing or damaged data may be the cause. Fix that first, and run the drill again.';
+const AFTER_BACKUP =
+  'The problems that were found in the backup may be the cause. Fix those first, and run the drill again.';
 
 const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'baseline-rows': FIX_JOB,
@@ -60,7 +61,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'part-arrived':
     'The restored files differ from what the drill found when it first listed the backup, so something may have written to the backup during the drill. Run the drill again when the backup job has finished. If it fails again, check the backup for damage.',
   'swarm-of-file':
-    'The backup of the swarm state does not match the list of objects that was saved with it. Make a new backup while nobody changes the swarm, and run the drill again.',
+    'The swarm may have changed while its state was being copied. Make a new backup while nobody changes the swarm, and run the drill again.',
   'file-access':
     'Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`. Then make a new backup, and run the drill again.',
   'database-intact':
@@ -70,9 +71,9 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'whole-in-time':
     'This drill restored only a part of the data, and estimated the time of a full restore from that part. Make the restore faster, or agree on a longer RTO.',
   'files-whole':
-    'Keep the older backups. Run the drill with `--in-full <file>` to list the damaged paths in that file, and check those paths in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
+    'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
   'rows-find-files':
-    'Look for the missing files in production. To save some of their names in a file, run the drill with `--in-full <file>`. If production has the files, the backup job copies an old directory, or only some of the files: fix the job. If production lacks them too, run the suggested `accept` command.',
+    'Look for the missing files in production. To get some of their names, run the drill again with `--in-full list.txt`. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested `accept` command.',
   'application-answers':
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
   'services-run': READ_LOG,
@@ -134,7 +135,7 @@ const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
 
 const NEW_DATABASE =
-  'Check which database your backup job dumps. If it dumps the database that the application uses, add the `database:` field that is suggested. If it dumps a different one, add the database of the application to the backup job, or run the `accept` command if that database needs no backup.';
+  'Check whether your backup job dumps the database that the application uses. If it does, add the suggested `database:` field. If it does not, add that database to the job. If that database needs no backup, run the `accept` command.';
 
 export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
   [

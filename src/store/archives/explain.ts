@@ -11,7 +11,7 @@ export function explainArchive(archive: string, place: string, error: unknown): 
   const { code = '', blame, hint } = error as Partial<DrillError>;
   const isOfArchive = error instanceof DrillError || code.startsWith('Z_');
   if (!isOfArchive || code === 'store-failed' || blame === 'lab') return error;
-  const reason = `${archive}: ${reasonOf(error).replace(/^sh: /, '')} (${place})`;
+  const reason = `${archive}: ${reasonOf(error).replace(/^sh: /, '')} (backup source: ${place})`;
   if (code === 'command-missing' || blame === 'usage')
     return usage(reason, hint ?? 'Install the missing program on this machine.');
   if (isOfMachine(reasonOf(error)))

@@ -87,8 +87,8 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
   const passphrase = readText(source, where).replace(/\r?\n$/, '');
   if (passphrase === '')
     throw usage(
-      `${where}: expected a passphrase, got nothing`,
-      'Write the passphrase to that file or file descriptor.',
+      `${where}: the passphrase is empty`,
+      `Write the passphrase to that ${typeof source === 'number' ? 'file descriptor' : 'file'}.`,
     );
   return passphrase;
 }

@@ -96,7 +96,7 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
       code: 'wrong-key',
       hint: needsPassphrase
         ? 'Use --passphrase-file to pass the passphrase that the file was encrypted with.'
-        : `${byPassphrase ? 'Remove the passphrase, and use' : 'Use'} --identity-file to pass a private key (age identity) that matches one of the public keys that the backup was encrypted for.`,
+        : `Use --identity-file${byPassphrase ? ' instead of --passphrase-file' : ''}. It must name the file with the private key that belongs to one of the public keys of the backup.`,
     },
   );
 }

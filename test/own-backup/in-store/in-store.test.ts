@@ -89,7 +89,7 @@ describe('the store shows that', needs('restic'), () => {
       restore: { db: { postgres: '/srv/dumps/shop-*.sql' } },
     });
     expect(await runWithoutNodes(drill)).toMatchObject(
-      red(/^shop-\S+\.tar\.gz: contains no files \(archives in /),
+      red(/^shop-\S+\.tar\.gz: contains no files \(backup source: archives in /),
     );
   });
 
@@ -166,7 +166,7 @@ describe('the store shows that', needs('restic'), () => {
         await shop.writeDrill('sealed', { from: { directory: '../sealed', ...keys }, restore }),
       );
     expect((await validate({})).stderr).toMatch(
-      /\/shop-4\.sql\.age: is encrypted with age, but the drill file names no key to decrypt it \(directory .*\n.*Set `key`/,
+      /\/shop-4\.sql\.age: is encrypted with age, but the drill file names no key to decrypt it \(backup source: directory .*\n.*Set `key`/,
     );
     expect((await validate({ key: '../ops/age.key' })).stdout).toMatch(
       /ok +restore\.db: \/shop-4\.sql\.age \(/,

@@ -192,7 +192,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     const { checks, reason } = reports.surviving;
     const answers = checks.find(({ kind }) => kind === 'application-answers');
     expect(answers?.detail ?? reason).toContain(
-      'the service fails with the restored data, although it works with empty volumes',
+      'the application fails with the restored data, although it works with empty volumes',
     );
   });
 

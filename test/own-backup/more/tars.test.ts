@@ -64,7 +64,7 @@ test('a tar with a folder of the name of the volume: the author of the drill has
   expect(reports.open).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /contents of that directory, change the restore target uploads to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`.* expect them in uploads\/uploads, confirm that with a trailing slash: `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}/,
+      /If they belong at the top, set the restore target to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`.* add a trailing slash to the path \(`\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`\)/,
     ) as string,
   });
 });

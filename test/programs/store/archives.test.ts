@@ -136,21 +136,25 @@ test.for([{ 'passphrase-file': 'missing.txt' }, { key: 'missing.txt' }])(
 );
 
 test.for([
-  ['nothing', (file: string) => truncate(file), /^new-2024-12-20\.tar\.gz: is empty \(archives in /],
+  [
+    'nothing',
+    (file: string) => truncate(file),
+    /^new-2024-12-20\.tar\.gz: is empty \(backup source: archives in /,
+  ],
   [
     'half of it',
     (file: string) => truncate(file, 150),
-    /^new-2024-12-20\.tar\.gz: unexpected end of file \(archives in /,
+    /^new-2024-12-20\.tar\.gz: unexpected end of file \(backup source: archives in /,
   ],
   [
     'a tar without files',
     (file: string) => stage.run({}, 'tar', '-czf', file, 'backup/empty'),
-    /^new-2024-12-20\.tar\.gz: contains no files \(archives in /,
+    /^new-2024-12-20\.tar\.gz: contains no files \(backup source: archives in /,
   ],
   [
     'a web page',
     (file: string) => writeFile(file, '<html>'),
-    /^new-2024-12-20\.tar\.gz: tar: This does not look like a tar archive \(archives in /,
+    /^new-2024-12-20\.tar\.gz: tar: This does not look like a tar archive \(backup source: archives in /,
   ],
 ] as const)('does not take an older archive when the newest has %s', async ([, damage, message]) => {
   await stage.run({}, 'rm', '-rf', 'damaged');
@@ -191,14 +195,19 @@ describe('encrypted with age', () => {
     await expect(pick('age', '/backup/shop.dump')).rejects.toMatchObject({
       blame: 'usage',
       message: expect.stringMatching(
-        /\.age: is encrypted with age, but the drill file names no key to decrypt it \(archives in /,
+        /\.age: is encrypted with age, but the drill file names no key to decrypt it \(backup source: archives in /,
       ) as string,
     });
   });
 
   test.for([
-    ['cut off', 200, 'own', /\.age: age: invalid tag \(archives in /],
-    ['for another key', undefined, 'other', /\.age: age: no identity matched .* \(archives in /],
+    ['cut off', 200, 'own', /\.age: age: invalid tag \(backup source: archives in /],
+    [
+      'for another key',
+      undefined,
+      'other',
+      /\.age: age: no identity matched .* \(backup source: archives in /,
+    ],
   ] as const)('takes an archive that is %s for one that is lost', async ([, end, key, message]) => {
     const [own, other] = await Promise.all([generateIdentity(), generateIdentity()]);
     const encrypter = new Encrypter();
@@ -262,7 +271,7 @@ describe('encrypted with age for an SSH key', needs('age', 'ssh'), () => {
     await expect(pick(archives, '/backup/shop.dump')).rejects.toMatchObject({
       blame: 'usage',
       message: expect.stringMatching(
-        /\.age: is encrypted with age for an SSH key, but the drill file does not name the private key \(archives in /,
+        /\.age: is encrypted with age for an SSH key, but the drill file does not name the private key \(backup source: archives in /,
       ) as string,
     });
   });
@@ -289,10 +298,10 @@ describe('encrypted with GPG', needs('gpg'), () => {
     ).toBe('dump');
     await writeFile(join(stage.path, 'wrong'), 'Geheimnis');
     await expect(pick(archives, '/backup/shop.dump', { 'passphrase-file': 'wrong' })).rejects.toMatchObject({
-      message: expect.stringMatching(/\.gpg: .*Bad session key \(archives in /) as string,
+      message: expect.stringMatching(/\.gpg: .*Bad session key \(backup source: archives in /) as string,
     });
     await expect(pick(archives, '/backup/shop.dump')).rejects.toMatchObject({
-      message: expect.stringMatching(/\.gpg: gpg: .* \(archives in /) as string,
+      message: expect.stringMatching(/\.gpg: gpg: .* \(backup source: archives in /) as string,
       hint: expect.stringContaining('GPG_PASSPHRASE') as string,
     });
   });

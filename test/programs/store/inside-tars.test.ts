@@ -90,7 +90,7 @@ test('says which tar is damaged', async () => {
   await expect(pick('/shop-*/Bilder.tar.gz/Bilder', { directory: 'damaged' })).rejects.toMatchObject({
     blame: 'finding',
     message: expect.stringMatching(
-      /^\/shop-[\d-]+\/Bilder\.tar\.gz: unexpected end of file \(directory /,
+      /^\/shop-[\d-]+\/Bilder\.tar\.gz: unexpected end of file \(backup source: directory /,
     ) as string,
   });
 });

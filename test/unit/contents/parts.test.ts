@@ -146,7 +146,7 @@ test.for([
   [
     130,
     false,
-    { differences: [expect.stringMatching(/would take about 2 min 10.*, and the RTO is 1 min 40 s/)] },
+    { differences: [expect.stringMatching(/would take about 2 min 10.*, but the RTO is 1 min 40 s/)] },
   ],
   [90, true, { unproven: expect.stringContaining('at least') }],
 ] as const)('an estimate of %i s beside an RTO of 100 s', ([whole, isLowerBound, observed]) => {

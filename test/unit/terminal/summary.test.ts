@@ -122,7 +122,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   ]);
   const red = { ...report, verdict: 'not-recovered', checks: [...minor, failed] } as Report;
   expect(formatDrill(red, PLAIN)).toContain(
-    '  checks: 0 of 2 passed, 1 failed, 1 unproven; 1 more not checked; 1 more gave only a warning',
+    '  checks: 0 of 2 passed, 1 failed, 1 unproven; 2 more not checked',
   );
   expect(listsOf(red)).toEqual([
     '  failed:',
@@ -300,7 +300,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'The backup is'],
     ...['files-arrived', 'dump-loaded', '(for the 2 failures just above) Check the log'],
-    ...['expectation', 'The missing or'],
+    ...['expectation', 'The problems that'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
     ...['backup-recent', 'The backup is'],
@@ -417,15 +417,13 @@ test.for([
   );
 });
 
-test.for([
-  ['fail', /uploads +some files +the drill file asks .* 4\.0 kB in 40 files/],
-  ['pass', /uploads +0 of 40 files +the drill file asks/],
-] as const)('a partial restore that has failed a check is not shown as 0 files: %s', ([result, row]) => {
+test('a part that has failed its check is shown with the number of its files, not as 0 files', () => {
   const report = sampleWithLoss();
   const part = { of: 'uploads', all: { files: 40, bytes: 4000 }, restored: { files: 0, bytes: 0 } };
-  const checks = report.checks.map((check) => (check.subject === 'uploads' ? { ...check, result } : check));
-  const partial = { ...report, checks, stored: { ...report.stored, parts: [part] } };
-  expect(formatDrill(partial as unknown as Report, PLAIN).join('\n')).toMatch(row);
+  const data = { name: 'uploads', unit: 'files', restored: 3 };
+  const failed = { ...report.checks[0], kind: 'part-arrived', subject: 'uploads', result: 'fail', data };
+  const partial = { ...report, checks: [failed], stored: { ...report.stored, parts: [part] } };
+  expect(formatDrill(partial as unknown as Report, PLAIN).join('\n')).toMatch(/uploads +3 of 40 files/);
 });
 
 test.for([
@@ -499,7 +497,7 @@ test.for([
   [['uploads'], 'compared with production (except uploads)'],
   [
     ['db', 'uploads'],
-    'only the list of volumes and databases was compared with production, not the data in db, uploads',
+    "the list of volumes and databases was compared with production. The data in db, uploads was not, because production's manifest has no comparable counts for it",
   ],
 ] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
   const report = sampleWithLoss();
@@ -509,9 +507,9 @@ test.for([
 
 test('mentions test writes after an existing backup only if earlier ones were lost, too', () => {
   const report = sampleWithLoss();
-  const ageWith = (lostBeforeBackup: number): string | undefined => {
+  const ageWith = (lostBeforeBackup: number): string => {
     const actual = { ...report.actual, acknowledgedWrites: 13, lostWrites: 13, lostBeforeBackup };
-    return formatDrill({ ...report, actual }, PLAIN).find((line) => line.startsWith('  data age: '));
+    return formatDrill({ ...report, actual }, PLAIN).join('\n');
   };
   expect(ageWith(0)).not.toContain('test write');
   expect(ageWith(2)).toContain('13 of 13 test writes lost');

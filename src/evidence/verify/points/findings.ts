@@ -108,5 +108,5 @@ function judgeClosing(
     return fail('the run that closes the finding is not later', `${name}: started at ${startedAt}`);
   if (retested.statement?.digest !== digest || !isSound(retested))
     return fail('the run that closes the finding fails verification itself', name);
-  findings.see(`${end.directory}/${drill}: closed by ${name}`);
+  findings.see(`${end.directory}/${drill}: fixed, because it recovered in the run ${name}`);
 }

@@ -16,7 +16,7 @@ import type { Pinned } from '../pinned.ts';
 import type { Reports } from '../reports.ts';
 import type { Findings, Scene } from '../result.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
-import { describeOtherKey } from './signature.ts';
+import { describeOtherKey, describeUntrusted } from './signature.ts';
 
 export function checkLedger(reports: Scene, findings: Findings): void {
   const { ledger, whole, pinned } = reports;
@@ -61,7 +61,7 @@ function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
   if (!head.ok) return findings.fail(head.problem);
   const { bundle, entries } = head.value;
   if (keys.length === 0)
-    findings.cannotShow(`${where}: signed by ${shortId(bundle.keyId)}; pass that public key with --key`);
+    findings.cannotShow(`${where}: ${describeUntrusted(shortId(bundle.keyId), '--key')}`);
   else if (verifySignature(bundle, keys) !== 'valid')
     findings.fail({
       where,
@@ -75,7 +75,7 @@ function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
   );
   if (rest.length > 0)
     findings.cannotShow(
-      `the ledger ends with ${count(rest.length, 'unsigned entry', 'unsigned entries')}, added without the signing key`,
+      `the ledger ends with ${count(rest.length, 'unsigned entry', 'unsigned entries')}, ${rest.every(({ event }) => event === 'removed') ? 'about the removal of old runs' : 'added without the signing key'}`,
     );
 }
 
@@ -193,7 +193,7 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
   if (unsigned.length > 0)
     findings.cannotShow(
       `nobody signed the removal of ${count(unsigned.length, 'run')}: ${unsigned.join(', ')}\n` +
-        'what to do: Check that nobody removed one of these runs to hide a failure. If they were removed on purpose with `swarm-drill clean --old-runs`, run that command again with `--signing-key <private key>`, which signs the removal.',
+        'what to do: Find out who removed them. If it was `swarm-drill clean --old-runs`, run that command again with `--signing-key <private key>`, which signs the removal.',
     );
 }
 

@@ -48,7 +48,7 @@ export function checkSignatures(
       everyone(pinned.people ?? {}).some(({ key }) => key === bundle.keyId) &&
       !pinned.persons.some(({ id }) => id === bundle.keyId);
     const keys = hasOnlyId ? [] : pinned.persons;
-    checkSignature(bundle, file, { keys, option: '--people or --person-key', people: null }, findings);
+    checkSignature(bundle, file, { keys, option: '--person-key', people: null }, findings);
   }
   checkKeyTime(run, ledger, pinned, findings);
 }
@@ -75,8 +75,7 @@ function checkSignature(
 ): void {
   const { keys, option } = trusted;
   const id = shortId(bundle.keyId);
-  if (keys.length === 0)
-    return findings.cannotShow(`${where}: signed by ${id}; pass that public key with ${option}`);
+  if (keys.length === 0) return findings.cannotShow(`${where}: ${describeUntrusted(id, option)}`);
   const state = verifySignature(bundle, keys);
   if (state === 'valid') return findings.see(`${where}: signed by ${id}`);
   findings.fail({
@@ -115,3 +114,6 @@ function checkKeyTime(run: StoredRun, ledger: Ledger | null, { people }: Pinned,
       got: signedAt,
     });
 }
+
+export const describeUntrusted = (id: string, option: string): string =>
+  `signed with ${option === '--key' ? 'the key' : 'the personal key'} ${id}. Get the public key from its owner, and pass it with \`${option} <file>\``;

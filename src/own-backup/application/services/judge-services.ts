@@ -17,7 +17,7 @@ const OF_SERVICE: Words = {
   fails: (thing, reason) => `service ${thing} does not run: ${reason}`,
   worseThanBefore: (thing) => `service ${thing} ran in an earlier drill, but does not run now`,
   worseThanEmpty: (thing) =>
-    `${thing} does not run with the restored data, although it runs with empty volumes`,
+    `service ${thing} does not run with the restored data, although it runs with empty volumes`,
 };
 const OF_PORT: Words = {
   worseThanBefore: (thing) => `${thing} was open in an earlier drill`,
@@ -26,7 +26,7 @@ const OF_PORT: Words = {
 };
 const OF_FRONT: Words = {
   worseThanBefore: (thing) => `${thing} answered in an earlier drill`,
-  worseThanEmpty: () => 'the service fails with the restored data, although it works with empty volumes',
+  worseThanEmpty: () => 'the application fails with the restored data, although it works with empty volumes',
 };
 
 const isService = ({ key, service }: Seen): boolean => key === service.fullName;

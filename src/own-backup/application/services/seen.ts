@@ -112,7 +112,7 @@ function judgeOne(
   return {
     finding: found(
       'remark',
-      `${describe(trouble.reason)}. This also happens when the services start on empty volumes, so it does not affect the verdict${lacking === undefined ? '' : `; ${lacking}`}`,
+      `${describe(trouble.reason)}. The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected${lacking === undefined ? '' : `; ${lacking}`}`,
     ),
     usual: failsAnyway(service),
   };

@@ -36,7 +36,8 @@ export function describeRows(groups: readonly Group[], database: string): string
   const share = (group: Group, outcome: Outcome): string => {
     const total = countOf([group], 'equal', ...FAILURES);
     const all = group.name === '' ? count(total, 'key') : `${count(total, 'row')} of table ${group.name}`;
-    return `${countOf([group], outcome)} of ${all} in ${database}`;
+    const some = countOf([group], outcome);
+    return `${some === total && total > 1 ? 'all' : `${some} of`} ${all} in ${database}`;
   };
   return [
     ...tables.map((table) => {

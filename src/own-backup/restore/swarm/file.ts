@@ -79,7 +79,7 @@ async function inWordsOfDrill<T>(field: string, read: () => Promise<T>): Promise
 
 /** A hint shows each field with its value. */
 function toAdvice(hint: string, field: string): string {
-  const withFields = toFields(hint, field, ': <path of the file>');
+  const withFields = toFields(hint, field, ': <path>');
   return withFields === hint ? hint : `Edit the drill file. ${withFields}`;
 }
 

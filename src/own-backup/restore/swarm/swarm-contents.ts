@@ -84,7 +84,7 @@ export const swarmCameBack = (swarm: Swarm, { cluster, objects, createdAt }: Man
     const [{ ID }, now] = await Promise.all([engine.swarm.inspect(), listObjects(engine)]);
     const missing = missingObjects({ ...objects, nodes: [], services: [] }, now).map(
       ({ kind, name }) =>
-        `the backup lists the ${kind.slice(0, -1)} ${name}, but the restored swarm does not have it`,
+        `the ${kind.slice(0, -1)} ${name} is missing from the restored swarm, although it existed when the backup was made`,
     );
     const found = KINDS.map((kind) => count(objects[kind].length, kind.slice(0, -1)));
     return {

@@ -107,7 +107,8 @@ export function mountChecks(session: Session, baseline: MountContents, loses: re
       const check = serverDataMatches(nameOf(server, session.stacks), data, read);
       checks.push(withDisposableHint(siblingsOf(mount, all), check));
     } else if (data) {
-      const reason = 'had no permanent data before the backup (fill it in `seed`)';
+      const reason =
+        'had no permanent data before the backup, so its restore was not tested. Fill it in `seed`';
       for (const one of siblingsOf(mount, all)) uncompared.set(one, { reason });
     } else uncompared.set(mount, baseline.unread?.[name] ?? { reason: 'is not in the baseline' });
   }

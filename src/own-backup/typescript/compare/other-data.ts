@@ -36,21 +36,22 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
       some.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ');
     if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
     const advice = adviceFor(open.map(([mount]) => mount));
-    const others = accepted.length > 0 ? `. Other mounts need no comparison: ${describe(accepted)}` : '';
-    return { unproven: `some mounts could not be compared: ${describe(open)}. ${advice}${others}` };
+    return {
+      unproven: `${describe(open)}. ${advice}`,
+      excluded: accepted.map((one) => ({ what: describe([one]), count: 1 })),
+    };
   },
 });
 
-/** Adds the advice to a failure in which nothing is as it was before the backup, as with a cache that its service fills again. */
+/** Adds the advice to a failure in which nothing was restored, as with a cache. */
 export const withDisposableHint = (mounts: readonly DataMount[], check: Check): Check => ({
   ...check,
   async observe() {
     const seen = await check.observe();
-    if ('unproven' in seen) return seen;
-    const { compared, differences, mismatched = differences.length } = seen;
-    if (mismatched === 0 || mismatched < compared) return seen;
-    const [first = 'the data has changed'] = differences;
-    const detail = `${first}${mismatched > 1 ? ', among other differences' : ''}. ${adviceFor(mounts)}`;
-    return { ...seen, detail };
+    if ('unproven' in seen || seen.data?.restored !== 0) return seen;
+    const [first] = seen.differences;
+    return first === undefined
+      ? seen
+      : { ...seen, detail: `it is empty after the restore (${first}). ${adviceFor(mounts)}` };
   },
 });

@@ -17,9 +17,13 @@ export function listSources({ stored, artifacts, startedAt, job }: Report): Back
     }));
   const all = (stored?.sources ?? read).toSorted((a, b) => b.takenAt.localeCompare(a.takenAt));
   return [...groupBy(all, ({ repository, id }) => `${repository}\n${id}`).values()].flatMap(([newest]) =>
-    newest ? { ...newest, repository: withoutAccount(newest.repository) } : [],
+    newest ? { ...newest, repository: nameRepository(newest.repository) } : [],
   );
 }
+
+/** `swarm file` is the released name of that method in report.json. */
+const nameRepository = (repository: string): string =>
+  repository === 'swarm file' ? 'swarm state backup' : withoutAccount(repository);
 
 /** The user name in a URL may be an access key. */
 const withoutAccount = (address: string): string =>

@@ -63,18 +63,19 @@ export function listData(report: Report): DataRow[] {
     .map(({ subject }) => ({ ...emptyRow(subject, report), restored: 'not restored' }));
   const rows = [...restored, ...skipped].map((row) => {
     const part = stored?.parts?.find(({ of }) => of === row.name);
-    return part ? asPartial(row, part) : row;
+    return part ? asPartial(row, part, checks) : row;
   });
   return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
 }
 
-/** The checks count the whole backup. A part that was restored with errors is recorded as 0 files. */
-function asPartial(row: DataRow, { restored, all }: PartFact): DataRow {
-  const files = formatCount(all.files, 'files');
-  const size = `the drill file asks for a partial restore; the whole backup has ${formatSize(all.bytes)}`;
-  return restored.files === 0 && row.hasFailed
-    ? { ...row, restored: 'some files', size: `${size} in ${files}` }
-    : { ...row, restored: `${formatInteger(restored.files)} of ${files}`, size };
+/** Other checks count the whole backup. The fact has no file of a part that failed its check, so that check has the number. */
+function asPartial(row: DataRow, { of, restored, all }: PartFact, checks: readonly CheckResult[]): DataRow {
+  const failed = checks.find(({ kind, subject }) => kind === 'part-arrived' && subject === of)?.data;
+  return {
+    ...row,
+    restored: `${formatInteger(failed?.restored ?? restored.files)} of ${formatCount(all.files, 'files')}`,
+    size: `the drill file asks for a partial restore; the whole backup has ${formatSize(all.bytes)}`,
+  };
 }
 
 /** As `describeBasis`, but "except" would mislead if it covered every row. The comparison has then only found data that was not restored. */
@@ -82,7 +83,7 @@ export function describeComparedData(basis: Basis, rows: readonly DataRow[]): st
   const names = rows.map(({ name }) => name);
   if (names.length === 0 || !names.every((name) => basis.except?.includes(name))) return describeBasis(basis);
   return basis.comparedWith === 'production'
-    ? `only the list of volumes and databases was compared with production, not the data in ${names.join(', ')}`
+    ? `the list of volumes and databases was compared with production. The data in ${names.join(', ')} was not, because production's manifest has no comparable counts for it`
     : describeBasis({ ...basis, comparedWith: 'nothing' });
 }
 

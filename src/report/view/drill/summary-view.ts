@@ -133,7 +133,9 @@ function describePartial({ of, estimate }: PartFact, { checks }: Report): string
     : `copying the other files would add an estimated ${time} at most`;
   // With an RTO, a check has estimated the whole recovery.
   const whole = checks.find(({ kind }) => kind === 'whole-in-time');
-  return [`measured with only some of the files of ${of}; ${whole?.detail ?? rest}`];
+  const measured = `measured with only some of the files of ${of}`;
+  // The list of failures has the estimate.
+  return [whole?.result === 'fail' ? measured : `${measured}; ${whole?.detail ?? rest}`];
 }
 
 function describeAge(report: Report): Fact {
@@ -142,15 +144,14 @@ function describeAge(report: Report): Fact {
   return {
     label: 'Data age',
     value: formatRpa(report.actual, NOT_MEASURED),
-    notes: [...notes, ...(writes === undefined ? [] : [writes])],
-    caveats: hasOlderPart(report)
-      ? [
-          'this is the age of the oldest data in the backup, such as a dump that the backup job no longer renews',
-        ]
-      : [],
+    notes,
+    caveats: [...(writes === undefined ? [] : [writes]), ...(hasOlderPart(report) ? [OF_OLDEST] : [])],
     ...state,
   };
 }
+
+const OF_OLDEST =
+  'this is the age of the oldest data in the backup, such as a dump that the backup job no longer renews';
 
 const HOUR = 3600;
 

@@ -163,7 +163,9 @@ test('shows on the page of a period the population, findings with remediation, a
     retest: retest.directory,
   });
   const closed = textOf(renderPeriodPage(await readPeriod(reports.path, '2026-11-23', '2026-11-30')));
-  expect(closed).toContain('closed by Ada on 2026-11-24, since it recovered in 2026-11-24T02-15-07Z');
+  expect(closed).toContain(
+    'closed by Ada on 2026-11-24, because the drill recovered in the run 2026-11-24T02-15-07Z',
+  );
   expect(closed).not.toContain('finding open');
 });
 

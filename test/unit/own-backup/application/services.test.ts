@@ -80,7 +80,7 @@ describe.each([
     const { night, emptied } = await open(isPage);
     const noMail = { fails: 'no mail server' };
     expect(await night(noMail, { empty: noMail })).toBe(
-      `${prefix} no mail server. This also happens when the services start on empty volumes, so it does not affect the verdict`,
+      `${prefix} no mail server. The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected`,
     );
     expect(await night(noMail)).toBe(`${prefix} no mail server`);
     expect(emptied.times).toBe(1);

@@ -1,7 +1,11 @@
 // The check that names the mounts which no other check compares.
 import { expect, test } from 'vitest';
+import type { Check } from '../../../../../src/model/check.ts';
 import type { DataMount } from '../../../../../src/own-backup/typescript/compare/data-mounts.ts';
-import { otherData } from '../../../../../src/own-backup/typescript/compare/other-data.ts';
+import {
+  otherData,
+  withDisposableHint,
+} from '../../../../../src/own-backup/typescript/compare/other-data.ts';
 
 const mount = (name: string): DataMount => ({ name, place: { service: {} } }) as DataMount;
 
@@ -13,8 +17,24 @@ test('names a disposable mount next to an unproven one, and advises only on the 
     ]),
   );
   expect(await check.observe()).toEqual({
-    unproven: expect.stringMatching(
-      /^some mounts could not be compared: "index" kept changing\. If this data needs no backup, add `mounts: \{ index: \{ empty: '<reason>' \} \}` .*\. Other mounts need no comparison: "cache" needs no backup$/,
-    ) as string,
+    unproven:
+      '"index" kept changing. If this data needs no backup, add `mounts: { index: { empty: \'<reason>\' } }` to the options of `stack()` in the code of the drill',
+    excluded: [{ what: '"cache" needs no backup', count: 1 }],
   });
 });
+
+test.for([
+  [0, true],
+  [1, false],
+] as const)(
+  'suggests declaring a mount empty only if nothing was restored: %i files',
+  async ([restored, isSuggested]) => {
+    const seen = {
+      compared: 1,
+      differences: ['a differs'],
+      data: { name: 'cache', unit: 'files', restored },
+    };
+    const check = withDisposableHint([mount('cache')], { observe: async () => seen } as unknown as Check);
+    expect(JSON.stringify(await check.observe()).includes('needs no backup')).toBe(isSuggested);
+  },
+);
