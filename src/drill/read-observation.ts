@@ -12,7 +12,12 @@ export function readObservation(returned: unknown): Observation {
     return {
       unproven: `its \`observe\` returned ${whatCame(returned)} (expected { compared, differences })`,
     };
-  if ('unproven' in returned) return { ...returned, unproven: readReason(returned['unproven']) };
+  if ('unproven' in returned) {
+    // A mistake in `excluded` must not replace the reason.
+    const { excluded, ...rest } = returned;
+    const [mistake] = mistakesInCounts('excluded', excluded, ['count']);
+    return { ...(mistake === undefined ? returned : rest), unproven: readReason(returned['unproven']) };
+  }
   const [mistake] = mistakesIn(returned);
   if (mistake !== undefined) return { unproven: mistake };
   const { detail, differences } = returned;

@@ -390,7 +390,7 @@ const CONTROLS: readonly Control[] = [
     'lacking',
     'the tar has the files one folder too deep',
     'unproven',
-    /top-level directory "themes"/,
+    /restored into the subdirectory "themes"/,
   ],
   [
     'backup-all-used',

@@ -55,6 +55,7 @@ test.for<[string, unknown, string]>([
   ],
   ['an observation that is missing', undefined, 'its `observe` returned undefined'],
   ['`true`', true, 'its `observe` returned true'],
+  ['nothing, and left out what is no list', { unproven: 'no dump', excluded: 'tmp' }, 'no dump'],
   ['a reason that is missing', { unproven: undefined, compared: 3, differences: [] }, 'it gives no reason'],
 ])('is unproven after it compared %s', async ([, observation, reason]) => {
   const result = await runCheck(returning(observation));
