@@ -72,12 +72,12 @@ test('a wrong key, and none, are mistakes in the drill: its own fields are named
   expect(wrong.stderr).toContain(
     'swarm.age is encrypted for recipients (public keys), but a passphrase was given',
   );
-  expect(wrong.stderr).toContain('Remove the passphrase, and use `from.identity: <path of the file>`');
+  expect(wrong.stderr).toContain('Use `from.identity: <path>` instead of `from.passphrase: <path>`');
   const none = await validate('none', {});
   expect(none.exitCode).toBe(64);
   expect(none.stderr).toContain('expected either a private key (age identity) or a passphrase');
   expect(none.stderr).toContain(
-    'Specify exactly one of them: `from.identity: <path of the file>`, `from.passphrase: <path of the file>`',
+    'Specify exactly one of them: `from.identity: <path>`, `from.passphrase: <path>`',
   );
 });
 
