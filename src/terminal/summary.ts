@@ -206,7 +206,7 @@ function formatComparisons(basis: Basis, report: Report): string[] {
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
   return [
-    `  restored data: ${fixtures}${describeComparedData(basis, rows)}`,
+    `  restored data: ${fixtures}${describeComparedData(basis, rows, report)}`,
     ...reasons.map(({ subject, detail }) => `    ${subject}: ${detail}`),
   ];
 }

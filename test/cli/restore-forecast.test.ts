@@ -151,6 +151,9 @@ describe('validate', () => {
     expect(stdout).toMatch(
       /would refuse to start:\n +secret "key": the compose file declares it as `external`.*\n +what to do: In the compose file, read the secret from a file with `file:`/,
     );
+    expect(stdout).toMatch(
+      /\n {2}result: the drill can run in the lab, but a real restore .* would not start$/,
+    );
     expect(exitCode).toBe(0);
   });
 });

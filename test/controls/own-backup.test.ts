@@ -390,7 +390,7 @@ const CONTROLS: readonly Control[] = [
     'lacking',
     'the tar has the files one folder too deep',
     'unproven',
-    /restored into the subdirectory "themes"/,
+    /restored to <volume>\/themes\//,
   ],
   [
     'backup-all-used',

@@ -73,6 +73,11 @@ export const validateSubcommand = new Command('validate')
           ? formatForecast(restoreForecast, createPalette(process.stdout))
           : [])
           console.log(wrapWords(show(line), process.stdout.columns));
+        // Lines that all say "ok" would seem to contradict the refusal.
+        if (restoreForecast?.refusals[0] && needs.every(({ state }) => state !== 'missing'))
+          console.log(
+            '  result: the drill can run in the lab, but a real restore of this backup would not start',
+          );
       }
     if (checked.some(({ mistake }) => mistake)) process.exitCode = EXIT.inconclusive;
     if (checked.some(({ needs }) => needs.some(({ state }) => state === 'missing')))

@@ -74,13 +74,13 @@ const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
-  1: 'each run since signing began is signed with a key that you trust (--key)',
+  1: 'each run since signing began, and each attestation of a person, is signed with a key that you trust',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'no file of a run was changed, removed or added',
   5: 'the reports match the journals that were recorded during the drills',
   6: 'the verdicts match the results of the checks',
-  7: 'no run was hidden: the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
+  7: 'the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
   8: 'the drills ran as often as required',
   9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',

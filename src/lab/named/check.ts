@@ -89,7 +89,7 @@ function replacedAfter(...failed: Parameters<typeof standInAfter>): Reply | unde
   return (
     standIn && {
       isThere: true,
-      detail: `cannot be pulled (${isOffline() ? 'offline mode is on' : 'no registry is reachable'}), but the drill can still run: swarm-drill will build a substitute image with ${standIn.software}. To test the real image, run the drill with access to its registry`,
+      detail: `the drill will build a substitute image with ${standIn.software}, because this image cannot be pulled (${isOffline() ? 'offline mode is on' : 'no registry is reachable'}). To test the real image, run the drill with access to its registry`,
     }
   );
 }

@@ -15,7 +15,9 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
     const entry = data.entries.get(target.name);
     const folder = folderInTar(target, item, entry?.kind === 'files' ? entry : undefined, session);
     if (folder === undefined) return [];
-    const { name, path } = target;
+    const { name, path, source } = target;
+    const mount = source.startsWith('/') ? 'bind mount' : 'volume';
+    const inside = `<${mount}>/${folder}/`;
     return {
       kind: 'tar-in-place',
       subject: name,
@@ -25,8 +27,9 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven:
-          `the files of ${name} may be one level too deep: the archive ${path} has a single top-level directory, so they were restored into the subdirectory "${folder}". ` +
-          `If they belong at the top, set the restore target to \`{ files: ${path}/${folder} }\`. If the subdirectory is correct, add a trailing slash to the path (\`{ files: ${path}/ }\`): that only turns this message off`,
+          `the restored files may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to ${inside}. ` +
+          `Check where they are in production. If they are directly in the ${mount}, use the restore target \`{ files: ${path}/${folder} }\`. ` +
+          `If they are in ${inside}, confirm that with \`{ files: ${path}/ }\`. The trailing slash turns this message off, and does not change the restore`,
       }),
     };
   });

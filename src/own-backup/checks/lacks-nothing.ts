@@ -39,7 +39,7 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 
 function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
   if (target.kind === 'empty')
-    return `the drill file says to leave ${name} empty, because the backup had no data for it when the drill file was written`;
+    return `nothing was restored to ${name}. \`init\` found no data for it in the backup and marked it as empty, but nobody has confirmed that`;
   return tops?.hasFiles && !tops.hasData
     ? `all files in ${name} are empty (0 bytes) after the restore`
     : `${name} is empty after the restore`;

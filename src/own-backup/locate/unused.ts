@@ -41,7 +41,7 @@ const SAME_NIGHT = 20 * HOUR;
 export const describeUnused = ({ pattern, what }: Unused): string => `${what} (${pattern})`;
 
 export const adviseOnUnused = ({ pattern, advice }: Unused): string =>
-  `${advice}. If this data is not needed, add this top-level field instead: \`${yamlLine({ unused: { [pattern]: '<why>' } })}\``;
+  `${advice}. If this data is not needed, add \`${yamlLine({ unused: { [pattern]: '<why>' } })}\` at the top level of the drill file`;
 
 /** Those that are needed first. What can't be listed is not named: the entries that use the store say what is wrong with it. */
 export async function findUnused(stored: readonly StoredTarget[], read: Drill): Promise<Unused[]> {

@@ -410,10 +410,10 @@ test.for([
   const stored = { ...report.stored, parts: [part] };
   const text = formatDrill({ ...report, stored } as unknown as Report, PLAIN).join('\n');
   expect(text).toContain(
-    `: met by this partial restore\n    measured with only some of the files of uploads; ${rest}\n`,
+    `: met by this partial restore\n    this is the time for a partial restore of "uploads"; ${rest}\n`,
   );
   expect(text).toMatch(
-    /uploads +3 of 40 files +the drill file asks for a partial restore; the whole backup has 4\.0 kB/,
+    /uploads +3 of 40 files +on purpose: the drill file asks for a partial restore; the whole backup has 4\.0 kB/,
   );
 });
 
@@ -497,7 +497,7 @@ test.for([
   [['uploads'], 'compared with production (except uploads)'],
   [
     ['db', 'uploads'],
-    "the list of volumes and databases was compared with production. The data in db, uploads was not, because production's manifest has no comparable counts for it",
+    `the drill looked for volumes and databases of production that were not restored. It could not compare the contents of "db", "uploads" with production, because production's manifest does not list them`,
   ],
 ] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
   const report = sampleWithLoss();

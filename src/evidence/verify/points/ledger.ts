@@ -192,8 +192,8 @@ function checkRemovals({ runs, pinned: { keys } }: Scene, { entries }: Ledger, f
   }
   if (unsigned.length > 0)
     findings.cannotShow(
-      `nobody signed the removal of ${count(unsigned.length, 'run')}: ${unsigned.join(', ')}\n` +
-        'what to do: Find out who removed them. If it was `swarm-drill clean --old-runs`, run that command again with `--signing-key <private key>`, which signs the removal.',
+      `nobody signed the removal of ${count(unsigned.length, 'run')}: ${unsigned.join(', ')}. The ledger gives a reason for the removal, but anyone could have written it\n` +
+        'what to do: If your own `swarm-drill clean --old-runs` removed them, run it again with `--signing-key <private key>`, which also signs earlier removals. Otherwise, find out who removed them.',
     );
 }
 

@@ -54,7 +54,7 @@ function checkRole(
   const id = shortId(bundle.keyId);
   if (!people)
     return findings.cannotShow(
-      `${file}: signed in the name of ${person.name}. To check who owns the key ${id}, pass your copy of evidence.yml with --people`,
+      `${file}: signed in the name of ${person.name}. To also check that the key ${id} belongs to that person, add \`--people <your copy of evidence.yml>\``,
     );
   const needed = role === 'reviewer' ? 'reviewer' : 'approver';
   const members = people[`${needed}s`] ?? [];

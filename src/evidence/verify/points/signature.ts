@@ -116,4 +116,4 @@ function checkKeyTime(run: StoredRun, ledger: Ledger | null, { people }: Pinned,
 }
 
 export const describeUntrusted = (id: string, option: string): string =>
-  `signed with ${option === '--key' ? 'the key' : 'the personal key'} ${id}. Get the public key from its owner, and pass it with \`${option} <file>\``;
+  `the signature cannot be checked, because you have not passed the key ${id}. Get that public key from ${option === '--key' ? 'whoever runs the drills' : 'the person who signed this attestation'}, and pass it with \`${option} <file>\``;

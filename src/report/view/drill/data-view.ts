@@ -74,17 +74,24 @@ function asPartial(row: DataRow, { of, restored, all }: PartFact, checks: readon
   return {
     ...row,
     restored: `${formatInteger(failed?.restored ?? restored.files)} of ${formatCount(all.files, 'files')}`,
-    size: `the drill file asks for a partial restore; the whole backup has ${formatSize(all.bytes)}`,
+    size: `on purpose: the drill file asks for a partial restore; the whole backup has ${formatSize(all.bytes)}`,
   };
 }
 
 /** As `describeBasis`, but "except" would mislead if it covered every row. The comparison has then only found data that was not restored. */
-export function describeComparedData(basis: Basis, rows: readonly DataRow[]): string {
+export function describeComparedData(basis: Basis, rows: readonly DataRow[], { checks }: Report): string {
   const names = rows.map(({ name }) => name);
   if (names.length === 0 || !names.every((name) => basis.except?.includes(name))) return describeBasis(basis);
-  return basis.comparedWith === 'production'
-    ? `the list of volumes and databases was compared with production. The data in ${names.join(', ')} was not, because production's manifest has no comparable counts for it`
-    : describeBasis({ ...basis, comparedWith: 'nothing' });
+  if (basis.comparedWith !== 'production') return describeBasis({ ...basis, comparedWith: 'nothing' });
+  // Whatever the manifest lists has a check. An unproven one gives its own reason.
+  const isExplained = checks.some(
+    ({ kind, result, subject = '' }) =>
+      kind === 'matches-production' && (result === 'unproven' || names.includes(subject)),
+  );
+  const reason = isExplained
+    ? ''
+    : `, because production's manifest does not list ${names.length === 1 ? 'it' : 'them'}`;
+  return `the drill looked for volumes and databases of production that were not restored. It could not compare the contents of ${names.map((name) => `"${name}"`).join(', ')} with production${reason}`;
 }
 
 /** The count of a failed check says most, then one that is too low, then one that has an expected count. */

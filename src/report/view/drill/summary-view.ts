@@ -133,7 +133,7 @@ function describePartial({ of, estimate }: PartFact, { checks }: Report): string
     : `copying the other files would add an estimated ${time} at most`;
   // With an RTO, a check has estimated the whole recovery.
   const whole = checks.find(({ kind }) => kind === 'whole-in-time');
-  const measured = `measured with only some of the files of ${of}`;
+  const measured = `this is the time for a partial restore of "${of}"`;
   // The list of failures has the estimate.
   return [whole?.result === 'fail' ? measured : `${measured}; ${whole?.detail ?? rest}`];
 }
