@@ -74,7 +74,7 @@ const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
-  1: 'each run since signing began, and each attestation of a person, is signed with a key that you trust',
+  1: 'each run since signing began, and each review or approval, is signed with a key that you trust',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'no file of a run was changed, removed or added',

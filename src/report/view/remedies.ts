@@ -26,7 +26,7 @@ const ASK_RUNBOOK =
 const FIX_RUNBOOK =
   'Correct the runbook line that failed, and run the drill again. If the line cannot find a file from the backup, also check that the backup contains that file.';
 const FIX_JOB =
-  'Make the backup job save this data, and check that a target under `restore` in the drill file covers it. If the data needs no backup, give it the target `{ empty: <reason> }`, which tells the drill to leave it empty.';
+  'Make the backup job save this data, and check that a target under `restore` in the drill file covers it.';
 
 const NOTHING_RESTORED =
   'Check the log of the backup job, and that the drill file names the right path in the backup. Then make a new backup, and run the drill again.';

@@ -413,7 +413,7 @@ test.for([
     `: met by this partial restore\n    this is the time for a partial restore of "uploads"; ${rest}\n`,
   );
   expect(text).toMatch(
-    /uploads +3 of 40 files +on purpose: the drill file asks for a partial restore; the whole backup has 4\.0 kB/,
+    /uploads +3 of 40 files +partial restore, as the drill file requests \(whole backup: 4\.0 kB\)/,
   );
 });
 
@@ -497,7 +497,7 @@ test.for([
   [['uploads'], 'compared with production (except uploads)'],
   [
     ['db', 'uploads'],
-    `the drill looked for volumes and databases of production that were not restored. It could not compare the contents of "db", "uploads" with production, because production's manifest does not list them`,
+    `the contents of "db", "uploads" were not compared with production, because production's manifest does not list them`,
   ],
 ] as const)('says what was compared if the comparison left out %s', ([except, text]) => {
   const report = sampleWithLoss();

@@ -74,7 +74,7 @@ function asPartial(row: DataRow, { of, restored, all }: PartFact, checks: readon
   return {
     ...row,
     restored: `${formatInteger(failed?.restored ?? restored.files)} of ${formatCount(all.files, 'files')}`,
-    size: `on purpose: the drill file asks for a partial restore; the whole backup has ${formatSize(all.bytes)}`,
+    size: `partial restore, as the drill file requests (whole backup: ${formatSize(all.bytes)})`,
   };
 }
 
@@ -91,7 +91,7 @@ export function describeComparedData(basis: Basis, rows: readonly DataRow[], { c
   const reason = isExplained
     ? ''
     : `, because production's manifest does not list ${names.length === 1 ? 'it' : 'them'}`;
-  return `the drill looked for volumes and databases of production that were not restored. It could not compare the contents of ${names.map((name) => `"${name}"`).join(', ')} with production${reason}`;
+  return `the contents of ${names.map((name) => `"${name}"`).join(', ')} were not compared with production${reason}`;
 }
 
 /** The count of a failed check says most, then one that is too low, then one that has an expected count. */
