@@ -83,28 +83,28 @@ const formatFailures = (report: Report): string[] =>
   listRemedies(report).flatMap(({ checks, advice }) => {
     const all = checks.flatMap((check) => listFailure(check, report));
     const items = [...new Map(all.map((item) => [item.text, item])).values()];
-    const isShared = checks.length > 1 && items.length > 1;
-    return formatGroup(items, `${isShared ? `(for the ${items.length} failures just above) ` : ''}${advice}`);
+    return formatGroup(items, advice, checks.length > 1 ? 'failures' : undefined);
   });
 
 const formatDoubts = (report: Report): string[] =>
   listDoubtRemedies(report).flatMap(({ checks, advice }) => {
     const items = checks.flatMap((check) => limitProblems(listDoubts(check)));
-    return formatGroup(
-      items,
-      `${items.length > 1 ? `(for the ${items.length} problems just above) ` : ''}${advice}`,
-    );
+    return formatGroup(items, advice, 'problems');
   });
 
-/** The `accept` commands come last, because the advice says when to use them. */
-function formatGroup(items: readonly Item[], advice: string): string[] {
+/**
+ * The `accept` commands come last, because the advice says when to use them.
+ * @param plural what the items are called, if the advice should say how many it covers
+ */
+function formatGroup(items: readonly Item[], advice: string, plural: string | undefined): string[] {
+  const scope = plural && items.length > 1 ? `(for the ${items.length} ${plural} just above) ` : '';
   const commands = [...new Set(items.flatMap(({ accept }) => accept ?? []))];
   return [
     ...items.flatMap(({ text, details = [] }) => [
       formatItem(text),
       ...details.map((detail) => `      ${detail}`),
     ]),
-    `      what to do: ${asReachedHere(advice)}`,
+    `      what to do: ${scope}${asReachedHere(advice)}`,
     ...(commands.length > 1
       ? ['      to accept one of these as expected:', ...commands.map((command) => `        ${command}`)]
       : commands.map((command) => `      to accept this as expected: ${command}`)),
