@@ -42,13 +42,51 @@ function differencesAt(path: readonly string[], before: unknown, after: unknown)
   const field = path.at(-1) ?? '';
   const [was, is] = [toStableText(before, field), toStableText(after, field)];
   if (was === is) return [];
+  const place = path.map((key) => `.${key}`).join('');
+  const changes = compareByName(field, before, after);
+  if (changes.length > 0) return [`${place}: ${changes.join('; ')}`];
   const own = path.reduce(ownTextIn, undefined);
   const show = (side: unknown, other?: string): string =>
     toStableText(withoutOwnText(side ?? defaultAt(path.join('.')), own, other), field);
   const [one, other] = [show(before), show(after, was === 'nothing' ? undefined : was)];
   const from = Math.max(0, firstDifference(one, other) - CONTEXT);
   const then = one === other ? 'the same in another order' : shorten(other, from);
-  return [`${path.map((key) => `.${key}`).join('')}: was ${shorten(one, from)}, is ${then}`];
+  return [`${place}: was ${shorten(one, from)}, is ${then}`];
+}
+
+/** The field that names an item, for lists whose items are objects. */
+const NAME_FIELDS = new Map([
+  ['Configs', 'ConfigName'],
+  ['Networks', 'Target'],
+  ['Secrets', 'SecretName'],
+]);
+
+/** Returns the items of a list by their names; undefined unless each has a name of its own. */
+function byName(field: string, list: unknown): Map<string, unknown> | undefined {
+  const key = NAME_FIELDS.get(field);
+  if (!Array.isArray(list) || (key === undefined && field !== 'Env')) return undefined;
+  const named = new Map<string, unknown>();
+  for (const item of list as unknown[]) {
+    const name = key === undefined ? String(item).split('=', 1)[0] : isObject(item) ? item[key] : item;
+    if (typeof name !== 'string' || named.has(name)) return undefined;
+    named.set(name, item);
+  }
+  return named;
+}
+
+/** Says which variables, networks, secrets or configs differ, without their values. Returns nothing if that does not tell the whole difference. */
+function compareByName(field: string, before: unknown, after: unknown): string[] {
+  const [was, is] = [byName(field, before), byName(field, after)];
+  if (!was || !is) return [];
+  const changed = [...was.keys()].filter(
+    (name) => is.has(name) && toStableText(was.get(name)) !== toStableText(is.get(name)),
+  );
+  if (changed.length > 0 && field !== 'Env') return [];
+  return [
+    ...[...was.keys()].filter((name) => !is.has(name)).map((name) => `${JSON.stringify(name)} is missing`),
+    ...[...is.keys()].filter((name) => !was.has(name)).map((name) => `${JSON.stringify(name)} is new`),
+    ...changed.map((name) => `the value of ${JSON.stringify(name)} has changed`),
+  ];
 }
 
 /** @returns the free-text field that the value of `key` belongs to, if any; `outer` is that of the object around it */

@@ -180,8 +180,9 @@ test('shows no secret in arguments, environments, journal, logs, report, evidenc
   expect([...secrets].filter(([, secret]) => secret.length < 20)).toEqual([]);
   expect(secrets.size).toBeGreaterThanOrEqual(8 + 6 + 1 + 3);
   const said = resultOf(report, 'what was changed by hand').differences.join('\n');
-  for (const part of ['Labels', 'Args', 'Env', 'Healthcheck', 'Mounts', 'LogDriver'])
+  for (const part of ['Labels', 'Args', 'Healthcheck', 'Mounts', 'LogDriver'])
     expect(said).toMatch(new RegExp(`settings.*${part}.*: was .*….*, is .*… \\(changed\\)`));
+  expect(said).toMatch(/settings.*Env: the value of "\w+" has changed/);
   expect(said).toMatch(/row of accounts: 1: was "[0-9a-f]{32}", is /);
   for (const name of ['restic-password', 'borg-passphrase'])
     expect([...secrets.keys()].join('\n')).toContain(name);

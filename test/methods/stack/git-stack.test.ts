@@ -325,7 +325,7 @@ describe('a backup', () => {
       /stack shop differs from commit \w+ \("was" = in the commit, "is" = in the swarm\): /,
     );
     expect(message).toMatch(
-      /shop_web\.TaskTemplate\.ContainerSpec\.Env: was .*GREETING=….*, is .*GREETING=… \(changed\)/,
+      /shop_web\.TaskTemplate\.ContainerSpec\.Env: the value of "GREETING" has changed/,
     );
     expect(message).toMatch(/shop_web\.Mode\.Replicated\.Replicas: was 1, is 2/);
     await docker(old, 'service update --quiet --detach --env-add', 'GREETING=good day', 'shop_web');

@@ -85,7 +85,7 @@ test('shows no value that may be a secret, only which one has changed', () => {
   expect(found).not.toContain(Buffer.from('geheim12').toString('base64'));
   expect(found.split('\n')).toEqual([
     '.Labels.traefik.basicauth: was "…", is "… (changed)"',
-    '.TaskTemplate.ContainerSpec.Env: was ["MODE=…", "URL=…"], is ["MODE=…", "URL=… (changed)"]',
+    '.TaskTemplate.ContainerSpec.Env: the value of "URL" has changed',
     '.TaskTemplate.ContainerSpec.Args: was ["--port", "--requirepass", "…", "--token=…"], is ["--port", "--requirepass", "… (changed)", "--token=… (changed)"]',
     '.TaskTemplate.ContainerSpec.Healthcheck.Test: was ["…", "…"], is ["…", "… (changed)"]',
     expect.stringMatching(/Mounts: was .*Options: \{o: "…"\}.*, is .*Options: \{o: "… \(changed\)"\}/),
@@ -108,3 +108,28 @@ test('ignores the order of keys, and treats null like a missing field, but not l
     '.Mode.Global: was {}, is nothing',
   ]);
 });
+
+test.for([
+  [
+    { Env: ['A=tulip', 'B=1'] },
+    { Env: ['C=rose', 'B=2'] },
+    '.Env: "A" is missing; "C" is new; the value of "B" has changed',
+  ],
+  [{ Networks: ['back', 'front'] }, { Networks: ['back'] }, '.Networks: "front" is missing'],
+  [
+    { Secrets: [{ SecretName: 'a' }] },
+    { Secrets: [{ SecretName: 'b' }] },
+    '.Secrets: "a" is missing; "b" is new',
+  ],
+  [
+    { Networks: [{ Target: 'a', Aliases: ['x'] }, { Target: 'b' }] },
+    { Networks: [{ Target: 'a', Aliases: ['y'] }] },
+    '.Networks: was [{Aliases: ["x"], Target: "a"}, {Target: "b"}], is [{Aliases: ["y"], Target: "a"}]',
+  ],
+  [{ Env: ['A=1', 'A=2'] }, { Env: ['A=1'] }, '.Env: was ["A=…", "A=…"], is ["A=…"]'],
+] as const)(
+  'names the items of a list that differ, if their names say it all: %j',
+  ([before, after, text]) => {
+    expect(listDifferences(before, after)).toEqual([text]);
+  },
+);
