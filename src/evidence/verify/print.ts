@@ -12,8 +12,7 @@ const ORDER: readonly Outcome[] = ['failed', 'not shown', 'passed', 'not applica
 /** Lines of each kind that a person reads; `--json` has all. */
 const SHOWN = 20;
 
-/** @param options.hasKey false if the user has passed no key, which is the usual reason for an undecided result */
-export function renderVerification(verification: Verification, { hasKey = true } = {}): string {
+export function renderVerification(verification: Verification): string {
   const { runs, drills, files, path, points, essential, undecided, exitCode, red, circumstances } =
     verification;
   return [
@@ -44,12 +43,12 @@ export function renderVerification(verification: Verification, { hasKey = true }
     '',
     // The last line says so if point 7 is unproven.
     ...(exitCode === 2 && undecided.includes(7) ? [] : [describeHidden(verification)]),
-    ...conclude(verification, hasKey),
+    ...conclude(verification),
   ].join('\n');
 }
 
 /** The last line is the result. */
-function conclude({ exitCode, points, undecided }: Verification, hasKey: boolean): string[] {
+function conclude({ exitCode, points, undecided }: Verification): string[] {
   if (exitCode === 0)
     return [
       'what to conclude: These are the results as they were signed, including drills that did not recover.',
@@ -61,11 +60,8 @@ function conclude({ exitCode, points, undecided }: Verification, hasKey: boolean
       `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
     ];
   const names = `${undecided.length === 1 ? 'point' : 'points'} ${undecided.join(', ')}`;
-  const advice = hasKey
-    ? `Resolve what is listed under ${names}, and verify again.`
-    : 'Get the public key from whoever runs the drills, and verify again with `--key <file>`.';
   return [
-    `what to do: ${advice} Optional points may stay unproven.`,
+    `what to do: Resolve what is listed under ${names}, and verify again. Optional points may stay unproven.`,
     `not decided: nothing failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven`,
   ];
 }
@@ -125,7 +121,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
     [of('elsewhere').length, 'stored elsewhere'],
   ] as const;
   const where = places.flatMap(([runs, place]) => (runs > 0 ? `${runs} ${place}` : []));
-  return `hidden runs: none. The ledger lists ${count(recorded, 'run')}${where.length > 0 ? `: ${where.join(', ')}` : ''}`;
+  return `hidden runs: none. No run was deleted without a record. The ledger lists ${count(recorded, 'run')}${where.length > 0 ? `: ${where.join(', ')}` : ''}`;
 }
 
 function renderPoint(
@@ -147,7 +143,7 @@ function renderPoint(
   };
   const problems = lines((result) => result.problems.map(renderProblem));
   const open = lines(({ notShown }) => notShown);
-  const details = [...limit(problems), ...limit(open)];
+  const details = withoutRepeatedAdvice([...limit(problems), ...limit(open)]);
   const seen = several || details.length > 0 ? [] : lines((result) => result.seen).slice(0, 3);
   const label = outcome === 'not shown' ? 'unproven' : outcome;
   const weight = isEssential ? ' [essential]' : ' [optional]';
@@ -158,6 +154,13 @@ function renderPoint(
     ),
   ];
 }
+
+/** Of several lines in a row with the same advice, only the last one keeps it. */
+const withoutRepeatedAdvice = (lines: readonly string[]): string[] =>
+  lines.map((line, index) => {
+    const [advice] = /\nwhat to do: .*$/.exec(line) ?? [];
+    return advice !== undefined && lines[index + 1]?.endsWith(advice) ? line.slice(0, -advice.length) : line;
+  });
 
 function limit(lines: readonly string[]): string[] {
   const more = lines.length - SHOWN;

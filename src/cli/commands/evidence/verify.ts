@@ -58,7 +58,7 @@ export const verifySubcommand = new Command('verify')
     console.log(
       options.json
         ? JSON.stringify({ ...verification, limits: EVIDENCE_LIMITS }, null, 2)
-        : renderVerification(verification, { hasKey: options.key !== undefined }),
+        : renderVerification(verification),
     );
     process.exitCode = verification.exitCode;
   });

@@ -60,8 +60,7 @@ function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
   const head = attempt(where, () => parseHead(file));
   if (!head.ok) return findings.fail(head.problem);
   const { bundle, entries } = head.value;
-  if (keys.length === 0)
-    findings.cannotShow(`${where}: ${describeUntrusted(shortId(bundle.keyId), '--key')}`);
+  if (keys.length === 0) findings.cannotShow(`${where}: ${describeUntrusted(shortId(bundle.keyId))}`);
   else if (verifySignature(bundle, keys) !== 'valid')
     findings.fail({
       where,

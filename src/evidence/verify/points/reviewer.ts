@@ -54,7 +54,7 @@ function checkRole(
   const id = shortId(bundle.keyId);
   if (!people)
     return findings.cannotShow(
-      `${file}: signed in the name of ${person.name}. To also check that the key ${id} belongs to that person, add \`--people <your copy of evidence.yml>\``,
+      `${file}: signed in the name of ${person.name}, with the key ${id}. To check that this person has the right to sign it, also pass \`--people <your copy of evidence.yml>\`, which lists the reviewers and approvers`,
     );
   const needed = role === 'reviewer' ? 'reviewer' : 'approver';
   const members = people[`${needed}s`] ?? [];

@@ -17,7 +17,7 @@ export function checkSignatures(
   findings: Findings,
 ): void {
   const { files, statement, testResult, attestations, problems } = run;
-  const ofRuns = { ...pinned, option: '--key' };
+  const ofRuns = { ...pinned, advice: GET_RUN_KEY };
   const unreadable = problems.filter(({ where }) => where !== PLAN_FILE);
   findings.fail(...unreadable);
   if (files.includes(BUNDLE_FILE) && files.includes(STATEMENT_FILE))
@@ -42,13 +42,14 @@ export function checkSignatures(
       where: TEST_RESULT_FILE,
       what: 'lists different files than the statement: it is the result of another run',
     });
-  for (const { bundle, file } of attestations) {
+  for (const { bundle, file, person } of attestations) {
     // The list may have only the id of a person's key, not the key.
     const hasOnlyId =
       everyone(pinned.people ?? {}).some(({ key }) => key === bundle.keyId) &&
       !pinned.persons.some(({ id }) => id === bundle.keyId);
     const keys = hasOnlyId ? [] : pinned.persons;
-    checkSignature(bundle, file, { keys, option: '--person-key', people: null }, findings);
+    const advice = `Get the public key of ${person.name}, and pass it with \`--person-key <file>\`.`;
+    checkSignature(bundle, file, { keys, advice, people: null }, findings);
   }
   checkKeyTime(run, ledger, pinned, findings);
 }
@@ -57,7 +58,9 @@ const subjectsOf = ({ subjects, artifacts }: Statement<unknown>) => ({ subjects,
 
 function checkUnsigned({ keys }: Pinned, findings: Findings): void {
   if (keys.length === 0)
-    findings.cannotShow('the run is unsigned: anyone who can write the directory could have made it');
+    findings.cannotShow(
+      'the run is unsigned: anyone who can write the directory could have made it\nwhat to do: Run the drills again with `--signing-key <private key>`.',
+    );
   else
     findings.fail({
       where: STATEMENT_FILE,
@@ -70,12 +73,12 @@ function checkUnsigned({ keys }: Pinned, findings: Findings): void {
 function checkSignature(
   bundle: Bundle,
   where: string,
-  trusted: Pick<Pinned, 'keys' | 'people'> & { readonly option: string },
+  trusted: Pick<Pinned, 'keys' | 'people'> & { readonly advice: string },
   findings: Findings,
 ): void {
-  const { keys, option } = trusted;
+  const { keys, advice } = trusted;
   const id = shortId(bundle.keyId);
-  if (keys.length === 0) return findings.cannotShow(`${where}: ${describeUntrusted(id, option)}`);
+  if (keys.length === 0) return findings.cannotShow(`${where}: ${describeUntrusted(id, advice)}`);
   const state = verifySignature(bundle, keys);
   if (state === 'valid') return findings.see(`${where}: signed by ${id}`);
   findings.fail({
@@ -115,5 +118,7 @@ function checkKeyTime(run: StoredRun, ledger: Ledger | null, { people }: Pinned,
     });
 }
 
-export const describeUntrusted = (id: string, option: string): string =>
-  `the signature cannot be checked, because you have not passed the key ${id}. Get that public key from ${option === '--key' ? 'whoever runs the drills' : 'the person who signed this attestation'}, and pass it with \`${option} <file>\``;
+const GET_RUN_KEY = 'Get the public key from whoever runs the drills, and pass it with `--key <file>`.';
+
+export const describeUntrusted = (id: string, advice = GET_RUN_KEY): string =>
+  `the signature cannot be checked, because you have not passed the key ${id}\nwhat to do: ${advice}`;

@@ -320,7 +320,9 @@ test('does not decide about a run without a key, and says why', async () => {
   const { exitCode, notShown } = await pointOf(1, reports.path, await pin(reports, { keys: [] }));
   expect({ exitCode, notShown }).toEqual({
     exitCode: 2,
-    notShown: ['the run is unsigned: anyone who can write the directory could have made it'],
+    notShown: [
+      'the run is unsigned: anyone who can write the directory could have made it\nwhat to do: Run the drills again with `--signing-key <private key>`.',
+    ],
   });
 });
 

@@ -23,7 +23,9 @@ test('finds a night that was deleted, also if only the latest run is verified', 
   const { directory } = await reports.addRun({ startedAt: LATER });
   const intact = await verifyEvidence(directory, await pin(reports));
   expect(intact).toMatchObject({ exitCode: 0, absent: [] });
-  expect(renderVerification(intact)).toContain('hidden runs: none. The ledger lists 2 runs');
+  expect(renderVerification(intact)).toContain(
+    'hidden runs: none. No run was deleted without a record. The ledger lists 2 runs',
+  );
 
   await rm(red.directory, { recursive: true });
   const verification = await verifyEvidence(directory, await pin(reports));
@@ -44,13 +46,12 @@ test('says why it is not known whether a run was hidden', async () => {
   const verification = await verifyEvidence(reports.path, await pin(reports, { keys: [] }));
   const printed = renderVerification(verification);
   expect(printed).toMatch(
-    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: the signature cannot be checked, because you have not passed the key [0-9a-f]{16}\. Get that public key from whoever runs the drills, and pass it with `--key <file>`\n/,
+    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: the signature cannot be checked, because you have not passed the key [0-9a-f]{16}\n +what to do: Get the public key from whoever runs the drills, and pass it with `--key <file>`\.\n/,
   );
   expect(printed).toMatch(/ 2 {2}unproven .* \[optional\]\n/);
   expect(printed).not.toContain('hidden runs: none');
-  expect(renderVerification(verification, { hasKey: false })).toContain(
-    '\nwhat to do: Get the public key from whoever runs the drills, and verify again with `--key <file>`.',
-  );
+  // Point 1 has two signatures.
+  expect(printed.match(/what to do: Get the public key/g)).toHaveLength(2);
   expect(printed.split('\n').slice(-2)).toEqual([
     'what to do: Resolve what is listed under points 1, 7, and verify again. Optional points may stay unproven.',
     'not decided: nothing failed, but the essential points 1, 7 are unproven',
@@ -73,7 +74,9 @@ test('names the runs of other CI jobs with their verdicts, those first that did 
   await rm(path.join(alone.path, path.basename(directory)), { recursive: true });
   const ledgerOnly = await verifyEvidence(alone.path, await pin(alone, { now }));
   expect(ledgerOnly.exitCode).toBe(2);
-  expect(renderVerification(ledgerOnly)).toContain('hidden runs: none. The ledger lists 4 runs');
+  expect(renderVerification(ledgerOnly)).toContain(
+    'hidden runs: none. No run was deleted without a record. The ledger lists 4 runs',
+  );
   for (const target of [directory, reports.path]) {
     const verification = await verifyEvidence(target, await pin(reports, { now }));
     const printed = renderVerification(verification);
@@ -83,7 +86,9 @@ test('names the runs of other CI jobs with their verdicts, those first that did 
       { verdict: 'did not end', state: 'elsewhere', files: jobs[1] },
       { verdict: 'recovered', state: 'elsewhere', files: jobs[1] },
     ]);
-    expect(printed).toContain('hidden runs: none. The ledger lists 4 runs: 1 here, 3 stored elsewhere');
+    expect(printed).toContain(
+      'hidden runs: none. No run was deleted without a record. The ledger lists 4 runs: 1 here, 3 stored elsewhere',
+    );
   }
 });
 
