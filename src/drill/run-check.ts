@@ -1,4 +1,5 @@
 // Runs one check and turns what it saw into a result. An exception never becomes a pass, and neither does comparing nothing.
+import { advised } from '../model/advised-text.ts';
 import { type Check, type CheckResult, type Observation, summariseDifferences } from '../model/check.ts';
 import { DataFact } from '../model/data.ts';
 import { monotonic } from '../support/clock.ts';
@@ -55,7 +56,7 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
 
 export const withAdvice = ({ adviceIfUnproven }: Check, seen: Observation): Observation =>
   adviceIfUnproven !== undefined && 'unproven' in seen && !seen.isOpen
-    ? { ...seen, unproven: `${seen.unproven.replace(/\.$/, '')}. ${adviceIfUnproven}` }
+    ? { ...seen, unproven: advised(seen.unproven, adviceIfUnproven) }
     : seen;
 
 /** @throws any other error. In a built-in check, a failed assertion is a bug in a library. */

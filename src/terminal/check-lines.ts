@@ -1,5 +1,6 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
+import { splitAdvice } from '../model/advised-text.ts';
 import type { CheckResult } from '../model/check.ts';
 import { isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
@@ -11,6 +12,7 @@ import {
   reportsDataLoss,
 } from '../report/view/drill/problems.ts';
 import { listDoubtRemedies, listRemedies } from '../report/view/remedies.ts';
+import { groupBy } from '../support/backports/backports.ts';
 import { count } from '../support/count.ts';
 import { asReachedHere } from '../support/project.ts';
 import type { Palette } from './palette.ts';
@@ -35,14 +37,18 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
   const isBlocked = checks.some(
     (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
   );
-  const ofUnproven = (check: CheckResult): string => formatItem(describeUnproven(check, checks));
-  const listed = [...formatDoubts(report), ...required.map(ofUnproven)];
+  const formatUnproven = (some: readonly CheckResult[]): string[] =>
+    formatItems(
+      some.map((check) => ({ text: describeUnproven(check, checks) })),
+      'problems',
+    );
+  const listed = [...formatDoubts(report), ...formatUnproven(required)];
   return [
     ...formatList(red('failed'), formatFailures(report)),
     ...formatList(`${yellow('unproven')} (neither passed nor failed)`, listed),
     ...(isBlocked
       ? formatOmitted(optional, listed.length > 0)
-      : formatList(`${yellow('unproven')}, but not required for the verdict`, optional.map(ofUnproven))),
+      : formatList(`${yellow('unproven')}, but not required for the verdict`, formatUnproven(optional))),
     ...formatList(yellow('warnings'), listWarnings(report).map(formatItem)),
     ...formatList(
       dim('not checked'),
@@ -56,11 +62,9 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
 const formatList = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`  ${heading}:`, ...lines];
 
-/** A line to copy into the drill file stands alone. The report has the whole of each checksum. */
+/** The report has the whole of each checksum. */
 const formatItem = (text: string): string =>
-  `    - ${text}`
-    .replace(/: (- \{ .* \})$/, ':\n        $1')
-    .replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
+  `    - ${text}`.replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
 
 const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
   const noun = areOthersListed ? 'more unproven check' : 'unproven check';
@@ -78,38 +82,46 @@ interface Item extends Problem {
   readonly details?: readonly string[];
 }
 
-/** Each remedy follows the failures that it is for. Expectations that fail for the same reason share a line. */
+/** Expectations that fail for the same reason share a line. */
 const formatFailures = (report: Report): string[] =>
   listRemedies(report).flatMap(({ checks, advice }) => {
     const all = checks.flatMap((check) => listFailure(check, report));
-    const items = [...new Map(all.map((item) => [item.text, item])).values()];
-    return formatGroup(items, advice, checks.length > 1 ? 'failures' : undefined);
+    return formatItems([...new Map(all.map((item) => [item.text, item])).values()], 'failures', advice);
   });
 
 const formatDoubts = (report: Report): string[] =>
   listDoubtRemedies(report).flatMap(({ checks, advice }) => {
     const items = checks.flatMap((check) => limitProblems(listDoubts(check)));
-    return formatGroup(items, advice, 'problems');
+    return formatItems(items, 'problems', advice);
   });
 
 /**
- * The `accept` commands come last, because the advice says when to use them.
- * @param plural what the items are called, if the advice should say how many it covers
+ * Each advice follows the items that it is for. Items without any advice come last, so that none seems to have that of another.
+ * @param plural what the items are called
+ * @param usual the advice for items that have none of their own
  */
-function formatGroup(items: readonly Item[], advice: string, plural: string | undefined): string[] {
-  const scope = plural && items.length > 1 ? `(for the ${items.length} ${plural} just above) ` : '';
-  const commands = [...new Set(items.flatMap(({ accept }) => accept ?? []))];
-  return [
-    ...items.flatMap(({ text, details = [] }) => [
-      formatItem(text),
-      ...details.map((detail) => `      ${detail}`),
-    ]),
-    `      what to do: ${scope}${asReachedHere(advice)}`,
-    ...(commands.length > 1
-      ? ['      to accept one of these as expected:', ...commands.map((command) => `        ${command}`)]
-      : commands.map((command) => `      to accept this as expected: ${command}`)),
-  ];
+function formatItems(items: readonly Item[], plural: string, usual?: string): string[] {
+  const split = items.map((item) => ({ ...item, advice: usual, ...splitAdvice(item.text) }));
+  return [...groupBy(split, ({ advice }) => advice)]
+    .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined))
+    .flatMap(([advice, own]) => [
+      ...own.flatMap(({ text, details = [] }) => [formatItem(text), ...details.map((one) => `      ${one}`)]),
+      ...(advice === undefined ? [] : [formatAdvice(advice, own.length, plural)]),
+      ...formatCommands([...new Set(own.flatMap(({ accept }) => accept ?? []))]),
+    ]);
 }
+
+/** A line to copy into the drill file stands alone. */
+function formatAdvice(advice: string, items: number, plural: string): string {
+  const scope = items > 1 ? `(for the ${items} ${plural} just above) ` : '';
+  const sentences = asReachedHere(advice).replace(/(?<![.}])$/, '.');
+  return `      what to do: ${scope}${sentences.replace(/: (- \{ .* \})$/, ':\n        $1')}`;
+}
+
+const formatCommands = (commands: readonly string[]): string[] =>
+  commands.length > 1
+    ? ['      to accept one of these as expected:', ...commands.map((command) => `        ${command}`)]
+    : commands.map((command) => `      to accept this as expected: ${command}`);
 
 function listFailure(check: CheckResult, report: Report): Item[] {
   const faults = listFaults(check, report);
@@ -122,9 +134,9 @@ function listFailure(check: CheckResult, report: Report): Item[] {
   return limitProblems(faults.map((fault) => ({ ...fault, text: `${label}${fault.text}${position}` })));
 }
 
-/** The detail of a check has only one of its differences. If a sentence of advice follows it, more examples would read as part of that advice. */
+/** The detail of a check has only one of its differences. */
 const listOtherDifferences = ({ detail, differences }: CheckResult): string[] =>
-  (/\. [A-Z]/.test(detail) ? [] : differences)
+  differences
     .filter((text) => !detail.includes(text) && !text.includes('\n'))
     .slice(0, MOST_DIFFERENCES)
     .map((text) => `another difference: ${text}`);

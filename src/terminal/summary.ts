@@ -1,6 +1,7 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
+import { splitAdvice } from '../model/advised-text.ts';
 import type { CheckResult } from '../model/check.ts';
 import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
@@ -8,6 +9,7 @@ import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { describeComparedData, listData } from '../report/view/drill/data-view.ts';
+import { briefReason, listDoubts } from '../report/view/drill/problems.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -58,7 +60,10 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const removed = adviseOnRemovedNodes(report);
   const advice = asReachedHere(adviseOn(report));
   const isAdvised =
-    verdict === 'recovered' || hasOnlyRemedies(report) || result.some((line) => line.endsWith(advice));
+    verdict === 'recovered' ||
+    hasOnlyRemedies(report) ||
+    areUnprovenAdvised(report) ||
+    result.some((line) => line.endsWith(advice));
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -76,6 +81,14 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...formatKept(report),
   ];
 }
+
+/** Whether only unproven checks stand in the way, and each is listed with its advice. */
+const areUnprovenAdvised = (report: Report): boolean =>
+  isDecidedByUnproven(report) &&
+  listBlocking(report).every((check) => listDoubts(check).length > 0 || splitAdvice(check.detail).advice);
+
+const listBlocking = ({ checks }: Report): CheckResult[] =>
+  checks.filter(({ required, result }) => required && result === 'unproven');
 
 /** Unless the verdict is green, the table of data and the unproven checks already say what a real restore would skip. */
 function formatRealRestore({ verdict, stored }: Report, colours: Palette): string[] {
@@ -130,11 +143,10 @@ function formatReason(report: Report): string {
   const failed = countStatus(report.checks, 'fail');
   if (failed > 1 && !(report.stored ?? report.job) && hasOnlyRemedies(report))
     return `${failed} checks failed (see below)`;
-  // After a sentence of advice, the parenthesis would seem to belong to that sentence.
   if (hasOnlyRemedies(report))
-    return report.reason.replace(/ \(and (\d+ more problems?)\)$/, '. See below for $1');
+    return briefReason(report).replace(/ \(and (\d+ more problems?)\)$/, '. See below for $1');
   if (!isDecidedByUnproven(report)) return report.reason;
-  const { length } = report.checks.filter(({ required, result }) => required && result === 'unproven');
+  const { length } = listBlocking(report);
   return `no check failed, but ${count(length, 'required check is', 'required checks are')} unproven (see below)`;
 }
 

@@ -73,7 +73,7 @@ test.for([
     what: 'a row was changed',
     damage: () => sql(app, 'UPDATE orders SET total = 0 WHERE id = 7'),
     repair: () => sql(app, 'UPDATE orders SET total = 7 WHERE id = 7'),
-    found: { 'db: rows match': ['table orders: still has 500 rows, but their contents differ'] },
+    found: { 'db: rows match': ['table orders has the expected 500 rows, but some values have changed'] },
   },
   {
     what: 'an index is missing',

@@ -98,8 +98,11 @@ describe('the baseline of a mount', needs('python3', 'sqlite3'), () => {
   });
 
   test.for<[string, Case]>([
-    ['volume data on a was not restored. Add it', { seed: '', job: '', hasTarget: false }],
-    ['volume data on a was not restored. Add it to', { job: 'mkdir new; cp -a a/* new', hasTarget: false }],
+    ['volume data on a was not restored. What to do: Add it', { seed: '', job: '', hasTarget: false }],
+    [
+      'volume data on a was not restored. What to do: Add it to',
+      { job: 'mkdir new; cp -a a/* new', hasTarget: false },
+    ],
     ['volume data on b was not restored (files: y)', { seed: 'touch a/x b/y', job: COPY, nodes: ['a', 'b'] }],
     ['directory img of volume data was not restored', { job: `${COPY}; rm -r new/img`, hasStarted: true }],
     ['directory img of volume data was not', { job: `rm -r a/img; ${COPY}` }],

@@ -21,6 +21,8 @@ const WORDS = {
   metadata: ['differs only in metadata', 'differ only in metadata'],
 } as const;
 
+const WITHOUT_NAMES = '(file names from production are not shown)';
+
 export interface NamedDifference {
   readonly path: string;
   /** Of a missing or new directory: how many entries are below it. */
@@ -34,7 +36,7 @@ export const countByFolder = (
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
-      return `${count(all, 'file or directory', 'files or directories')} in ${folder} ${WORDS[kind][all === 1 ? 0 : 1]}`;
+      return `${count(all, 'file or directory', 'files or directories')} in ${folder} ${WORDS[kind][all === 1 ? 0 : 1]} ${WITHOUT_NAMES}`;
     }),
   );
 

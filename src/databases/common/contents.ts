@@ -57,7 +57,9 @@ export function compareRows(before: DatabaseRows, now: DatabaseRows): string[] {
     if (!is) return [`table ${name} is missing: it had ${count(was.count, 'row')}`];
     if (is.count !== was.count) return [`table ${name}: expected ${was.count} rows, got ${is.count}`];
     const isSame = was.hash === null || is.hash === null || was.hash === is.hash;
-    return isSame ? [] : [`table ${name}: still has ${was.count} rows, but their contents differ`];
+    return isSame
+      ? []
+      : [`table ${name} has the expected ${count(was.count, 'row')}, but some values have changed`];
   });
   const sequences = Object.entries(before.sequences).flatMap(([name, was]) => {
     const is = now.sequences[name];

@@ -1,4 +1,5 @@
 // Finds databases that got their first tables after the restore. An application that does not find its database may create an empty one.
+import { advised } from '../../model/advised-text.ts';
 import { listTablesByDatabase, type TablesByDatabase } from '../../databases/list-tables.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { count } from '../../support/count.ts';
@@ -57,10 +58,10 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
           ([, other]) => [...tables].filter((one) => other.has(one)).length * 2 > tables.size,
         ) ?? [];
       const created = `${name}: the application set up the database ${database} after the restore`;
-      const advice = `\`database: ${database}\` to its target in \`restore\``;
       const text =
         twin === undefined
-          ? `${created}, so none of its data is from the backup. If a dump belongs there, add ${advice}`
-          : `${name}: the dump was loaded into the database ${twin}, but the application seems to use ${database}, where it has created similar tables. To load the dump into ${database}, add ${advice}`;
-      return { thing: `${name}/${database}`, text, is: 'doubt', number: 1 };
+          ? `${created}, so none of its data is from the backup`
+          : `${name}: the dump was loaded into the database ${twin}, but the application seems to use ${database}, where it has created similar tables`;
+      const advice = `If the backup has a dump of ${database}, add \`database: ${database}\` to its target in \`restore\`. Otherwise, make the backup job dump ${database}. If ${database} needs no backup, record that with \`swarm-drill accept\``;
+      return { thing: `${name}/${database}`, text: advised(text, advice), is: 'doubt', number: 1 };
     });

@@ -1,5 +1,6 @@
 // The checks of a drill of a stored backup: is it recent, has everything arrived, can the stack be used.
 import { isSubstituted } from '../../lab/named/stand-ins.ts';
+import { advised } from '../../model/advised-text.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import { NEWEST_FILE } from '../../store/age.ts';
@@ -248,6 +249,9 @@ const nothingExpected = (restored: RestoredStacks): Check => ({
   covers: [],
   observe: async () =>
     (await provenByManifest(restored)) ?? {
-      unproven: `the drill has no expectation that tests the restored application. ${adviseExpectation(servicesOf(restored.session))}`,
+      unproven: advised(
+        'the drill has no expectation that tests the restored application',
+        adviseExpectation(servicesOf(restored.session)),
+      ),
     },
 });

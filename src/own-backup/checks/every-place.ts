@@ -1,4 +1,5 @@
 // The check that the drill says for each place with data what brings it back.
+import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
 import { adviseOnEntries, describeEntry } from '../origins/missing-entries.ts';
@@ -34,7 +35,7 @@ export const everyPlaceHasEntry = ({
     const advice = first && !second ? describeEntry(first) : adviseOnEntries(missingEntries);
     const texts = missingEntries.map(({ text }) => text).join(', ');
     return {
-      unproven: `the drill has no restore target for ${texts}. ${advice}`,
+      unproven: advised(`the drill has no restore target for ${texts}`, advice),
     };
   },
 });

@@ -3,6 +3,7 @@
 import type { ServiceContainer } from '../../check/volumes/service-containers.ts';
 import { readProcessUser, readVolumeFacts, type VolumeFacts } from '../../check/volumes/volume-facts.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
+import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked, type Observation } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
@@ -112,7 +113,7 @@ async function judgePlace(
   );
   const name = asWritten(source, session.stacks);
   const say = ({ service, user = [] }: Use, what: 'read' | 'write to', { owner }: VolumeFacts): string =>
-    `${service.name} runs as ${user.slice(0, 2).join(':')}, and cannot ${what} any file or folder of ${name}, ${owner.split(':')[0] === user[0] ? 'because the restored permissions forbid it' : `which was restored with the owner ${owner}`}`;
+    `service ${service.name} runs as ${user.slice(0, 2).join(':')}, and cannot ${what} any file or folder of ${name}, ${owner.split(':')[0] === user[0] ? 'because the restored permissions forbid it' : `which was restored with the owner ${owner}`}`;
   if (!seen.some(({ facts }) => facts?.entries)) return undefined;
   const [first] = seen;
   if (
@@ -143,7 +144,10 @@ function summarise(objections: readonly Objection[], compared: number): Observat
   const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
   if (faults.length === 0 && doubts.length > 0)
     return {
-      unproven: `${doubts.join('; ')}. Keep the owners and permissions in the backup and the restore (cp -a, rsync -a). If the service only reads the files, mount them with :ro, or add \`read-only: true\` to their restore target`,
+      unproven: advised(
+        doubts.join('; '),
+        'Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`. If the service only reads the files, mount them with :ro, or add `read-only: true` to their restore target',
+      ),
     };
   return {
     compared,

@@ -1,4 +1,5 @@
 // The check that the files from which the services have started would still be there without this machine.
+import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
 import { adviseOnLost, describeCopy, isLost } from '../copies/describe.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
@@ -13,7 +14,7 @@ export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>)
   async observe() {
     const files = await findCopies();
     const lost = files.filter(isLost);
-    if (lost.length > 0) return { unproven: `${lost.map(describeCopy).join('; ')}. ${adviseOnLost(lost)}` };
+    if (lost.length > 0) return { unproven: advised(lost.map(describeCopy).join('; '), adviseOnLost(lost)) };
     const detail = files.map(describeCopy).join('; ');
     const findings = files
       .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')

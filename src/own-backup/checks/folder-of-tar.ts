@@ -1,5 +1,6 @@
 // Finds files that a tar may have put one folder too deep: `tar czf uploads.tar.gz uploads` has the folder itself, and so would the volume.
 import { posix } from 'node:path';
+import { advised } from '../../model/advised-text.ts';
 import type { Check } from '../../model/check.ts';
 import type { StoredItem } from '../../store/store.ts';
 import type { Session } from '../deploy/session.ts';
@@ -26,10 +27,11 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       doesNotProve: 'that the application reads them',
       covers: [],
       observe: async () => ({
-        unproven:
-          `the restored files may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to ${inside}. ` +
-          `Check where they are in production. If they are directly in the ${mount}, use the restore target \`{ files: ${path}/${folder} }\`. ` +
-          `If they are in ${inside}, confirm that with \`{ files: ${path}/ }\`. The trailing slash turns this message off, and does not change the restore`,
+        unproven: advised(
+          `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to ${inside}`,
+          `Check where they are in production. If they are directly in the ${mount}, change the restore target ${name} to \`{ files: ${path}/${folder} }\`. ` +
+            `If they are in ${inside}, confirm that with \`{ files: ${path}/ }\`. The trailing slash turns this message off, and does not change the restore`,
+        ),
       }),
     };
   });

@@ -1,6 +1,7 @@
 // Checks for what no comparison shows, since each backup before was the same: a part that is empty, only a link, or in the backup and not restored.
 import { posix } from 'node:path';
 import { runInVolume } from '../../containers/volume.ts';
+import { advised } from '../../model/advised-text.ts';
 import type { Check } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
 import { excuse } from '../application/findings.ts';
@@ -39,7 +40,7 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 
 function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
   if (target.kind === 'empty')
-    return `nothing was restored to ${name}. \`init\` found no data for it in the backup and marked it as empty, but nobody has confirmed that`;
+    return `nothing was restored to ${name}, because \`swarm-drill init\` found no data for it in the backup when it wrote the drill file`;
   return tops?.hasFiles && !tops.hasData
     ? `all files in ${name} are empty (0 bytes) after the restore`
     : `${name} is empty after the restore`;
@@ -74,10 +75,13 @@ function nothingIsEmpty(restored: RestoredStacks, context?: CheckContext): Check
       const open = all.every(({ hasFailed }) => hasFailed) ? all : all.filter(({ hasFailed }) => !hasFailed);
       if (open.length > 0)
         return {
-          unproven: `${joinTexts(open)}. ${adviseOnEmpty(
-            open.map(({ name }) => name),
-            context,
-          )}`,
+          unproven: advised(
+            joinTexts(open),
+            adviseOnEmpty(
+              open.map(({ name }) => name),
+              context,
+            ),
+          ),
         };
       return { compared: parts.length, differences: [], findings: [excuse(joinTexts(parts))] };
     },
@@ -113,7 +117,10 @@ const linksLeadToData = (restored: RestoredStacks): Check[] =>
         const { length } = links.filter(isLost);
         if (length === 0) return { compared: links.length, differences: [] };
         return {
-          unproven: `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored. To see where the symlinks point, run \`ls -l\` in that directory in production. Then change the backup job so that it also saves that data`,
+          unproven: advised(
+            `${name} has ${count(length, 'symlink')} to data outside the restored directory, and that data was not restored`,
+            'To see where the symlinks point, run `ls -l` in that directory in production. Then change the backup job so that it also saves that data',
+          ),
         };
       },
     }));
@@ -129,7 +136,7 @@ function allIsUsed({ found: { unused = [] } }: RestoredStacks): Check[] {
   return [
     unproven(
       { kind: 'backup-all-used', name: 'everything in the backup is restored', required: first.isNeeded },
-      `${reason}${more}: ${adviseOnUnused(first)}`,
+      advised(`${reason}${more}`, `In the drill file, ${adviseOnUnused(first)}`),
     ),
   ];
 }
@@ -150,7 +157,10 @@ const replicasHaveData = ({ session, targets }: RestoredStacks): Check[] =>
       );
       if (!isRestored || !isLocal || !service) return [];
       const each = service.mode === 'global' ? 'each node' : `each of its ${service.replicas} tasks`;
-      const reason = `${service.name} has a separate volume for ${each}, but the drill restored only one of them. If the volumes differ in production, back up each of them`;
+      const reason = advised(
+        `${service.name} has a separate volume for ${each}, but the drill restored only one of them`,
+        'If the volumes differ in production, back up each of them',
+      );
       const subject = nameOf(volume, session.stacks);
       return unproven(
         {

@@ -82,7 +82,8 @@ export function judgeEstimate(
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
   const isSame = !isLowerBound && whole <= tonight * 1.05;
-  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}${isSame ? ' (hardly longer than this partial recovery)' : ''}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}`;
+  const note = isSame ? ' (the files that this drill skipped would add almost no time)' : '';
+  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}${note}`;
   if (whole > rto * (1 + TOLERANCE)) return { compared: 1, differences: [text], detail: text };
   if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
   return isLowerBound

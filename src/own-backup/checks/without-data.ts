@@ -1,6 +1,7 @@
 // Checks that the drill proves something: a service has to answer what it can only know from the data. Started on empty volumes, the same stacks
 // must not meet the expectations.
 import { isShownAs } from '../../drill/shown-text.ts';
+import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
 import { EMPTY_VOLUMES_STEP } from '../../model/empty-volumes-step.ts';
 import { minutes, seconds } from '../../support/clock.ts';
@@ -85,11 +86,9 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };
     const names = silent.map((service) => nameOf(service, session.stacks)).join(', ');
     const whose = silent.length === 1 ? 'its' : 'their';
+    const gap = `no expectation checks that the ${silent.length === 1 ? 'service' : 'services'} ${names} can read ${whose} data`;
     // Where nothing was asked at all, the check before has the line for it.
-    const advice = proofs().length === 0 ? '' : `. ${adviseExpectation(silent)}`;
-    return {
-      unproven: `no expectation checks that the ${silent.length === 1 ? 'service' : 'services'} ${names} can read ${whose} data${advice}`,
-    };
+    return { unproven: proofs().length === 0 ? gap : advised(gap, adviseExpectation(silent)) };
   },
 });
 
@@ -111,14 +110,20 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
       answers.length === 1
         ? 'the only expectation of the drill also passes'
         : `all ${answers.length} expectations also pass`;
-    return `${all} without any data, so nothing shows that the application can use the restored data. ${advice}`;
+    return advised(
+      `${all} without any data, so nothing shows that the application can use the restored data`,
+      advice,
+    );
   }
   const reasons = answers.map(({ question: { name } }) =>
     worthless.includes(name)
       ? `expectation "${name}" also passes without any data`
       : `expectation "${name}" checks only that files exist`,
   );
-  return `nothing shows that the application can use the restored data, because ${reasons.join(', and ')}. ${advice}`;
+  return advised(
+    `nothing shows that the application can use the restored data, because ${reasons.join(', and ')}`,
+    advice,
+  );
 }
 
 /** Returns the names of the expectations that are met tonight, and would be without any data. */

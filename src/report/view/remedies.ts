@@ -13,7 +13,8 @@ export interface Remedy {
   readonly checks: readonly CheckResult[];
 }
 
-export const BACKUP_JOB = 'The backup is too old. Check that the backup job still runs, and read its log.';
+export const BACKUP_JOB =
+  'Check that the backup job still runs and saves new data each time, and read its log.';
 
 const READ_LOG =
   'Run the drill with `--keep`, which leaves the lab running, and read the log of the service that failed. It may lack a variable or a secret, or its restored data may be damaged or from another version. To skip the service in drills, add it to `leave-out` in the drill file.';
@@ -135,7 +136,7 @@ const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
 
 const NEW_DATABASE =
-  'Check whether your backup job dumps the database that the application uses. If it does, add the suggested `database:` field. If it does not, add that database to the job. If that database needs no backup, run the `accept` command.';
+  'Make sure that the backup job dumps each database that the application uses, and that the drill file loads each dump into the right database.';
 
 export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
   [

@@ -111,7 +111,7 @@ function readText(source: string | number, where: string): string {
     return readFileSync(source, 'utf8');
   } catch (cause) {
     throw usage(
-      `${where} can't be read: ${systemReason(cause)}`,
+      `${where}${typeof source === 'number' ? '' : ` ${source}`} can't be read: ${systemReason(cause)}`,
       typeof source === 'number'
         ? `Open the file descriptor when you start the command, e.g. with \`${source}<passphrase.txt\`. Or use --passphrase-file.`
         : 'Check the path and its permissions.',

@@ -90,7 +90,7 @@ describe('a drill', needs('restic'), () => {
     expect(reports.worthless).toMatchObject({
       verdict: 'inconclusive',
       reason: expect.stringMatching(
-        /all 2 expectations also pass without any data, so nothing shows that the application can use the restored data\. Add .*sql: /,
+        /all 2 expectations also pass without any data, so nothing shows that the application can use the restored data\. What to do: Add .*sql: /,
       ) as string,
     });
   });

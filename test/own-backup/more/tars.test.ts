@@ -64,7 +64,7 @@ test('a tar with a folder of the name of the volume: the author of the drill has
   expect(reports.open).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /If they are directly in the volume, use the restore target `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If they are in <volume>\/uploads\/, confirm that with `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
+      /If they are directly in the volume, change the restore target uploads to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If they are in <volume>\/uploads\/, confirm that with `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
     ) as string,
   });
 });

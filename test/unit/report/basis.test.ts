@@ -1,6 +1,7 @@
 // A verdict names what the restored data was compared with.
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import { advised } from '../../../src/model/advised-text.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
 import type { ProductionFact } from '../../../src/model/production.ts';
 import { buildReport } from '../../../src/report/build.ts';
@@ -127,4 +128,18 @@ test('gives the line to add, unless the job already counts production', () => {
     expect(output).toContain(advice.command);
   for (const output of outputsOf(reportOf([hasAll('db', true)], { advice })))
     expect(output).not.toContain(advice.command);
+});
+
+test('the page shows the advice of a finding below it, and not in the headline', () => {
+  const report = reportOf([
+    matches('db', {
+      result: 'fail',
+      mismatched: 2,
+      differences: [advised('a is lost', 'Save a'), 'b is lost'],
+    }),
+  ]);
+  expect(report.reason).toBe('a is lost. What to do: Save a (and 1 more problem)');
+  const page = renderReport(report);
+  expect(page).toContain('<p class="reason">A is lost (and 1 more problem).</p>');
+  expect(page).toContain('<li>a is lost<small>Save a</small></li>');
 });

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import { advised } from '../../../src/model/advised-text.ts';
 import type { Report } from '../../../src/report/schema.ts';
 import { buildReport } from '../../../src/report/build.ts';
 import { buildRun } from '../../../src/report/run.ts';
@@ -158,6 +159,45 @@ test('prints the message of an unproven required check once, without the name of
   ]);
 });
 
+test("prints a failure's own advice below it, in place of the usual advice, and not in the first line", () => {
+  const report = sampleWithLoss();
+  const differences = [
+    advised('a is missing', 'Save it'),
+    'b is missing',
+    advised('c is missing', 'Save it'),
+  ];
+  const checks = [{ ...report.checks[0], kind: 'baseline-files', result: 'fail', differences }];
+  const reason = `${differences[0]} (and 2 more problems)`;
+  const lines = formatDrill({ ...report, reason, checks } as Report, PLAIN);
+  expect(lines[0]).toBe('not-recovered: shop: a is missing. See below for 2 more problems');
+  expect(lines.slice(lines.indexOf('  failed:') + 1)).toEqual([
+    '    - a is missing',
+    '    - c is missing',
+    '      what to do: (for the 2 failures just above) Save it.',
+    '    - b is missing',
+    expect.stringMatching(/^ {6}what to do: Make the backup job save this data/),
+  ]);
+});
+
+test('ends with general advice only if an unproven check has none of its own, and lists that check last', () => {
+  const unprovenLines = (...details: string[]): string[] => {
+    const report = sampleWithLoss();
+    const open = { ...report.checks[0], name: 'd', kind: 'dump-loaded', result: 'unproven', required: true };
+    const checks = details.map((detail) => ({ ...open, detail }));
+    const reason = `required check "d" is unproven: ${details[0]}`;
+    const lines = formatDrill({ ...report, verdict: 'inconclusive', reason, checks } as Report, PLAIN);
+    return lines.slice(lines.indexOf('  unproven (neither passed nor failed):') + 1);
+  };
+  const own = advised('no query', 'Add this line: - { sql: x }');
+  const printed = ['    - no query', '      what to do: Add this line:\n        - { sql: x }'];
+  expect(unprovenLines(own)).toEqual(printed);
+  expect(unprovenLines('no dump', own)).toEqual([
+    ...printed,
+    '    - no dump',
+    expect.stringMatching(/^ {2}what to do: The drill could not prove/),
+  ]);
+});
+
 test('gives a problem that may not be the fault of the backup its remedy once, next to a failure or not', () => {
   const report = sampleWithLoss();
   const findings = [{ is: 'doubt', text: 'web does not run', accept: 'accept web' }];
@@ -298,17 +338,17 @@ test('prints each remedy below its failures, and last those that may be a conseq
       .join('\n')
       .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )(?:\(.*?\) )?\S+ \S+ \S+/gm) ?? [];
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
-    ...['backup-recent', 'The backup is'],
+    ...['backup-recent', 'Check that the'],
     ...['files-arrived', 'dump-loaded', '(for the 2 failures just above) Check the log'],
     ...['expectation', 'The problems that'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
-    ...['backup-recent', 'The backup is'],
+    ...['backup-recent', 'Check that the'],
     ...['expectation', 'Run the query,'],
   ]);
   expect(outline('runbook-works', 'dump-loaded', 'backup-recent')).toEqual([
     ...['runbook-works', 'Correct the runbook'],
-    ...['backup-recent', 'The backup is'],
+    ...['backup-recent', 'Check that the'],
     ...['dump-loaded', 'The runbook error'],
   ]);
 });
@@ -454,8 +494,11 @@ test.for([
     ],
   ],
   [
-    { kind: undefined, detail: '2 differences, for example: a is missing. Declare it' },
-    ['    - check "mine" failed: 2 differences, for example: a is missing. Declare it'],
+    { kind: undefined, detail: '2 differences, for example: a is missing. What to do: Declare it' },
+    [
+      '    - check "mine" failed: 2 differences, for example: a is missing',
+      '      another difference: b is missing',
+    ],
   ],
 ] as const)(
   'a TypeScript drill names a failed check unless it is a check of a backup: %o',

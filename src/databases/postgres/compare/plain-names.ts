@@ -60,11 +60,11 @@ function splitGrants(object: string, fields: unknown): Entry[] {
   ];
 }
 
-/** Turns `=r/shop` into `the SELECT privilege of PUBLIC on relation public.orders (granted by shop)`. */
+/** Turns `=r/shop` into `the SELECT privilege of all roles (PUBLIC) on relation public.orders (granted by shop)`. */
 function describeGrants(object: string, item: string): string[] {
   const [, grantee = item, letters = '?', grantor = ''] = /^(.*)=([a-zA-Z*]+)\/(.*)$/s.exec(item) ?? [];
   return (letters.match(/[^*]\*?/g) ?? []).map(
     ([letter = '', star]) =>
-      `the ${PRIVILEGES[letter] ?? letter} privilege of ${grantee === '' ? 'PUBLIC' : `role ${grantee}`} on ${object} (granted by ${grantor}${star ? ', with grant option' : ''})`,
+      `the ${PRIVILEGES[letter] ?? letter} privilege of ${grantee === '' ? 'all roles (PUBLIC)' : `role ${grantee}`} on ${object} (granted by ${grantor}${star ? ', with grant option' : ''})`,
   );
 }

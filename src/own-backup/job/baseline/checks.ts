@@ -1,5 +1,6 @@
 // The checks of a backup job drill: one for each database, and one for each mount on each node. They need no lab.
 import { isCountable, runsSql } from '../../../databases/recognise.ts';
+import { advised } from '../../../model/advised-text.ts';
 import { type Check, notChecked } from '../../../model/check.ts';
 import { DrillError, reasonOf } from '../../../support/errors.ts';
 import type { Group } from './compare.ts';
@@ -79,7 +80,7 @@ function databaseCheck(
     const advice = hasTarget
       ? 'The backup has none of its rows: check that the job dumps this database, and that no pipe hides a failure (`set -o pipefail`)'
       : `Add it to the backup job and to ${hasStarted ? 'the runbook' : '`restore`'}. ${declareEmpty(key)}`;
-    return `${label} was not restored${tables && ` (tables: ${tables})`}. ${advice}`;
+    return advised(`${label} was not restored${tables && ` (tables: ${tables})`}`, advice);
   };
   return rowsCheck(key, async () => {
     // Such a server gets no marker.
@@ -143,7 +144,10 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
         describe: (groups) => describeFiles(groups, label + where, name),
         describeLoss(groups) {
           const lost = listFiles(select(groups, 'file', 'missing'), 'missing');
-          return `${label} on ${node} was not restored${lost && ` (files: ${lost})`}. ${adviceFor(mount, node, baseline)}`;
+          return advised(
+            `${label} on ${node} was not restored${lost && ` (files: ${lost})`}`,
+            adviceFor(mount, node, baseline),
+          );
         },
       }),
   };
@@ -161,7 +165,7 @@ function mountChecks(baseline: Baseline, mount: Mount, node: string): Check[] {
         isMarker: () => false,
         describe: (groups) => describeRows(groups, `database ${file}`),
         describeLoss: () =>
-          `database ${file}${where} was not restored. Check that the backup job includes it`,
+          advised(`database ${file}${where} was not restored`, 'Check that the backup job includes it'),
       }),
     );
   });

@@ -1,5 +1,6 @@
 // Puts the result of a comparison into sentences: what was lost and what to do, and what was not compared.
 import { posix } from 'node:path';
+import { advised } from '../../../model/advised-text.ts';
 import type { Exclusion } from '../../../model/check.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import { count } from '../../../support/count.ts';
@@ -45,28 +46,41 @@ export function describeRows(groups: readonly Group[], database: string): string
         lostRows.filter(({ name }) => name === table),
         'missing',
       );
-      return `table ${table} (${count(rows, 'row')}) of ${database} was not restored. Check that the backup job does not exclude it`;
+      return advised(
+        `table ${table} (${count(rows, 'row')}) of ${database} was not restored`,
+        'Check that the backup job does not exclude it',
+      );
     }),
     ...lostRows
       .filter(({ name }) => !tables.includes(name))
-      .map(
-        (group) =>
-          `the restore lacks ${share(group, 'missing')}. Check that the backup job makes a new dump each time, and excludes no rows from it`,
+      .map((group) =>
+        advised(
+          `the restore lacks ${share(group, 'missing')}`,
+          'Check that the backup job makes a new dump each time, and excludes no rows from it',
+        ),
       ),
-    ...select(groups, 'row', 'different').map(
-      (group) =>
-        `the restore changed ${share(group, 'different')}. Check the character set of the dump, and any step that edits it`,
+    ...select(groups, 'row', 'different').map((group) =>
+      advised(
+        `the restore changed ${share(group, 'different')}`,
+        'Check the character set of the dump, and any step that edits it',
+      ),
     ),
     ...select(groups, 'object', 'missing')
       .filter(({ name }) => !tables.some((table) => name.endsWith(` of ${table}`)))
-      .map(({ name }) => `${name} in ${database} was not restored. Check the options of the dump command`),
-    ...select(groups, 'object', 'different').map(
-      ({ name }) =>
-        `the definition of ${name} in ${database} has changed. Check the options of the dump command`,
+      .map(({ name }) =>
+        advised(`${name} in ${database} was not restored`, 'Check the options of the dump command'),
+      ),
+    ...select(groups, 'object', 'different').map(({ name }) =>
+      advised(
+        `the definition of ${name} in ${database} has changed`,
+        'Check the options of the dump command',
+      ),
     ),
-    ...[...select(groups, 'counter', 'missing'), ...select(groups, 'counter', 'different')].map(
-      ({ name }) =>
-        `${name} in ${database} is lower than before the backup. Check that the backup job includes it`,
+    ...[...select(groups, 'counter', 'missing'), ...select(groups, 'counter', 'different')].map(({ name }) =>
+      advised(
+        `${name} in ${database} is lower than before the backup`,
+        'Check that the backup job includes it',
+      ),
     ),
   ];
 }
@@ -82,17 +96,26 @@ export function describeFiles(groups: readonly Group[], mount: string, key: stri
       const files = `${count(countOf(lost, 'missing'), 'file')}: ${listFiles(lost, 'missing')}`;
       const advice = 'Check the paths and exclude patterns of the backup job';
       return gone.has(directory)
-        ? `directory ${directory} of ${mount} was not restored (${files}). ${advice}. ${declareEmpty(`${key}/${directory}`)}`
-        : `${mount} lacks ${files}. ${advice}`;
+        ? advised(
+            `directory ${directory} of ${mount} was not restored (${files})`,
+            `${advice}. ${declareEmpty(`${key}/${directory}`)}`,
+          )
+        : advised(`${mount} lacks ${files}`, advice);
     });
   const different = select(groups, 'file', 'different');
   const inaccessible = groups.filter(({ outcomes }) => outcomes.inaccessible);
   return [
     ...missing,
     different.length > 0 &&
-      `${mount} has different content in ${listFiles(different, 'different')}. Check that the backup job copies the current files unchanged`,
+      advised(
+        `${mount} has different content in ${listFiles(different, 'different')}`,
+        'Check that the backup job copies the current files unchanged',
+      ),
     inaccessible.length > 0 &&
-      `${mount} lost the owner or permissions of ${listFiles(inaccessible, 'inaccessible')}. Make the backup job preserve both, as tar and \`rsync -a --numeric-ids\` do`,
+      advised(
+        `${mount} lost the owner or permissions of ${listFiles(inaccessible, 'inaccessible')}`,
+        'Make the backup job preserve both, as tar and `rsync -a --numeric-ids` do',
+      ),
   ].filter((sentence) => sentence !== false);
 }
 

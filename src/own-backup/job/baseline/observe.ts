@@ -1,4 +1,5 @@
 // Judges one database, or one node's copy of a mount, by its data and its marker.
+import { advised } from '../../../model/advised-text.ts';
 import { type Exclusion, notChecked, type Observation } from '../../../model/check.ts';
 import { comparedWithFixtures, type DataFact } from '../../../model/data.ts';
 import { count } from '../../../support/count.ts';
@@ -37,8 +38,10 @@ export async function observe(subject: Subject): Promise<Observation> {
   const lacksMarker = before.markers.some(isMarker) && !restored.some(({ markers }) => markers.length > 0);
   if (hasStarted && lacksMarker && best.mismatched === 0)
     return {
-      unproven:
-        "the drill's marker was not restored, so the application may have created this data again. Let the job and the runbook cover all of it, including hidden files, or declare it `empty` in `restore`",
+      unproven: advised(
+        "the drill's marker was not restored, so the application may have created this data again",
+        'Let the job and the runbook cover all of it, including hidden files, or declare it `empty` in `restore`',
+      ),
     };
   return best.compared > 0 ? best : notChecked('it has no data that stayed the same during the backup job');
 }
@@ -73,7 +76,10 @@ function judge(subject: Subject, restored: Spool | undefined, groups: readonly G
     restored?.error === undefined
       ? losses
       : [
-          `the restored database is unreadable (${restored.error}). Back it up with its own tool, or stop the application while it is copied`,
+          advised(
+            `the restored database is unreadable (${restored.error})`,
+            'Back it up with its own tool, or stop the application while it is copied',
+          ),
         ]
   ).map(withoutSecrets);
   const mismatched = Math.max(failed + Number(isLost && lacksMarker), differences.length);

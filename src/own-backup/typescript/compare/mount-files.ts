@@ -94,7 +94,8 @@ export function explainEmpty(
   if (!mount.isWritable) return { reason: 'is read-only and had no files to compare', isAccepted: true };
   const isLeftOut = paths.some((path) => leaveOut.includes(path));
   return {
-    reason: `${isLeftOut ? 'had only excluded files' : 'was empty before the backup'}, so its restore was not tested. Write test data to it in \`seed\``,
+    reason: `${isLeftOut ? 'had only excluded files' : 'was empty before the backup'}, so its restore was not tested`,
+    advice: 'Write test data to it in `seed`',
     wasFilledLater: async () =>
       session.restoredMounts?.includes(mount.source) === true &&
       hasFiles(await readManifest(await firstCopy(session, mount), excludedIn(mount, leaveOut))),

@@ -1,10 +1,13 @@
 // Reports the volumes and bind mounts that no check compares. Unless they are disposable, the drill is inconclusive.
+import { advised } from '../../../model/advised-text.ts';
 import { type Check, notChecked } from '../../../model/check.ts';
 import { type DataMount, disposableLine } from './data-mounts.ts';
 
 export interface Uncompared {
   /** Follows the name of the mount in a sentence. */
   readonly reason: string;
+  /** What to do, other than declaring the mount empty. */
+  readonly advice?: string;
   /** Set if it does not change the verdict. */
   readonly isAccepted?: true;
   /** Whether the restored mount shows that it was written to after the baseline, such as by a backup job. */
@@ -35,9 +38,10 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
     const describe = (some: typeof all): string =>
       some.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ');
     if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
-    const advice = adviceFor(open.map(([mount]) => mount));
+    const own = new Set(open.flatMap(([, { advice }]) => advice ?? []));
+    const advice = [...own, adviceFor(open.map(([mount]) => mount))].join('. ');
     return {
-      unproven: `${describe(open)}. ${advice}`,
+      unproven: advised(describe(open), advice),
       excluded: accepted.map((one) => ({ what: describe([one]), count: 1 })),
     };
   },
@@ -52,6 +56,12 @@ export const withDisposableHint = (mounts: readonly DataMount[], check: Check): 
     const [first] = seen.differences;
     return first === undefined
       ? seen
-      : { ...seen, detail: `it is empty after the restore (${first}). ${adviceFor(mounts)}` };
+      : {
+          ...seen,
+          detail: advised(
+            `it is empty after the restore (${first})`,
+            `Make the drill back up and restore this data. ${adviceFor(mounts)}`,
+          ),
+        };
   },
 });

@@ -19,6 +19,7 @@ import { buildSteps } from './steps-view.ts';
 import { buildSummary } from './summary-view.ts';
 import { buildWaterfall } from './timeline-view.ts';
 import type { CheckResult } from '../../../model/check.ts';
+import { briefReason } from './problems.ts';
 import { buildProduction } from './production-view.ts';
 
 export function buildDrillView(report: Report) {
@@ -27,7 +28,7 @@ export function buildDrillView(report: Report) {
   return {
     ...report,
     verdict: VERDICT_SIGNS[report.verdict],
-    reason: capitalize(report.reason),
+    reason: capitalize(briefReason(report)),
     swarm:
       !isProject && `${pluralize(topology.managers, 'manager')}, ${pluralize(topology.workers, 'worker')}`,
     commit: environment?.commit ?? 'unknown',

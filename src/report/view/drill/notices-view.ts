@@ -1,5 +1,6 @@
 // What needs the reader's attention: failures, warnings, and what was not checked, each with the next command if there is one.
 import { describeShare } from '../../../drill/describe-part.ts';
+import { splitAdvice } from '../../../model/advised-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { isOfKind } from '../../../model/released-words.ts';
 import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
@@ -15,10 +16,11 @@ export interface Notice {
   readonly next?: string | undefined;
 }
 
-const toNotice = ({ text, accept }: Problem): Notice => ({
-  text,
-  next: accept === undefined ? undefined : `If that is intended, run \`${accept}\``,
-});
+function toNotice({ text: whole, accept }: Problem): Notice {
+  const { text, advice } = splitAdvice(whole);
+  if (accept === undefined) return { text, next: advice };
+  return { text, next: advice ? `${advice}: \`${accept}\`` : `If that is intended, run \`${accept}\`` };
+}
 
 /** A comparison says what is missing, so it comes before the expectation that fails because of it. */
 export function listFailures(report: Report): Notice[] {
@@ -28,7 +30,9 @@ export function listFailures(report: Report): Notice[] {
     .sort((a, b) => rankOf(a) - rankOf(b))
     .flatMap((check) => {
       const faults = listFaults(check, report);
-      return faults.length > 0 ? faults.map(toNotice) : [{ text: `${check.name}: ${check.detail}` }];
+      return faults.length > 0
+        ? faults.map(toNotice)
+        : [toNotice({ text: `${check.name}: ${check.detail}` })];
     });
 }
 
@@ -44,7 +48,7 @@ function noticesOf(check: CheckResult): Notice[] {
   const doubts = listDoubts(check);
   if (doubts.length > 0) return doubts.map(toNotice);
   const isWarning = findings.some(({ is, text }) => is === 'remark' && text === detail);
-  return [{ text: `${asQuestion(check)}: ${isWarning ? 'see the warning' : detail}` }];
+  return [toNotice({ text: `${asQuestion(check)}: ${isWarning ? 'see the warning' : detail}` })];
 }
 
 function remarksOf(check: CheckResult): Notice[] {

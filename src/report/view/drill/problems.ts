@@ -1,4 +1,5 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
+import { splitAdvice } from '../../../model/advised-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { CHECK_RULES } from '../../../model/check-kinds.ts';
 import type { Report } from '../../schema.ts';
@@ -20,6 +21,13 @@ export function listFaults(check: CheckResult, { stored, job }: Report): Problem
   const isOfBackup = !isNamedByUser(check) && !Object.hasOwn(CHECK_RULES, check.kind ?? '');
   if (!(stored ?? job) && !isOfBackup && acceptable.length === 0) return [];
   return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
+}
+
+/** Returns the reason of a verdict without advice, for views that show the advice next to its finding. */
+export function briefReason({ reason }: Pick<Report, 'reason'>): string {
+  const [more = ''] = / \(and \d+ more problems?\)$/.exec(reason) ?? [];
+  const { text, advice } = splitAdvice(reason);
+  return advice === undefined ? reason : `${text}${more}`;
 }
 
 /** Returns the problems that an unproven check saw, but could not attribute to the backup. */

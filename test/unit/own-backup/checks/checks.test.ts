@@ -117,7 +117,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'no expectation',
     { answers: [] },
-    'the drill has no expectation that tests the restored application. Add this line under `expect:` in the drill file, and replace TODO-table with a table that always has rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
+    'the drill has no expectation that tests the restored application. What to do: Add this line under `expect:` in the drill file, and replace TODO-table with a table that always has rows: - { sql: "select count(*) from TODO-table", in: db, at-least: 1 }',
   ],
 ])('finds %s', async ([, restored, fault]) => {
   expect(await findFaults(restored)).toEqual([fault]);

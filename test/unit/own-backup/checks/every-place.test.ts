@@ -77,7 +77,7 @@ test.for([
   const { [left]: _, ...restore } = ALL;
   expect(await check(restore)).toEqual({
     result: 'unproven',
-    detail: `the drill has no restore target for ${named}. Add \`${line}\` under \`restore\` in the drill file${rest}`,
+    detail: `the drill has no restore target for ${named}. What to do: Add \`${line}\` under \`restore\` in the drill file${rest}`,
   });
 });
 
@@ -126,7 +126,7 @@ services:
       - { type: volume, source: sessions, target: /sessions }
 volumes: { files: { driver: csi }, sessions: { driver_opts: { type: tmpfs, device: tmpfs } } }`;
   expect((await check({}, [], compose)).detail).toMatch(
-    /^the drill has no restore target for files \(used by service web\), web:\/fast\. Add `files: .*`, `web:/,
+    /^the drill has no restore target for files \(used by service web\), web:\/fast\. What to do: Add `files: .*`, `web:/,
   );
   expect(await check({ files: { files: 'x' }, 'web:/fast': { empty: 'x' } }, [], compose)).toMatchObject({
     result: 'pass',

@@ -129,7 +129,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     required: true,
     detail:
       'nothing shows that the application can use the restored data, because expectation "data/*.db: at least 1" checks only that files exist. ' +
-      'Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }',
+      'What to do: Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
     result: 'pass',
@@ -142,7 +142,7 @@ test('beside them, a port that answers without any data proves nothing, either',
   expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
-      'checks only that files exist, and expectation ":8080/ answers with status 200" also passes without any data. Add',
+      'checks only that files exist, and expectation ":8080/ answers with status 200" also passes without any data. What to do: Add',
     ) as string,
   });
 });
@@ -167,7 +167,7 @@ test('a service with restored data that nothing has asked is named, and the dril
     required: false,
     detail:
       'no expectation checks that the service etcd can read its data. ' +
-      'Add this line under `expect:` in the drill file, to query the running service "etcd" for the number of its records: - { count: "*", in: etcd, at-least: 1 }',
+      'What to do: Add this line under `expect:` in the drill file, to query the running service "etcd" for the number of its records: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
   expect((await judge([PAGE, KEY]))['every service with restored data was queried']).toMatchObject({

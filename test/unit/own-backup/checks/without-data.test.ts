@@ -109,7 +109,7 @@ test('is made again when a merge damaged its result, and only then', async () =>
   await writeFile(kept(), conflict);
   expect(await run()).toMatchObject({
     result: 'unproven',
-    detail: `the only expectation of the drill also passes without any data, so nothing shows that the application can use the restored data. ${LINE}`,
+    detail: `the only expectation of the drill also passes without any data, so nothing shows that the application can use the restored data. What to do: ${LINE}`,
   });
   expect(await readFile(kept(), 'utf8')).not.toContain('<<<');
 });

@@ -8,7 +8,7 @@ const compare = (before: unknown, after: unknown, key = 'pg_class public.orders'
 
 test('names the role that has lost a privilege', () => {
   expect(compare({ relacl: ['=r/shop', 'shop=ar/shop'] }, { relacl: ['shop=ar/shop'] })).toEqual([
-    'access: the SELECT privilege of PUBLIC on relation public.orders (granted by shop) is missing',
+    'access: the SELECT privilege of all roles (PUBLIC) on relation public.orders (granted by shop) is missing',
   ]);
 });
 

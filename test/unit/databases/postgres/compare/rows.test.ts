@@ -18,7 +18,7 @@ test('names the table that lacks rows, has others, or is missing', () => {
     'table orders: expected 500 rows, got 499',
   ]);
   expect(compare({ orders: { ...orders, hash: '18' }, 'log.events': { ...events, count: 3 } })).toEqual([
-    'table orders: still has 500 rows, but their contents differ',
+    'table orders has the expected 500 rows, but some values have changed',
     'table log.events: expected 90000000 rows, got 3',
   ]);
   expect(compare({ 'log.events': events })).toEqual(['table orders is missing: it had 500 rows']);

@@ -1,0 +1,18 @@
+// A finding that has its own advice. Both are in one text, so that JSON, JUnit and notifications carry both; views show them apart.
+
+const SEPARATOR = '. What to do: ';
+
+export interface AdvisedText {
+  readonly text: string;
+  readonly advice?: string | undefined;
+}
+
+/** If the finding already has advice, this is added to it. */
+export const advised = (finding: string, advice: string): string =>
+  `${finding.replace(/\.$/, '')}${finding.includes(SEPARATOR) ? '. ' : SEPARATOR}${advice}`;
+
+/** Reports of older versions have no separator, so their advice stays in the text. */
+export function splitAdvice(whole: string): AdvisedText {
+  const at = whole.lastIndexOf(SEPARATOR);
+  return at < 0 ? { text: whole } : { text: whole.slice(0, at), advice: whole.slice(at + SEPARATOR.length) };
+}
