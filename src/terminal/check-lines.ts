@@ -38,10 +38,7 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
     (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
   );
   const formatUnproven = (some: readonly CheckResult[]): string[] =>
-    formatItems(
-      some.map((check) => ({ text: describeUnproven(check, checks) })),
-      'problems',
-    );
+    formatItems(some.map((check) => ({ text: describeUnproven(check, checks) })));
   const listed = [...formatDoubts(report), ...formatUnproven(required)];
   return [
     ...formatList(red('failed'), formatFailures(report)),
@@ -86,34 +83,33 @@ interface Item extends Problem {
 const formatFailures = (report: Report): string[] =>
   listRemedies(report).flatMap(({ checks, advice }) => {
     const all = checks.flatMap((check) => listFailure(check, report));
-    return formatItems([...new Map(all.map((item) => [item.text, item])).values()], 'failures', advice);
+    return formatItems([...new Map(all.map((item) => [item.text, item])).values()], advice);
   });
 
 const formatDoubts = (report: Report): string[] =>
   listDoubtRemedies(report).flatMap(({ checks, advice }) => {
     const items = checks.flatMap((check) => limitProblems(listDoubts(check)));
-    return formatItems(items, 'problems', advice);
+    return formatItems(items, advice);
   });
 
 /**
  * Each advice follows the items that it is for. Items without any advice come last, so that none seems to have that of another.
- * @param plural what the items are called
  * @param usual the advice for items that have none of their own
  */
-function formatItems(items: readonly Item[], plural: string, usual?: string): string[] {
+function formatItems(items: readonly Item[], usual?: string): string[] {
   const split = items.map((item) => ({ ...item, advice: usual, ...splitAdvice(item.text) }));
   return [...groupBy(split, ({ advice }) => advice)]
     .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined))
     .flatMap(([advice, own]) => [
       ...own.flatMap(({ text, details = [] }) => [formatItem(text), ...details.map((one) => `      ${one}`)]),
-      ...(advice === undefined ? [] : [formatAdvice(advice, own.length, plural)]),
+      ...(advice === undefined ? [] : [formatAdvice(advice, own.length)]),
       ...formatCommands([...new Set(own.flatMap(({ accept }) => accept ?? []))]),
     ]);
 }
 
 /** A line to copy into the drill file stands alone. */
-function formatAdvice(advice: string, items: number, plural: string): string {
-  const scope = items > 1 ? `(for the ${items} ${plural} just above) ` : '';
+function formatAdvice(advice: string, items: number): string {
+  const scope = items > 1 ? `(for the ${items} problems just above) ` : '';
   const sentences = asReachedHere(advice).replace(/(?<![.}])$/, '.');
   return `      what to do: ${scope}${sentences.replace(/: (- \{ .* \})$/, ':\n        $1')}`;
 }

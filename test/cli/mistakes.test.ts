@@ -51,12 +51,8 @@ test.for([
     'restore: { db: { postgres: TODO-dump } }',
     'restore.db.postgres still has the placeholder TODO-dump',
   ],
-  ['an env file that is a directory', 'env: ../drills', 'drills: is a directory'],
-  [
-    'what Docker refuses',
-    'env: ../missing.env',
-    'missing.env: no such file, but `env` in the drill names it',
-  ],
+  ['an env file that is a directory', 'env: ../drills', 'drills is a directory'],
+  ['what Docker refuses', 'env: ../missing.env', 'missing.env does not exist'],
 ] as const)('%s stops only its own drill', async ([, more, reason]) => {
   await writeDrill('good');
   await writeDrill('shop', more);

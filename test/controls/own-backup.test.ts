@@ -417,7 +417,13 @@ const CONTROLS: readonly Control[] = [
     'fail',
     /shop_plugins is not restored/,
   ],
-  ['whole-in-time', 'slow', 'the RTO is shorter than any restore', 'fail', /would take/],
+  [
+    'whole-in-time',
+    'slow',
+    'the RTO is shorter than any restore',
+    'fail',
+    /but even this partial recovery took/,
+  ],
   [
     'part-arrived',
     'growing',
@@ -440,7 +446,7 @@ const CONTROLS: readonly Control[] = [
     'typescript',
     'a file has other contents',
     'fail',
-    /1 file or directory in .* has different contents/,
+    /1 file or directory at the top level has different contents/,
   ],
 ];
 

@@ -216,7 +216,7 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
       'web:/etc/apt: files match': /unexpected file or directory: "new"/,
       './site: files match': /^css\/main\.css: /,
       './motd.txt: files match': /^the mounted file: /,
-      'sessions: keys match': /1 key is missing, and 1 key has another value/,
+      'sessions: keys match': /1 key is missing, and 1 key has a different value than before the backup/,
       ...(deploy && {
         'inventory matches': /^(?=.*\.Env: )(?=.*\.Networks: )/s,
         'mounted files match': /password in web: its bytes differ/,

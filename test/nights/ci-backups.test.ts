@@ -154,7 +154,7 @@ test('the job of a pull request is not red since a nightly drill names a file th
   expect((await run('smoke')).exitCode).toBe(0);
   const night = await run('nightly');
   expect(night.exitCode).toBe(64);
-  expect(night.stderr).toContain('ops/backup.env: no such file, but `env` in the drill names it');
+  expect(night.stderr).toMatch(/`env` in the drill must name a file, but \S*ops\/backup\.env does not exist/);
 });
 
 test('a pull request that runs no drill gets a warning, from ci init and in the job', async () => {

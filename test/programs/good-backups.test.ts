@@ -123,7 +123,7 @@ test('a volume that is called like a service with an entry is advised under its 
 
 test.for([
   [1, / old, judging by its name(?! and)/],
-  [5, /is [56](?:\.\d)? d old, judging by its name, but the RPO is 26 h/],
+  [5, /no backup from the last 26 h \(the RPO\)\. .* is [56](?:\.\d)? d old, judging by its name/],
 ] as const)(
   'a folder of %i days ago is not newer because its files were copied without their times',
   async ([ago, age]) => {

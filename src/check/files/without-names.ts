@@ -21,7 +21,7 @@ const WORDS = {
   metadata: ['differs only in metadata', 'differ only in metadata'],
 } as const;
 
-const WITHOUT_NAMES = '(file names from production are not shown)';
+const WITHOUT_NAMES = '(file names are hidden, because a stored backup may contain personal data)';
 
 export interface NamedDifference {
   readonly path: string;
@@ -36,9 +36,9 @@ export const countByFolder = (
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
-      return `${count(all, 'file or directory', 'files or directories')} in ${folder} ${WORDS[kind][all === 1 ? 0 : 1]} ${WITHOUT_NAMES}`;
+      return `${count(all, 'file or directory', 'files or directories')} ${folder} ${WORDS[kind][all === 1 ? 0 : 1]} ${WITHOUT_NAMES}`;
     }),
   );
 
 const folderOf = (path: string): string =>
-  path.includes('/') ? `folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'the top-level folder';
+  path.includes('/') ? `in folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'at the top level';

@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import type { CheckedNeed, Drill, Plan } from '../../drill/plan.ts';
 import { readLastResults } from '../../history/drill-history.ts';
 import type { Occurrence } from '../../history/past-run.ts';
+import type { RestoreForecast } from '../../model/restore-forecast.ts';
 import { isNamed } from '../../lab/image/images.ts';
 import { checkImage } from '../../lab/named/check.ts';
 import type { ImageSource } from '../../lab/named/find.ts';
@@ -70,19 +71,40 @@ export const validateSubcommand = new Command('validate')
           [name, ...needs.map((need) => show(formatFinding(need)).replaceAll(/^/gm, '  '))].join('\n'),
         );
         for (const line of restoreForecast
-          ? formatForecast(restoreForecast, createPalette(process.stdout))
+          ? formatForecast(withoutRepeatedAdvice(restoreForecast, needs), createPalette(process.stdout))
           : [])
           console.log(wrapWords(show(line), process.stdout.columns));
-        // Lines that all say "ok" would seem to contradict the refusal.
-        if (restoreForecast?.refusals[0] && needs.every(({ state }) => state !== 'missing'))
-          console.log(
-            '  result: the drill can run in the lab, but a real restore of this backup would not start',
-          );
+        const result = describeResult(needs, restoreForecast);
+        if (result !== undefined) console.log(`  result: ${result}`);
       }
     if (checked.some(({ mistake }) => mistake)) process.exitCode = EXIT.inconclusive;
     if (checked.some(({ needs }) => needs.some(({ state }) => state === 'missing')))
       process.exitCode = EXIT.finding;
   });
+
+/** Among lines that say "ok", a failure or a refusal is easy to miss. */
+function describeResult(
+  needs: readonly CheckedNeed[],
+  forecast: RestoreForecast | undefined,
+): string | undefined {
+  if (needs.some(({ state }) => state === 'missing'))
+    return needs.length > 1
+      ? 'the drill would fail. Fix each item that is marked "missing" above'
+      : undefined;
+  if (forecast?.refusals[0])
+    return 'the drill can run in the lab, but a real restore of this backup would not start';
+  return undefined;
+}
+
+const withoutRepeatedAdvice = (
+  forecast: RestoreForecast,
+  needs: readonly CheckedNeed[],
+): RestoreForecast => ({
+  ...forecast,
+  gaps: forecast.gaps.map(({ fix, ...gap }) =>
+    needs.some((need) => need.fix === fix) ? gap : { ...gap, fix },
+  ),
+});
 
 /** A mistake in one drill says nothing about the others: they are checked all the same. */
 export async function checkDrill(

@@ -62,6 +62,6 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
         twin === undefined
           ? `${created}, so none of its data is from the backup`
           : `${name}: the dump was loaded into the database ${twin}, but the application seems to use ${database}, where it has created similar tables`;
-      const advice = `If the backup has a dump of ${database}, add \`database: ${database}\` to its target in \`restore\`. Otherwise, make the backup job dump ${database}. If ${database} needs no backup, record that with \`swarm-drill accept\``;
+      const advice = `If the dump was made from ${database}, add \`database: ${database}\` to the restore target ${name}, so that the dump is loaded into that database. Otherwise, make the backup job dump ${database}. If ${database} needs no backup, accept this as expected`;
       return { thing: `${name}/${database}`, text: advised(text, advice), is: 'doubt', number: 1 };
     });

@@ -54,19 +54,23 @@ async function readOwn<T extends object>(
 ): Promise<T | Variables> {
   if (typeof entry !== 'string') return entry;
   const file = resolvePath(base, entry);
-  if (await isMissing(file))
+  const instead = await describeIfNoFile(file);
+  if (instead !== undefined)
     throw usage(
-      `${file}: no such file, but \`env\` in the drill names it`,
+      `\`env\` in the drill must name a file, but ${file} ${instead}`,
       'Create the file, or correct its path. A relative path starts from the directory of the drill file.',
     );
   return readVariablesFile({ ...kind, file, outer: { ...process.env, ...earlier } });
 }
 
 /** Any other error, such as a directory that the user may not enter, is reported when the file is read. */
-const isMissing = (file: string): Promise<boolean> =>
+const describeIfNoFile = (file: string): Promise<string | undefined> =>
   stat(file).then(
-    () => false,
-    (error: unknown) => ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? ''),
+    (found) => (found.isDirectory() ? 'is a directory' : undefined),
+    (error: unknown) =>
+      ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')
+        ? 'does not exist'
+        : undefined,
   );
 
 /** Its values can't refer to a variable of this machine. @throws DrillError as `findFile` */

@@ -18,7 +18,6 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
     if (folder === undefined) return [];
     const { name, path, source } = target;
     const mount = source.startsWith('/') ? 'bind mount' : 'volume';
-    const inside = `<${mount}>/${folder}/`;
     return {
       kind: 'tar-in-place',
       subject: name,
@@ -28,9 +27,9 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       covers: [],
       observe: async () => ({
         unproven: advised(
-          `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to ${inside}`,
-          `Check where they are in production. If they are directly in the ${mount}, change the restore target ${name} to \`{ files: ${path}/${folder} }\`. ` +
-            `If they are in ${inside}, confirm that with \`{ files: ${path}/ }\`. The trailing slash turns this message off, and does not change the restore`,
+          `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
+          `Look at this ${mount} in production. If it has no directory ${folder}/, the restore is wrong: change the restore target ${name} to \`{ files: ${path}/${folder} }\`. ` +
+            `If it has that directory, the restore is correct: change the target to \`{ files: ${path}/ }\`. The trailing slash only turns this message off`,
         ),
       }),
     };

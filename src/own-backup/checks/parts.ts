@@ -81,10 +81,16 @@ export function judgeEstimate(
     whole += Math.max(0, fact.estimate.seconds - seconds);
   }
   const isLowerBound = parts.some(({ fact }) => fact.estimate?.isLowerBound);
-  const isSame = !isLowerBound && whole <= tonight * 1.05;
-  const note = isSame ? ' (the files that this drill skipped would add almost no time)' : '';
-  const text = `a full recovery would take ${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}${note}`;
-  if (whole > rto * (1 + TOLERANCE)) return { compared: 1, differences: [text], detail: text };
+  const estimate = `${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}`;
+  const text = `a full recovery would take ${estimate}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}`;
+  if (whole > rto * (1 + TOLERANCE)) {
+    const full = whole > tonight * 1.05 ? `, and a full one would take ${estimate}` : '';
+    const detail =
+      tonight > rto
+        ? `the RTO is ${formatSeconds(rto)}, but even this partial recovery took ${formatSeconds(tonight)}${full}`
+        : text;
+    return { compared: 1, differences: [detail], detail };
+  }
   if (whole > rto) return { unproven: `${text}: the estimate is not exact enough to decide` };
   return isLowerBound
     ? { unproven: `${text}: only a full restore of the tar archive shows how much longer` }

@@ -9,10 +9,10 @@ const SHOWN_VARIABLES = 10;
 
 export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
   if (copy.is === 'missing') {
-    const reason = copy.reason ?? 'no copy was found in git or the backup';
+    const reason = copy.reason === undefined ? ' in git or the backup' : `: ${copy.reason}`;
     // A file with secrets gets its advice from `adviseOnLost`.
     const advice = hasSecrets || copy.reason !== undefined ? '' : '. Commit it, or add it to the backup';
-    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, and could be lost with this machine: ${reason}${advice}`;
+    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no copy of it was found${reason}${advice}`;
   }
   if (copy.is === 'stated') return `${name} is ${copy.where}, but the drill cannot verify that copy`;
   if (copy.is !== 'other') return `${name} is ${copy.where}`;

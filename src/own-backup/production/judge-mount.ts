@@ -125,7 +125,9 @@ function describe(
       if (files === 0) return `the directory ${path} is missing: production had it, without files so far`;
       if (pattern !== '' || entries.length > 0)
         return `the directory ${path} is missing: production had ${amount} in it`;
-      return `the ${kind} ${path} is not restored, but production had ${amount} in it${isDeclared ? '' : `. The compose files of the drill do not define this ${kind}`}`;
+      return isDeclared
+        ? `the ${kind} ${path} is not restored, but production had ${amount} in it`
+        : `the ${kind} ${path} is not restored, because the compose files of the drill do not define it. Production had ${amount} in it`;
     case 'key':
       return `the key or secret file ${path} is missing: production had it`;
     case 'kind':

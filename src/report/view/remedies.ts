@@ -70,11 +70,11 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'backup-recent': BACKUP_JOB,
   'runbook-works': FIX_RUNBOOK,
   'whole-in-time':
-    'This drill restored only a part of the data, and estimated the time of a full restore from that part. Make the restore faster, or agree on a longer RTO.',
+    'Make the restore faster, or agree on a longer RTO. The RTO applies to a full restore, whose time the drill estimates from the part that it restored.',
   'files-whole':
     'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
   'rows-find-files':
-    'Look for the missing files in production. To get some of their names, run the drill again with `--in-full list.txt`. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested `accept` command.',
+    'Run the drill again with `--in-full list.txt`, which writes the names of up to 200 missing files to list.txt. Look for those files in production. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested `accept` command.',
   'application-answers':
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
   'services-run': READ_LOG,

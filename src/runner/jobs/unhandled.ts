@@ -77,7 +77,8 @@ export function tolerateDrillFiles(): void {
   process.on('unhandledRejection', (cause) => {
     if (!ofDrillFile.getStore()) throw cause;
     console.error(
-      `warning: loading a drill file caused an unhandled promise rejection: ${describeError(cause)}`,
+      `warning: code in a drill file caused an unhandled promise rejection: ${describeError(cause)}\n` +
+        'what to do: Fix the error in the code of that drill, and check for a missing `await`. Other drills are not affected.',
     );
   });
 }

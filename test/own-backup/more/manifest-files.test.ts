@@ -101,7 +101,9 @@ test(
         expect.stringMatching(/^the directory themes\/customers\/… is missing: production had 4 files/),
       ],
       shop_plugins: [
-        expect.stringMatching(/^the volume shop_plugins is not restored, .* do not define this volume/),
+        expect.stringMatching(
+          /^the volume shop_plugins is not restored, .* do not define it\. Production had /,
+        ),
       ],
     });
     const published =

@@ -209,7 +209,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
     expect(found).toEqual(
       expect.arrayContaining([
         'table customers is missing: it had 1 row',
-        '1 file or directory in folder 2026 is missing (file names from production are not shown)',
+        '1 file or directory in folder 2026 is missing (file names are hidden, because a stored backup may contain personal data)',
       ]),
     );
     expect(naming).toBe('');

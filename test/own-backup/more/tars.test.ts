@@ -64,7 +64,7 @@ test('a tar with a folder of the name of the volume: the author of the drill has
   expect(reports.open).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /If they are directly in the volume, change the restore target uploads to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If they are in <volume>\/uploads\/, confirm that with `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
+      /If it has no directory uploads\/, the restore is wrong: change the restore target uploads to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If it has that directory, the restore is correct: change the target to `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
     ) as string,
   });
 });

@@ -154,6 +154,19 @@ test.for([
   expect(judgeEstimate([{ fact, seconds: 5 }], { tonight: 15, rto: 100 })).toMatchObject(observed);
 });
 
+test.for([
+  [5, 'the RTO is 10.0 s, but even this partial recovery took 15.0 s'],
+  [
+    25,
+    'the RTO is 10.0 s, but even this partial recovery took 15.0 s, and a full one would take about 35.0 s',
+  ],
+] as const)('a partial recovery that misses the RTO, with an estimate of %i s', ([seconds, detail]) => {
+  const fact = { estimate: { seconds, isLowerBound: false, method: '' } };
+  expect(judgeEstimate([{ fact, seconds: 5 }], { tonight: 15, rto: 10 })).toMatchObject({
+    differences: [detail],
+  });
+});
+
 test('a part does not close a finding about the whole', () => {
   const task = { rto: null, rpo: null, size: 'small' };
   expect(findLess({ ...task, inParts: ['photos'] }, task)).toEqual({

@@ -112,7 +112,7 @@ test('a backup that is older than the RPO is found before a drill fails because 
       subject: 'restore.db',
       state: 'missing',
       detail:
-        'the newest backup is too old: /shop.dump (1 kB) is 31 d old, judging by its modification time, but the RPO is 26 h',
+        'there is no backup from the last 26 h (the RPO). The newest one is too old: /shop.dump (1 kB) is 31 d old, judging by its modification time',
       fix: 'Check that the backup job still runs, and look for errors in its log.',
     });
   });

@@ -173,7 +173,7 @@ test("prints a failure's own advice below it, in place of the usual advice, and 
   expect(lines.slice(lines.indexOf('  failed:') + 1)).toEqual([
     '    - a is missing',
     '    - c is missing',
-    '      what to do: (for the 2 failures just above) Save it.',
+    '      what to do: (for the 2 problems just above) Save it.',
     '    - b is missing',
     expect.stringMatching(/^ {6}what to do: Make the backup job save this data/),
   ]);
@@ -339,7 +339,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
       .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )(?:\(.*?\) )?\S+ \S+ \S+/gm) ?? [];
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'Check that the'],
-    ...['files-arrived', 'dump-loaded', '(for the 2 failures just above) Check the log'],
+    ...['files-arrived', 'dump-loaded', '(for the 2 problems just above) Check the log'],
     ...['expectation', 'The problems that'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
@@ -573,7 +573,7 @@ test('says which failures share a remedy, and shortens checksums', () => {
   );
   expect(text).toContain('check "b" failed: content was 7 bytes with SHA-256 abababab, is empty\n');
   expect(text.match(/what to do: .*/g)).toEqual([
-    expect.stringMatching(/^what to do: \(for the 2 failures just above\) A real recovery/),
+    expect.stringMatching(/^what to do: \(for the 2 problems just above\) A real recovery/),
   ]);
 });
 

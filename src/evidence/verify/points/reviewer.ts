@@ -44,6 +44,13 @@ function operatorsOf(run: StoredRun, { people }: Pinned): ReadonlySet<string | u
   return new Set([...signers, ...names, ...listed.map(({ key }) => key)]);
 }
 
+const ACTS: Readonly<Record<Attestation['role'], string>> = {
+  reviewer: 'review a run',
+  approver: 'approve a run',
+  exception: 'sign an exception for a failed drill',
+  'closed-by': 'mark a failed drill as fixed',
+};
+
 /** A role counts only if the auditor's list of people has the key in it. Approvers decide about findings, too. */
 function checkRole(
   { file, role, bundle, person, at }: Attestation,
@@ -54,7 +61,7 @@ function checkRole(
   const id = shortId(bundle.keyId);
   if (!people)
     return findings.cannotShow(
-      `${file}: signed in the name of ${person.name}, with the key ${id}. To check that this person has the right to sign it, also pass \`--people <your copy of evidence.yml>\`, which lists the reviewers and approvers`,
+      `${file}: it is not known whether ${person.name} (key ${id}) is allowed to ${ACTS[role]}. To check that, also pass \`--people <your copy of evidence.yml>\`, which lists the reviewers and approvers`,
     );
   const needed = role === 'reviewer' ? 'reviewer' : 'approver';
   const members = people[`${needed}s`] ?? [];

@@ -36,7 +36,7 @@ export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check
     const open = all.filter(([, { isAccepted }]) => !isAccepted);
     const accepted = all.filter(([, { isAccepted }]) => isAccepted);
     const describe = (some: typeof all): string =>
-      some.map(([{ name }, { reason }]) => `"${name}" ${reason}`).join('; ');
+      some.map(([{ name }, { reason }]) => `the mount "${name}" ${reason}`).join('; ');
     if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
     const own = new Set(open.flatMap(([, { advice }]) => advice ?? []));
     const advice = [...own, adviceFor(open.map(([mount]) => mount))].join('. ');
@@ -59,8 +59,8 @@ export const withDisposableHint = (mounts: readonly DataMount[], check: Check): 
       : {
           ...seen,
           detail: advised(
-            `it is empty after the restore (${first})`,
-            `Make the drill back up and restore this data. ${adviceFor(mounts)}`,
+            `the mount is empty after the restore (${first})`,
+            `Check that the \`backup\` function of the drill saves this mount, and that its \`restore\` function restores it. ${adviceFor(mounts)}`,
           ),
         };
   },

@@ -69,7 +69,7 @@ export function compareServerData(before: ServerData, now: ServerData): Observat
   const shrunk = Object.entries(before.counts)
     .filter(([name, size]) => (now.counts[name] ?? 0) < size)
     .map(([name, size]) => `${name}: expected at least ${size}, got ${now.counts[name] ?? 0}`);
-  const ofKeys = `${count(missing, 'key is', 'keys are')} missing, and ${count(differing.length - missing, 'key has', 'keys have')} another value`;
+  const ofKeys = `${count(missing, 'key is', 'keys are')} missing, and ${count(differing.length - missing, 'key has', 'keys have')} a different value than before the backup`;
   return {
     compared: sizeOf(before),
     mismatched: differing.length + shrunk.length,

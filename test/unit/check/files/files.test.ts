@@ -481,8 +481,8 @@ test('of files of production, only numbers and folders at the top are named', as
   const { mismatched, differences } = await compareFiles(hidden, list(root, ...now));
   expect(mismatched).toBe(4);
   expect(differences).toEqual([
-    '2 files or directories in folder 2026 are missing (file names from production are not shown)',
-    '1 file or directory in the top-level folder has different contents (file names from production are not shown)',
-    '1 file or directory in folder 2026 differs only in metadata (file names from production are not shown)',
+    '2 files or directories in folder 2026 are missing (file names are hidden, because a stored backup may contain personal data)',
+    '1 file or directory at the top level has different contents (file names are hidden, because a stored backup may contain personal data)',
+    '1 file or directory in folder 2026 differs only in metadata (file names are hidden, because a stored backup may contain personal data)',
   ]);
 });

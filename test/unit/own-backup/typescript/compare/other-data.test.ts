@@ -18,8 +18,8 @@ test('names a disposable mount next to an unproven one, and advises only on the 
   );
   expect(await check.observe()).toEqual({
     unproven:
-      '"index" kept changing. What to do: If this data needs no backup, add `mounts: { index: { empty: \'<reason>\' } }` to the options of `stack()` in the code of the drill',
-    excluded: [{ what: '"cache" needs no backup', count: 1 }],
+      'the mount "index" kept changing. What to do: If this data needs no backup, add `mounts: { index: { empty: \'<reason>\' } }` to the options of `stack()` in the code of the drill',
+    excluded: [{ what: 'the mount "cache" needs no backup', count: 1 }],
   });
 });
 
