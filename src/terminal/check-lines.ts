@@ -1,7 +1,7 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { splitAdvice } from '../model/advised-text.ts';
-import type { CheckResult } from '../model/check.ts';
+import { type CheckResult, summariseDifferences } from '../model/check.ts';
 import { isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
 import {
@@ -19,7 +19,7 @@ import type { Palette } from './palette.ts';
 
 /** For each check. */
 const MOST_PROBLEMS = 10;
-const MOST_DIFFERENCES = 3;
+const MOST_DIFFERENCES = 4;
 
 /** While a check stands in the way of a green verdict, checks that can't change the verdict are left out, because they would bury it. */
 export function formatChecks(report: Report, { red, yellow, dim }: Palette): string[] {
@@ -60,8 +60,9 @@ const formatList = (heading: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`  ${heading}:`, ...lines];
 
 /** The report has the whole of each checksum. */
-const formatItem = (text: string): string =>
-  `    - ${text}`.replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
+const shortenChecksums = (text: string): string => text.replaceAll(/(?<=SHA-256 [\da-f]{8})[\da-f]{56}/g, '');
+
+const formatItem = (text: string): string => `    - ${shortenChecksums(text)}`;
 
 const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
   const noun = areOthersListed ? 'more unproven check' : 'unproven check';
@@ -121,8 +122,7 @@ const formatCommands = (commands: readonly string[]): string[] =>
 
 function listFailure(check: CheckResult, report: Report): Item[] {
   const faults = listFaults(check, report);
-  if (faults.length === 0)
-    return [{ text: describeNamed(check, report.checks), details: listOtherDifferences(check) }];
+  if (faults.length === 0) return [describeDifferences(check, report.checks)];
   // The difference of a test suite includes its output. The detail has only the last line of it.
   if (check.kind === 'own-tests') return [{ text: check.detail }];
   const label = reportsDataLoss(check) ? 'data loss: ' : '';
@@ -130,12 +130,20 @@ function listFailure(check: CheckResult, report: Report): Item[] {
   return limitProblems(faults.map((fault) => ({ ...fault, text: `${label}${fault.text}${position}` })));
 }
 
-/** The detail of a check has only one of its differences. */
-const listOtherDifferences = ({ detail, differences }: CheckResult): string[] =>
-  differences
-    .filter((text) => !detail.includes(text) && !text.includes('\n'))
-    .slice(0, MOST_DIFFERENCES)
-    .map((text) => `another difference: ${text}`);
+/** The detail of a check has at most one of its differences. If it only sums them up, a list replaces it. */
+function describeDifferences(check: CheckResult, all: readonly CheckResult[]): Item {
+  const { detail, mismatched } = check;
+  const shown = check.differences.filter((text) => !text.includes('\n')).slice(0, MOST_DIFFERENCES);
+  if (shown.length < 2 || detail !== summariseDifferences(check)) {
+    const others = shown.filter((text) => !detail.includes(text));
+    return { text: describeNamed(check, all), details: others.map((text) => `another difference: ${text}`) };
+  }
+  const total = `${mismatched} differences${mismatched > shown.length ? `; the first ${shown.length} are` : ''}:`;
+  return {
+    text: describeNamed({ ...check, detail: total }, all),
+    details: shown.map((text) => `  ${shortenChecksums(text)}`),
+  };
+}
 
 function limitProblems(problems: readonly Problem[]): Problem[] {
   const more = problems.length - MOST_PROBLEMS;

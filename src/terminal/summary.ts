@@ -9,7 +9,7 @@ import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { describeComparedData, listData } from '../report/view/drill/data-view.ts';
-import { briefReason, listDoubts } from '../report/view/drill/problems.ts';
+import { briefReason, listDoubts, listFaults } from '../report/view/drill/problems.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -127,7 +127,7 @@ function formatResult(report: Report, colours: Palette): string[] {
   const paint = { recovered: colours.green, 'not-recovered': colours.red, inconclusive: colours.yellow }[
     report.verdict
   ];
-  const checked = [`  checks: ${formatCounts(report.checks)}`, ...formatChecks(report, colours)];
+  const checked = [`  checks: ${formatCounts(report)}`, ...formatChecks(report, colours)];
   return [
     `${paint(colours.bold(report.verdict))}: ${report.name}: ${formatReason(report)}`,
     ...formatFacts(report),
@@ -161,10 +161,14 @@ function formatChanges(report: Report): string[] {
   ];
 }
 
-function formatCounts(checks: readonly CheckResult[]): string {
+function formatCounts(report: Report): string {
+  const { checks } = report;
   if (checks.length === 0) return 'none ran';
   const notChecked = countStatus(checks, 'not checked');
-  const others = `${countSuffix(checks, 'fail')}${countSuffix(checks, 'unproven')}`;
+  const failed = checks.filter(({ result }) => result === 'fail');
+  const problems = failed.reduce((sum, check) => sum + Math.max(1, listFaults(check, report).length), 0);
+  const withProblems = problems > failed.length ? ` (with ${problems} problems)` : '';
+  const others = `${countSuffix(checks, 'fail')}${withProblems}${countSuffix(checks, 'unproven')}`;
   return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
 }
 

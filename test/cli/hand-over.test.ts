@@ -44,9 +44,7 @@ test('an auditor checks an archive of the reports in ten commands', { timeout: 1
   await addAttestation(reports, directory, { role: 'reviewer', key: reviewer, name: 'Ben Bauer' });
   const passed = await check(NEXT_VISIT);
   expect(passed.exitCode, passed.stderr + passed.stdout).toBe(0);
-  expect(passed.stdout).toContain(
-    'hidden runs: none. No run was deleted without a record. The ledger lists 2 runs',
-  );
+  expect(passed.stdout).toContain('hidden runs: none. The ledger lists 2 runs');
   expect(readFileSync(join(cwd, 'period.html'), 'utf8')).toContain('Evidence of a period');
 
   rmSync(directory, { recursive: true });

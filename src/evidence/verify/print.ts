@@ -62,7 +62,7 @@ function conclude({ exitCode, points, undecided }: Verification): string[] {
   const names = `${undecided.length === 1 ? 'point' : 'points'} ${undecided.join(', ')}`;
   return [
     `what to do: Resolve what is listed under ${names}, and verify again. Optional points may stay unproven.`,
-    `not decided: nothing failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven`,
+    `not decided: the evidence could not be fully verified. No point failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven`,
   ];
 }
 
@@ -70,7 +70,7 @@ const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
-  1: 'each run since signing began, and each review or approval, is signed with a key that you trust',
+  1: 'all runs (from the first signed one onward), reviews and approvals are signed with a key that you trust',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'no file of a run was changed, removed or added',
@@ -121,7 +121,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
     [of('elsewhere').length, 'stored elsewhere'],
   ] as const;
   const where = places.flatMap(([runs, place]) => (runs > 0 ? `${runs} ${place}` : []));
-  return `hidden runs: none. No run was deleted without a record. The ledger lists ${count(recorded, 'run')}${where.length > 0 ? `: ${where.join(', ')}` : ''}`;
+  return `hidden runs: none. The ledger lists ${count(recorded, 'run')}${where.length > 0 ? `, and ${recorded === 1 ? 'it is' : 'each is'} accounted for: ${where.join(', ')}` : ''}`;
 }
 
 function renderPoint(

@@ -58,7 +58,7 @@ async function readOwn<T extends object>(
   if (instead !== undefined)
     throw usage(
       `\`env\` in the drill must name a file, but ${file} ${instead}`,
-      'Create the file, or correct its path. A relative path starts from the directory of the drill file.',
+      'Set `env` to the path of an existing env file. A relative path starts from the directory of the drill file.',
     );
   return readVariablesFile({ ...kind, file, outer: { ...process.env, ...earlier } });
 }

@@ -28,8 +28,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `Look at this ${mount} in production. If it has no directory ${folder}/, the restore is wrong: change the restore target ${name} to \`{ files: ${path}/${folder} }\`. ` +
-            `If it has that directory, the restore is correct: change the target to \`{ files: ${path}/ }\`. The trailing slash only turns this message off`,
+          `In production, list the top level of this ${mount}. If the files are directly in it, set \`${name}\` under \`restore\` to \`{ files: ${path}/${folder} }\`. ` +
+            `If they are in a subdirectory ${folder}/, the restore is correct. To hide this message in that case, add a trailing slash to the path: \`{ files: ${path}/ }\``,
         ),
       }),
     };

@@ -84,10 +84,10 @@ export function judgeEstimate(
   const estimate = `${isLowerBound ? 'at least' : 'about'} ${formatSeconds(whole)}`;
   const text = `a full recovery would take ${estimate}, ${whole > rto ? 'but' : 'and'} the RTO is ${formatSeconds(rto)}`;
   if (whole > rto * (1 + TOLERANCE)) {
-    const full = whole > tonight * 1.05 ? `, and a full one would take ${estimate}` : '';
+    const full = whole > tonight * 1.05 ? estimate : 'at least as long';
     const detail =
       tonight > rto
-        ? `the RTO is ${formatSeconds(rto)}, but even this partial recovery took ${formatSeconds(tonight)}${full}`
+        ? `the RTO is ${formatSeconds(rto)}, but even this partial recovery took ${formatSeconds(tonight)}, and a full one would take ${full}`
         : text;
     return { compared: 1, differences: [detail], detail };
   }

@@ -46,7 +46,7 @@ export const REPAIR =
 
 const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
 const AFTER_BACKUP =
-  'The problems that were found in the backup may be the cause. Fix those first, and run the drill again.';
+  'This may only be a consequence of what is wrong with the backup. Fix the backup first, and run the drill again.';
 
 const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'baseline-rows': FIX_JOB,
@@ -69,8 +69,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
     'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
   'backup-recent': BACKUP_JOB,
   'runbook-works': FIX_RUNBOOK,
-  'whole-in-time':
-    'Make the restore faster, or agree on a longer RTO. The RTO applies to a full restore, whose time the drill estimates from the part that it restored.',
+  'whole-in-time': 'Make the restore faster, or agree on a longer RTO and set it as `rto` in the drill.',
   'files-whole':
     'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
   'rows-find-files':
@@ -131,7 +130,7 @@ function adviseOnExpectation({ checks, runbooks, job }: Report): string {
 }
 
 const IN_THE_LAB =
-  'The drill cannot tell whether the backup or the lab makes the service fail. Run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the service rejects the restored data, repair the backup. If the service fails only because the lab has no internet access, run the suggested `accept` command.';
+  'The drill cannot tell whether the restored data is damaged, or whether it makes the service contact the internet, which the lab cannot reach. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the data is damaged, repair the backup. If the service only needs the internet, run the suggested `accept` command.';
 const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
 

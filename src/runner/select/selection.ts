@@ -75,7 +75,7 @@ function noneFailed(drills: readonly Drill[], history: LastResults, reports: str
   const ran = drills.filter(({ name }) => history.has(name));
   return usage(
     ran.length === 0
-      ? `none of the ${drills.length} selected drills has a result in the directory ${reports}`
+      ? `--last-failed needs the results of an earlier run, but no selected drill has a result in the directory ${reports}`
       : `no selected drill failed in its last run, according to the results in the directory ${reports}`,
     'Omit --last-failed to run the drills anyway. If the results are in another directory, pass it with --reports.',
   );

@@ -64,7 +64,7 @@ test('a tar with a folder of the name of the volume: the author of the drill has
   expect(reports.open).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /If it has no directory uploads\/, the restore is wrong: change the restore target uploads to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If it has that directory, the restore is correct: change the target to `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
+      /If the files are directly in it, set `uploads` under `restore` to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If they are in a subdirectory uploads\/, .* add a trailing slash to the path: `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
     ) as string,
   });
 });

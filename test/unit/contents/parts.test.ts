@@ -155,7 +155,10 @@ test.for([
 });
 
 test.for([
-  [5, 'the RTO is 10.0 s, but even this partial recovery took 15.0 s'],
+  [
+    5,
+    'the RTO is 10.0 s, but even this partial recovery took 15.0 s, and a full one would take at least as long',
+  ],
   [
     25,
     'the RTO is 10.0 s, but even this partial recovery took 15.0 s, and a full one would take about 35.0 s',

@@ -170,6 +170,7 @@ test("prints a failure's own advice below it, in place of the usual advice, and 
   const reason = `${differences[0]} (and 2 more problems)`;
   const lines = formatDrill({ ...report, reason, checks } as Report, PLAIN);
   expect(lines[0]).toBe('not-recovered: shop: a is missing. See below for 2 more problems');
+  expect(lines).toContain('  checks: 0 of 1 passed, 1 failed (with 3 problems)');
   expect(lines.slice(lines.indexOf('  failed:') + 1)).toEqual([
     '    - a is missing',
     '    - c is missing',
@@ -340,7 +341,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'Check that the'],
     ...['files-arrived', 'dump-loaded', '(for the 2 problems just above) Check the log'],
-    ...['expectation', 'The problems that'],
+    ...['expectation', 'This may only'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
     ...['backup-recent', 'Check that the'],
@@ -488,9 +489,14 @@ test.for([
   [{ kind: 'dump-loaded' }, ['    - a is missing', '    - b is missing']],
   [
     { kind: undefined },
+    ['    - check "mine" failed: 2 differences:', '        a is missing', '        b is missing'],
+  ],
+  [
+    { kind: undefined, mismatched: 9, detail: '9 differences, for example: a is missing' },
     [
-      '    - check "mine" failed: 2 differences, for example: a is missing',
-      '      another difference: b is missing',
+      '    - check "mine" failed: 9 differences; the first 2 are:',
+      '        a is missing',
+      '        b is missing',
     ],
   ],
   [

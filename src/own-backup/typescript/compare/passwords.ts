@@ -89,7 +89,7 @@ export function comparePasswords(before: Passwords, now: Passwords): PasswordCom
     else untested.push(account);
     if (rejected.length > 0)
       differences.push(
-        `the database account ${account} no longer accepts the password that the services are configured with (it is set in: ${rejected.join('; ')})`,
+        `the database account ${account} no longer accepts the password that the services are configured with (that password is in ${rejected.join(' and in ')})`,
       );
   }
   return { compared, differences, untested };

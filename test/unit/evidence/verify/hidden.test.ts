@@ -23,9 +23,7 @@ test('finds a night that was deleted, also if only the latest run is verified', 
   const { directory } = await reports.addRun({ startedAt: LATER });
   const intact = await verifyEvidence(directory, await pin(reports));
   expect(intact).toMatchObject({ exitCode: 0, absent: [] });
-  expect(renderVerification(intact)).toContain(
-    'hidden runs: none. No run was deleted without a record. The ledger lists 2 runs',
-  );
+  expect(renderVerification(intact)).toContain('hidden runs: none. The ledger lists 2 runs');
 
   await rm(red.directory, { recursive: true });
   const verification = await verifyEvidence(directory, await pin(reports));
@@ -54,7 +52,7 @@ test('says why it is not known whether a run was hidden', async () => {
   expect(printed.match(/what to do: Get the public key/g)).toHaveLength(2);
   expect(printed.split('\n').slice(-2)).toEqual([
     'what to do: Resolve what is listed under points 1, 7, and verify again. Optional points may stay unproven.',
-    'not decided: nothing failed, but the essential points 1, 7 are unproven',
+    'not decided: the evidence could not be fully verified. No point failed, but the essential points 1, 7 are unproven',
   ]);
 });
 
@@ -74,9 +72,7 @@ test('names the runs of other CI jobs with their verdicts, those first that did 
   await rm(path.join(alone.path, path.basename(directory)), { recursive: true });
   const ledgerOnly = await verifyEvidence(alone.path, await pin(alone, { now }));
   expect(ledgerOnly.exitCode).toBe(2);
-  expect(renderVerification(ledgerOnly)).toContain(
-    'hidden runs: none. No run was deleted without a record. The ledger lists 4 runs',
-  );
+  expect(renderVerification(ledgerOnly)).toContain('hidden runs: none. The ledger lists 4 runs');
   for (const target of [directory, reports.path]) {
     const verification = await verifyEvidence(target, await pin(reports, { now }));
     const printed = renderVerification(verification);
@@ -87,7 +83,7 @@ test('names the runs of other CI jobs with their verdicts, those first that did 
       { verdict: 'recovered', state: 'elsewhere', files: jobs[1] },
     ]);
     expect(printed).toContain(
-      'hidden runs: none. No run was deleted without a record. The ledger lists 4 runs: 1 here, 3 stored elsewhere',
+      'hidden runs: none. The ledger lists 4 runs, and each is accounted for: 1 here, 3 stored elsewhere',
     );
   }
 });
