@@ -77,6 +77,7 @@ test.each<[string, () => string[], string[]]>([
     () => backup('--passphrase-file', at('gone')),
     ["can't be read: no such file or directory"],
   ],
+  ['a key in place of its file', () => restore('--identity-file', IDENTITY), ["can't be read"]],
   [
     'a descriptor that is not a number',
     () => backup('--passphrase-fd', 'nine'),

@@ -106,12 +106,13 @@ function readLines(path: string, where: string): { word: string; where: string }
   return words;
 }
 
+/** The error does not repeat the path: people pass the key itself by mistake. */
 function readText(source: string | number, where: string): string {
   try {
     return readFileSync(source, 'utf8');
   } catch (cause) {
     throw usage(
-      `${where}${typeof source === 'number' ? '' : ` ${source}`} can't be read: ${systemReason(cause)}`,
+      `${where} can't be read: ${systemReason(cause)}`,
       typeof source === 'number'
         ? `Open the file descriptor when you start the command, e.g. with \`${source}<passphrase.txt\`. Or use --passphrase-file.`
         : 'Check the path and its permissions.',
