@@ -54,10 +54,14 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   };
 }
 
-export const withAdvice = ({ adviceIfUnproven }: Check, seen: Observation): Observation =>
-  adviceIfUnproven !== undefined && 'unproven' in seen && !seen.isOpen
-    ? { ...seen, unproven: advised(seen.unproven, adviceIfUnproven) }
-    : seen;
+export function withAdvice({ adviceIfUnproven: advice }: Check, seen: Observation): Observation {
+  if (advice === undefined || !('unproven' in seen) || seen.isOpen) return seen;
+  // Views show the doubts of a check in place of its detail.
+  const findings = seen.findings?.map((one) =>
+    one.is === 'doubt' ? { ...one, text: advised(one.text, advice) } : one,
+  );
+  return { ...seen, unproven: advised(seen.unproven, advice), ...(findings && { findings }) };
+}
 
 /** @throws any other error. In a built-in check, a failed assertion is a bug in a library. */
 function failOnAssertion(check: Check, error: unknown): Observation {

@@ -16,3 +16,10 @@ export function splitAdvice(whole: string): AdvisedText {
   const at = whole.lastIndexOf(SEPARATOR);
   return at < 0 ? { text: whole } : { text: whole.slice(0, at), advice: whole.slice(at + SEPARATOR.length) };
 }
+
+/** Returns one text: all findings, then each of their advices once. */
+export function joinAdvised(findings: readonly string[]): string {
+  const parts = findings.map(splitAdvice);
+  const advices = new Set(parts.flatMap(({ advice }) => advice ?? []));
+  return [...advices].reduce(advised, parts.map(({ text }) => text).join('; '));
+}

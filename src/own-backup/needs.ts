@@ -327,10 +327,10 @@ function describeItem(
   const text = `${path} (${formatRoughly(bytes)}) is ${formatAge(age)} old, judging by ${by}`;
   if (rpo === undefined || age <= rpo) return [text, ...doubts].join('; ');
   throw finding(
-    `there is no backup from the last ${formatAge(rpo)} (the RPO). The newest one is too old: ${text}${doubts.length > 0 ? `. The dates of this backup disagree: ${doubts.join('; ')}` : ''}`,
+    `there is no backup from the last ${formatAge(rpo)} (the RPO). The newest one is too old: ${text}${doubts.length > 0 ? `. Note: ${doubts.join('; ')}` : ''}`,
     {
       code: 'too-old',
-      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}${doubts.length > 0 ? ' If the job does run, check whether it copies an old backup, or gives the backup a wrong date.' : ''}`,
+      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}${doubts.length > 0 ? ' If the job does run, the note may explain why its backup counts as old.' : ''}`,
     },
   );
 }

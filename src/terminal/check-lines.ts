@@ -46,7 +46,7 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
     ...(isBlocked
       ? formatOmitted(optional, listed.length > 0)
       : formatList(`${yellow('unproven')}, but not required for the verdict`, formatUnproven(optional))),
-    ...formatList(yellow('warnings'), listWarnings(report).map(formatItem)),
+    ...formatList(yellow('warnings'), formatItems(listWarnings(report).map((text) => ({ text })))),
     ...formatList(
       dim('not checked'),
       isBlocked
@@ -82,8 +82,10 @@ interface Item extends Problem {
 
 /** Expectations that fail for the same reason share a line. */
 const formatFailures = (report: Report): string[] =>
-  listRemedies(report).flatMap(({ checks, advice }) => {
-    const all = checks.flatMap((check) => listFailure(check, report));
+  listRemedies(report).flatMap(({ checks, advice, isConsequence }) => {
+    const all = checks
+      .flatMap((check) => listFailure(check, report))
+      .map((item) => (isConsequence ? { ...item, text: splitAdvice(item.text).text } : item));
     return formatItems([...new Map(all.map((item) => [item.text, item])).values()], advice);
   });
 

@@ -1,4 +1,5 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
+import { advised, joinAdvised } from '../../model/advised-text.ts';
 import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
 import { contentsFile, readContents, rememberContents } from '../../contents/remembered.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
@@ -10,6 +11,8 @@ export interface Finding {
   /** What `accept` calls it: `attachment.uuid`, `web:80`. */
   readonly thing: string;
   readonly text: string;
+  /** What to do, if the usual advice of its check does not fit. */
+  readonly advice?: string | undefined;
   readonly is: FindingFact['is'];
   /** How much is wrong. */
   readonly number: number;
@@ -78,7 +81,7 @@ export async function readPast(subject: string, { drillFile, reports, isAside }:
       const { thing, text, is, number, coveredBy = number } = finding;
       const consent = accepted.findLast(({ name, now }) => name === thing && coveredBy <= (now ?? 0));
       return consent && is !== 'remark'
-        ? { ...finding, is: 'remark', text: `${text} (accepted: ${consent.because})` }
+        ? { ...finding, is: 'remark', text: `${text} (accepted: ${consent.because})`, advice: undefined }
         : finding;
     },
     async conclude(judged) {
@@ -113,13 +116,17 @@ function observe(judged: Judged, accept: (thing: string) => string): Observation
   const findings = judged.findings
     .toSorted((a, b) => WORST_FIRST[a.is] - WORST_FIRST[b.is])
     .slice(0, MOST)
-    .map(({ thing, text, is }) => ({ text, is, ...(is !== 'remark' && { accept: accept(thing) }) }));
+    .map(({ thing, text, advice, is }) => ({
+      text: advice === undefined ? text : advised(text, advice),
+      is,
+      ...(is !== 'remark' && { accept: accept(thing) }),
+    }));
   const textsOf = (kind: Finding['is']): string[] =>
     findings.flatMap(({ text, is }) => (is === kind ? text : []));
   const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
   if (faults[0] !== undefined)
     return { compared, differences: faults, detail: faults[0], excluded, findings };
-  if (doubts.length > 0) return { unproven: doubts.join('; '), findings };
+  if (doubts.length > 0) return { unproven: joinAdvised(doubts), findings };
   return compared === 0
     ? { unproven: detail, isOpen: true, findings }
     : { compared, differences: [], detail, excluded, findings };

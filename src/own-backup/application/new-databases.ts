@@ -1,5 +1,4 @@
 // Finds databases that got their first tables after the restore. An application that does not find its database may create an empty one.
-import { advised } from '../../model/advised-text.ts';
 import { listTablesByDatabase, type TablesByDatabase } from '../../databases/list-tables.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { count } from '../../support/count.ts';
@@ -63,5 +62,5 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
           ? `${created}, so none of its data is from the backup`
           : `${name}: the dump was loaded into the database ${twin}, but the application seems to use ${database}, where it has created similar tables`;
       const advice = `If the dump was made from ${database}, add \`database: ${database}\` to the restore target ${name}, so that the dump is loaded into that database. Otherwise, make the backup job dump ${database}. If ${database} needs no backup, accept this as expected`;
-      return { thing: `${name}/${database}`, text: advised(text, advice), is: 'doubt', number: 1 };
+      return { thing: `${name}/${database}`, text, advice, is: 'doubt', number: 1 };
     });

@@ -12,7 +12,7 @@ export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
     const reason = copy.reason === undefined ? ' in git or the backup' : `: ${copy.reason}`;
     // A file with secrets gets its advice from `adviseOnLost`.
     const advice = hasSecrets || copy.reason !== undefined ? '' : '. Commit it, or add it to the backup';
-    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no copy of it was found${reason}${advice}`;
+    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no usable copy of it was found${reason}${advice}`;
   }
   if (copy.is === 'stated') return `${name} is ${copy.where}, but the drill cannot verify that copy`;
   if (copy.is !== 'other') return `${name} is ${copy.where}`;

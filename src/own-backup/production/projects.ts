@@ -54,7 +54,9 @@ export function judgeProjects(
     .map(({ name }) =>
       settle({
         thing: name,
-        text: `the manifest has no project ${name}. Write it while the containers exist, and use production's project name in the drill`,
+        text: `the manifest has no project ${name}`,
+        advice:
+          "Write the manifest while the containers exist, and use production's project name in the drill",
         is: Object.hasOwn(usual, name) ? 'doubt' : 'remark',
         number: 1,
       }),

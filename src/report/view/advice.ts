@@ -1,5 +1,6 @@
 // What to do about the result of a drill, for its page and the terminal.
 import { isDecidedByCleanup, listObjectives } from '../../drill/verdict/verdict.ts';
+import { splitAdvice } from '../../model/advised-text.ts';
 import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
@@ -98,7 +99,8 @@ function adviseOnGreen({ checks, stored }: Report): string {
   for (const check of open) {
     const { kind } = identifyCheck(check);
     const gap = kind && LEFT_OPEN[kind];
-    if (gap !== undefined) return `No check has failed, but ${gap}${check.detail}`;
+    const { text, advice } = splitAdvice(check.detail);
+    if (gap !== undefined) return `No check has failed, but ${gap}${text}${advice ? `. ${advice}` : ''}`;
   }
   const first = adviseOnRemarks(checks.filter((one) => one.findings && !isOfKind(one, 'matches-production')));
   return `${first}${stored ? ' To run this drill every night, use `swarm-drill ci init`.' : ''}`;

@@ -11,6 +11,8 @@ export interface Remedy {
   readonly advice: string;
   /** The checks that it is for. */
   readonly checks: readonly CheckResult[];
+  /** Set if another failure may be their cause. Their own advice would then mislead. */
+  readonly isConsequence?: boolean;
 }
 
 export const BACKUP_JOB =
@@ -96,6 +98,7 @@ export function listRemedies(report: Report): Remedy[] {
         ? `${advice} ${afterLoss}`
         : advice,
       checks,
+      isConsequence: checks.some((check) => adviceIfConsequence(check) !== undefined),
     }),
   );
 }

@@ -150,7 +150,11 @@ describe('files', needs('root'), () => {
       /^inconclusive: .*web runs as 1000:1000, and cannot write to any file.*read-only: true/,
     ],
     ['of root are fine if the service only reads them', 'read', /^recovered/],
-    ['of root with a database among them are of no use', 'sqlite', /^not-recovered: web runs as 1000:1000/],
+    [
+      'of root with a database among them are of no use',
+      'sqlite',
+      /^not-recovered: service web runs as 1000:1000/,
+    ],
     [
       'with an empty directory are not proven',
       'empty',

@@ -180,6 +180,19 @@ test("prints a failure's own advice below it, in place of the usual advice, and 
   ]);
 });
 
+test('advises only to fix a failed runbook, whatever advice the missing data has', () => {
+  const report = sampleWithLoss();
+  const failed = { ...report.checks[0], result: 'fail' };
+  const checks = [
+    { ...failed, kind: 'runbook-works', differences: ['line 2 failed'] },
+    { ...failed, kind: 'baseline-files', differences: [advised('a is missing', 'Save it')] },
+  ];
+  expect(formatDrill({ ...report, checks } as Report, PLAIN).slice(-2)).toEqual([
+    '    - a is missing',
+    expect.stringContaining('Fix the runbook first'),
+  ]);
+});
+
 test('ends with general advice only if an unproven check has none of its own, and lists that check last', () => {
   const unprovenLines = (...details: string[]): string[] => {
     const report = sampleWithLoss();

@@ -55,7 +55,10 @@ function remarksOf(check: CheckResult): Notice[] {
   const next = isOfKind(check, 'files-survive')
     ? 'Keep a copy in git or in the backup. If a copy exists elsewhere, add its location to `copies` in the drill file'
     : undefined;
-  return (check.findings ?? []).filter(({ is }) => is === 'remark').map(({ text }) => ({ text, next }));
+  return (check.findings ?? [])
+    .filter(({ is }) => is === 'remark')
+    .map(({ text }) => splitAdvice(text))
+    .map(({ text, advice }) => ({ text, next: advice ?? next }));
 }
 
 /** The required checks that keep the drill from a verdict. */

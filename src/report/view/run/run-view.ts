@@ -2,6 +2,7 @@
 import { describeGain } from '../../concurrency.ts';
 import { WORST_FIRST } from '../../failures.ts';
 import type { Report, Run } from '../../schema.ts';
+import { briefReason } from '../drill/problems.ts';
 import { refusalsOf } from '../drill/restore-view.ts';
 import { buildSummary } from '../drill/summary-view.ts';
 import { capitalize, formatTime, pluralize } from '../format.ts';
@@ -15,7 +16,7 @@ const describeDrill = (report: Report, level: number) => ({
   ...VERDICT_SIGNS[report.verdict],
   drill: report.name,
   link: `${encodeURIComponent(report.name)}/report.html`,
-  reason: capitalize(report.reason),
+  reason: capitalize(briefReason(report)),
   drillSummary: buildSummary(report, level),
 });
 

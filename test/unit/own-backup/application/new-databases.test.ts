@@ -38,6 +38,6 @@ test('another new database is a doubt every night, until it is accepted', async 
   await after({ cache });
   expect(await after({ cache })).toMatch(/^unproven: .*none of its data is from the backup/);
   await accept('only a cache');
-  expect(await after({ cache })).toMatch(/^pass: .*accepted: only a cache/);
+  expect(await after({ cache })).toMatch(/^pass: .*from the backup \(accepted: only a cache\)/);
   expect(await after({ cache, live: RESTORED.desk })).toMatch(/^unproven/);
 });
