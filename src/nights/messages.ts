@@ -59,7 +59,7 @@ export async function sendMessage(
 ): Promise<void> {
   const deliveries = await deliver(message, recipients);
   // After an error, "delivered" alone would read as if something had worked after all.
-  const what = message.event === 'failed' ? ' a notification that no drill ran' : '';
+  const what = message.event === 'failed' ? ' the message "no drill ran"' : '';
   for (const delivery of deliveries)
     if (message.event !== 'start' || delivery.result === 'failed')
       print(`notify: ${describeDelivery(delivery)}${delivery.result === 'delivered' ? what : ''}`);

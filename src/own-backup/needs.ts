@@ -330,7 +330,7 @@ function describeItem(
     `there is no backup from the last ${formatAge(rpo)} (the RPO). The newest one is too old: ${text}${doubts.length > 0 ? `. Note: ${doubts.join('; ')}` : ''}`,
     {
       code: 'too-old',
-      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}${doubts.length > 0 ? ' If the job does run, the note may explain why its backup counts as old.' : ''}`,
+      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}${doubts.length > 0 ? ' If the job does run, check that it gives each new backup the expected name and the current date.' : ''}`,
     },
   );
 }

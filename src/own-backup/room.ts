@@ -82,7 +82,10 @@ export function checkRoom(
     detail: `${formatRoughly(needed)} needed for the data, and about ${formatRoughly(ofImages)} for images in the first run; ${formatRoughly(free)} free`,
   };
   const speeds = `${SPEED.files / 1e6} MB/s for files and ${SPEED.dump / 1e6} MB/s for databases`;
-  const time = { subject: 'time', detail: `about ${formatAge(Math.ceil(seconds / 60) * 60)}, at ${speeds}` };
+  const time = {
+    subject: 'time',
+    detail: `about ${formatAge(Math.ceil(seconds / 60) * 60)} for the whole drill, including the start of the lab (assuming ${speeds})`,
+  };
   const makeRoom = 'more disk space available, or use an engine on another machine with --engine.';
   return [
     free > needed

@@ -7,7 +7,8 @@ const HINTS: Readonly<Record<string, string>> = {
   EROFS: 'Use a path on a writable file system.',
   ENOSPC: 'Free some disk space.',
   EDQUOT: 'Free some disk space, or raise the quota of this account.',
-  ENOENT: 'Check the path. If it is an output file, create its parent directory first.',
+  ENOENT:
+    'Correct the path. If it names a directory that swarm-drill should write into, create that directory first.',
   EEXIST: 'Use another path, or move the existing file away.',
   ENOTDIR: 'A part of this path is a file, but must be a directory. Correct the path.',
   EISDIR: 'This path is a directory. Specify a file instead.',

@@ -422,7 +422,7 @@ const CONTROLS: readonly Control[] = [
     'slow',
     'the RTO is shorter than any restore',
     'fail',
-    /but even this partial recovery took/,
+    /even this partial recovery missed the RTO/,
   ],
   [
     'part-arrived',

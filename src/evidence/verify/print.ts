@@ -59,7 +59,7 @@ function conclude({ exitCode, points, undecided }: Verification): string[] {
       'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
       `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
     ];
-  const names = `${undecided.length === 1 ? 'point' : 'points'} ${undecided.join(', ')}`;
+  const names = `${undecided.length === 1 ? 'point' : 'points'} ${new Intl.ListFormat('en-GB').format(undecided.map(String))}`;
   return [
     `what to do: Resolve what is listed under ${names}, and verify again. Optional points may stay unproven.`,
     `not decided: the evidence could not be fully verified. No point failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven`,

@@ -28,8 +28,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `In production, list the top level of this ${mount}. If the files are directly in it, set \`${name}\` under \`restore\` to \`{ files: ${path}/${folder} }\`. ` +
-            `If they are in a subdirectory ${folder}/, the restore is correct. To hide this message in that case, add a trailing slash to the path: \`{ files: ${path}/ }\``,
+          `Run \`ls\` in this ${mount} in production. If you see the files themselves, set the restore target to \`{ files: ${path}/${folder} }\`. ` +
+            `If you see only that one directory, the restore is correct, and you can hide this message by adding a slash to the current path: \`{ files: ${path}/ }\``,
         ),
       }),
     };

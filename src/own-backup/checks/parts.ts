@@ -87,7 +87,7 @@ export function judgeEstimate(
     const full = whole > tonight * 1.05 ? estimate : 'at least as long';
     const detail =
       tonight > rto
-        ? `the RTO is ${formatSeconds(rto)}, but even this partial recovery took ${formatSeconds(tonight)}, and a full one would take ${full}`
+        ? `even this partial recovery missed the RTO of ${formatSeconds(rto)}, and a full one would take ${full}`
         : text;
     return { compared: 1, differences: [detail], detail };
   }

@@ -28,7 +28,7 @@ function announce(names: ReadonlySet<string>): Row[] {
     note(
       DRILL_VARIABLES,
       `the services get ${[...names].join(', ')} from \`env:\` in the drill file`,
-      'A real restore also uses `env:`. If it has a test value, replace that with the production value before you run `swarm-drill restore`.',
+      'A real restore uses the same values. If any of them is only for tests, replace it with the production value before you run `swarm-drill restore`.',
     ),
   ];
 }

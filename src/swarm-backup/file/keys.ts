@@ -93,16 +93,18 @@ function readPassphrase({ passphraseFile, passphraseFd }: PassphraseOptions): st
   return passphrase;
 }
 
-function readLines(path: string, where: string): { word: string; where: string }[] {
+const HOW_TO_FILL = {
+  '--recipient-file':
+    'Write at least one age public key (age1…) to that file, one per line. `age-keygen` creates a key pair.',
+  '--identity-file': 'Write the age private key (AGE-SECRET-KEY-…) to that file.',
+};
+
+function readLines(path: string, where: keyof typeof HOW_TO_FILL): { word: string; where: string }[] {
   const words = readText(path, where)
     .split('\n')
     .map((line, index) => ({ word: line.trim(), where: `${where}, line ${index + 1}` }))
     .filter(({ word }) => word !== '' && !word.startsWith('#'));
-  if (words.length === 0)
-    throw usage(
-      `${where}: there is no key in ${path}`,
-      'Write one age key per line: public keys (age1…) for --recipient-file, private keys (AGE-SECRET-KEY-…) for --identity-file. `age-keygen` creates a key pair.',
-    );
+  if (words.length === 0) throw usage(`${where}: there is no key in ${path}`, HOW_TO_FILL[where]);
   return words;
 }
 
@@ -115,7 +117,7 @@ function readText(source: string | number, where: string): string {
       `${where} can't be read: ${systemReason(cause)}`,
       typeof source === 'number'
         ? `Open the file descriptor when you start the command, e.g. with \`${source}<passphrase.txt\`. Or use --passphrase-file.`
-        : 'Check the path and its permissions.',
+        : 'Give the path of an existing, readable file, not the key or passphrase itself. The value that you gave is not shown here, because it may be a secret.',
     );
   }
 }

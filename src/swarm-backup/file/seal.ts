@@ -96,7 +96,7 @@ function refusal(reason: string, name: string, byPassphrase: boolean, stanzaType
       code: 'wrong-key',
       hint: needsPassphrase
         ? 'Use --passphrase-file to pass the passphrase that the file was encrypted with.'
-        : `Use --identity-file${byPassphrase ? ' instead of --passphrase-file' : ''}. It must name the file with the private key that belongs to one of the public keys of the backup.`,
+        : `Use --identity-file${byPassphrase ? ' instead of --passphrase-file' : ''}. The identity is a file with a private key, which has to match a public key that the backup was encrypted for.`,
     },
   );
 }

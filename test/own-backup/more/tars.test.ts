@@ -64,7 +64,7 @@ test('a tar with a folder of the name of the volume: the author of the drill has
   expect(reports.open).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /If the files are directly in it, set `uploads` under `restore` to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If they are in a subdirectory uploads\/, .* add a trailing slash to the path: `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
+      /restored files of uploads .* If you see the files themselves, set the restore target to `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`\. If you see only that one directory, .* the current path: `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`/,
     ) as string,
   });
 });

@@ -41,7 +41,7 @@ test('a loss names the table, both numbers, both dates, and the command that acc
 
 test('without an earlier backup there is nothing to compare with', () => {
   expect(judge(night(11, { orders: 1 }), { before: [] })).toEqual({
-    unproven: 'the drill has no counts from an earlier backup yet',
+    unproven: 'no earlier run of this drill has counted it, so there is nothing to compare with yet',
     isOpen: true,
   });
 });

@@ -155,14 +155,8 @@ test.for([
 });
 
 test.for([
-  [
-    5,
-    'the RTO is 10.0 s, but even this partial recovery took 15.0 s, and a full one would take at least as long',
-  ],
-  [
-    25,
-    'the RTO is 10.0 s, but even this partial recovery took 15.0 s, and a full one would take about 35.0 s',
-  ],
+  [5, 'even this partial recovery missed the RTO of 10.0 s, and a full one would take at least as long'],
+  [25, 'even this partial recovery missed the RTO of 10.0 s, and a full one would take about 35.0 s'],
 ] as const)('a partial recovery that misses the RTO, with an estimate of %i s', ([seconds, detail]) => {
   const fact = { estimate: { seconds, isLowerBound: false, method: '' } };
   expect(judgeEstimate([{ fact, seconds: 5 }], { tonight: 15, rto: 10 })).toMatchObject({

@@ -54,7 +54,7 @@ export async function withManager<T>(
   if (node !== undefined && (stopCommand ?? startCommand) !== undefined)
     throw usage(
       '--node cannot be combined with --stop-command or --start-command',
-      'Omit --stop-command and --start-command. With --node, swarm-drill stops and starts the named Docker-in-Docker container. For a real manager host, omit --node instead, and run the command on that host.',
+      'If the manager is a real host, omit --node, and run swarm-drill on that host. If the manager is a Docker-in-Docker container, omit --stop-command and --start-command: swarm-drill stops and starts the container itself.',
     );
   // Loaded only now, because they load the Docker client.
   const { findEngine } = await import('../../../lab/engine/endpoint.ts');

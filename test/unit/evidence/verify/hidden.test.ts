@@ -44,15 +44,15 @@ test('says why it is not known whether a run was hidden', async () => {
   const verification = await verifyEvidence(reports.path, await pin(reports, { keys: [] }));
   const printed = renderVerification(verification);
   expect(printed).toMatch(
-    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: the signature cannot be checked, because you have not passed the key [0-9a-f]{16}\n +what to do: Get the public key from whoever runs the drills, and pass it with `--key <file>`\.\n/,
+    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: the signature cannot be checked without the public key [0-9a-f]{16}\n +what to do: Get the public key from whoever runs the drills, and pass it with `--key <file>`\.\n/,
   );
   expect(printed).toMatch(/ 2 {2}unproven .* \[optional\]\n/);
   expect(printed).not.toContain('hidden runs: none');
   // Point 1 has two signatures.
   expect(printed.match(/what to do: Get the public key/g)).toHaveLength(2);
   expect(printed.split('\n').slice(-2)).toEqual([
-    'what to do: Resolve what is listed under points 1, 7, and verify again. Optional points may stay unproven.',
-    'not decided: the evidence could not be fully verified. No point failed, but the essential points 1, 7 are unproven',
+    'what to do: Resolve what is listed under points 1 and 7, and verify again. Optional points may stay unproven.',
+    'not decided: the evidence could not be fully verified. No point failed, but the essential points 1 and 7 are unproven',
   ]);
 });
 
