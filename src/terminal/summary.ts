@@ -107,7 +107,7 @@ function explainMasks(text: string, audience: Audience): string[] {
   return [
     ...(audience === EVERYBODY && text.includes('…')
       ? [
-          '  note: "…" marks text that is long or may be sensitive. To save sensitive text to a file, run the drill with --in-full <file>.',
+          '  note: "…" in this summary replaces text that is long or may be sensitive. To see the sensitive text, run the drill again with --in-full <file>, and read that file.',
         ]
       : []),
     ...(/ accept .*@[\da-f]{8}\b/.test(text)

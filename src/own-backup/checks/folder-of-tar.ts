@@ -28,8 +28,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `Run \`ls\` in this ${mount} in production. If you see the files themselves, set the restore target to \`{ files: ${path}/${folder} }\`. ` +
-            `If you see only that one directory, the restore is correct, and you can hide this message by adding a slash to the current path: \`{ files: ${path}/ }\``,
+          `In production, run \`ls\` at the top of this ${mount}. If it shows only a directory named ${folder}, the restore is correct: set the restore target to \`{ files: ${path}/ }\`, with a trailing slash, to hide this message. ` +
+            `Otherwise, set it to \`{ files: ${path}/${folder} }\`, which restores the contents of that directory of the archive to the top of the ${mount}`,
         ),
       }),
     };

@@ -47,7 +47,8 @@ const PLACEHOLDERS = {
   'TODO-table': 'a table that always has rows',
   'TODO-page': 'a page that shows some of the data',
   'TODO-text': 'a text on that page',
-  'TODO-command': 'a command that prints a count from the restored data',
+  'TODO-command':
+    'a command that makes the application read its data and print one number, such as its number of users',
 };
 
 /** Tells the user to add an expectation for one of these services. */

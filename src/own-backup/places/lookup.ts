@@ -99,7 +99,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `\`${where}\` has to name ${withArticle}, but the compose files of the drill define no ${what}. If you meant something else, correct \`${where}\` in the drill file. Otherwise, add the ${what} to a compose file.`
+      ? `If you meant ${withArticle}, add it to a compose file: none of them defines one yet. Otherwise, correct \`${where}\` in the drill file.`
       : suggestNames(name, known),
   );
 }

@@ -133,7 +133,7 @@ function adviseOnExpectation({ checks, runbooks, job }: Report): string {
 }
 
 const IN_THE_LAB =
-  'The drill cannot tell whether the restored data is damaged, or whether it makes the service contact the internet, which the lab cannot reach. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the data is damaged, repair the backup. If the service only needs the internet, run the suggested `accept` command.';
+  'The drill cannot tell the cause. Either the restored data is damaged, or the data has a setting that needs the internet, which the lab cannot reach. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the data is damaged, repair the backup. If the service only needs the internet, run the suggested `accept` command.';
 const OF_FOLDERS =
   'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
 

@@ -234,7 +234,7 @@ test('explains <hidden> below a green verdict, too', () => {
 });
 
 test.for([
-  ['chown: invalid user: …', /^ {2}note: "…" marks text .* --in-full/],
+  ['chown: invalid user: …', /^ {2}note: "…" in this summary replaces text .* --in-full/],
   ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: <hidden> replaces text/],
   ['the dump is empty', /^ {2}backup: /],
 ] as const)('explains only the masks that the verdict has, right below it: %s', ([reason, next]) => {

@@ -36,17 +36,16 @@ async function requireAbsent(path: string): Promise<void> {
     throw usage(obstacle, 'Run the command in an empty directory, or move that file. Nothing was written.');
 }
 
-async function findObstacle(path: string, problem = 'already exists'): Promise<string | undefined> {
+async function findObstacle(path: string, isParent = false): Promise<string | undefined> {
   try {
     await lstat(path);
-    return `${relative('.', path)}: ${problem}`;
+    const name = relative('.', path);
+    return isParent
+      ? `cannot create the directory ./${name}, because a file has that name`
+      : `${name}: already exists`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOTDIR')
-      return findObstacle(
-        dirname(path),
-        'a file with this name exists, but the command has to create a directory there',
-      );
+    if (code === 'ENOTDIR') return findObstacle(dirname(path), true);
     return code === 'ENOENT' ? undefined : `${relative('.', path)}: ${systemReason(error)}`;
   }
 }
