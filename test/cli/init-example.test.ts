@@ -15,13 +15,16 @@ afterEach(() => rm(project, { recursive: true }));
 const init = (...args: string[]) =>
   execa(process.execPath, [MAIN, 'init', '--example', ...args], { cwd: project, reject: false });
 
-test.for(['example/stack.yml', 'example'])('writes nothing if the file %s is in the way', async (name) => {
+test.for([
+  ['example/stack.yml', 'example/stack.yml: already exists'],
+  ['example', 'cannot create the directory ./example, because a file has that name'],
+] as const)('writes nothing if the file %s is in the way', async ([name, message]) => {
   const file = join(project, name);
   await mkdir(dirname(file), { recursive: true });
   await writeFile(file, 'mine');
   const { exitCode, stderr } = await init();
   expect(exitCode).toBe(64);
-  expect(stderr).toContain(`swarm-drill: ${name}: `);
+  expect(stderr).toContain(`swarm-drill: ${message}`);
   expect(await readdir(project)).toEqual(['example']);
   expect(await readFile(file, 'utf8')).toBe('mine');
 });
