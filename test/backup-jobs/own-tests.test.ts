@@ -80,8 +80,10 @@ test('a suite may delete the restored data, because it was compared before', () 
 test('a suite that would pass at the second attempt fails the drill', () => {
   expect(reports.flaky.verdict).toBe('not-recovered');
   expect(reports.flaky.reason).toMatch(/^your test suite .* failed \(exit code 1\).*$/);
-  // Its last line of output is masked almost entirely.
-  expect(reports.flaky.checks.find(({ kind }) => kind === 'own-tests')?.detail).toMatch(/\(exit code 1\)$/);
+  // Its last line of output is masked almost entirely, so none of it is shown.
+  expect(reports.flaky.checks.find(({ kind }) => kind === 'own-tests')?.detail).toMatch(
+    /\(exit code 1\); last line of output: …$/,
+  );
 });
 
 test('a suite that hangs times out, after the RTA was measured', () => {
