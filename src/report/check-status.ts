@@ -66,3 +66,7 @@ export function describeNotChecked(
     ([text, own]) => `${text} (${own.map(({ name }) => name).join(', ')})`,
   );
 }
+
+/** Such a check makes the verdict inconclusive, even if it did not apply. */
+export const isRequiredButUnproven = ({ required, result }: CheckResult): boolean =>
+  required && result === 'unproven';

@@ -2,7 +2,7 @@
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import { type CheckResult, summariseDifferences } from '../model/check.ts';
-import { isNotApplicable, isUnresolved, statusOf } from '../report/check-status.ts';
+import { isNotApplicable, isRequiredButUnproven, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
 import {
   isNamedByUser,
@@ -34,9 +34,7 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
     ({ required: isRequired, subject = '' }) => isRequired && !failed.has(subject),
   );
   const optional = unproven.filter((check) => !required.includes(check));
-  const isBlocked = checks.some(
-    (check) => check.result === 'fail' || (check.result === 'unproven' && check.required),
-  );
+  const isBlocked = checks.some((check) => check.result === 'fail' || isRequiredButUnproven(check));
   const formatUnproven = (some: readonly CheckResult[]): string[] =>
     formatItems(some.map((check) => ({ text: describeUnproven(check, checks) })));
   const listed = [...formatDoubts(report), ...formatUnproven(required)];

@@ -3,13 +3,13 @@ import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import { countStatus, countSuffix, formatPassed } from '../report/check-status.ts';
+import { countStatus, countSuffix, formatPassed, isRequiredButUnproven } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { describeComparedData, listData } from '../report/view/drill/data-view.ts';
-import { briefReason, listDoubts, listFaults } from '../report/view/drill/problems.ts';
+import { briefReason, listDoubts } from '../report/view/drill/problems.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -20,7 +20,7 @@ import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../report/view/drill/production-view.ts';
 import type { Basis } from '../drill/verdict/basis.ts';
-import { isDecidedByUnproven } from '../drill/verdict/verdict.ts';
+import { countProblems, isDecidedByUnproven } from '../drill/verdict/verdict.ts';
 import { count } from '../support/count.ts';
 
 /** @param directory the run's report directory; null if the report could not be written */
@@ -64,6 +64,8 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     hasOnlyRemedies(report) ||
     areUnprovenAdvised(report) ||
     result.some((line) => line.endsWith(advice));
+  // The advice of an unproven check is often to edit this file. The general advice names it, too.
+  const file = report.stored && areUnprovenAdvised(report) ? report.file : undefined;
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -76,6 +78,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
     ...shown.slice(1),
     ...printed,
     ...(isAdvised ? [] : [`  what to do: ${advice}`]),
+    ...(file ? [`  drill file: ${file}`] : []),
     ...(removed === undefined ? [] : [`    ${removed}`]),
     ...formatRealRestore(report, colours).map((line) => audience.show(line, name)),
     ...formatKept(report),
@@ -87,8 +90,7 @@ const areUnprovenAdvised = (report: Report): boolean =>
   isDecidedByUnproven(report) &&
   listBlocking(report).every((check) => listDoubts(check).length > 0 || splitAdvice(check.detail).advice);
 
-const listBlocking = ({ checks }: Report): CheckResult[] =>
-  checks.filter(({ required, result }) => required && result === 'unproven');
+const listBlocking = ({ checks }: Report): CheckResult[] => checks.filter(isRequiredButUnproven);
 
 /** Unless the verdict is green, the table of data and the unproven checks already say what a real restore would skip. */
 function formatRealRestore({ verdict, stored }: Report, colours: Palette): string[] {
@@ -143,8 +145,7 @@ function formatReason(report: Report): string {
   const failed = countStatus(report.checks, 'fail');
   if (failed > 1 && !(report.stored ?? report.job) && hasOnlyRemedies(report))
     return `${failed} checks failed (see below)`;
-  if (hasOnlyRemedies(report))
-    return briefReason(report).replace(/ \(and (\d+ more problems?)\)$/, '. See below for $1');
+  if (hasOnlyRemedies(report)) return briefReason(report, (more) => `. See below for ${more}`);
   if (!isDecidedByUnproven(report)) return report.reason;
   const { length } = listBlocking(report);
   return `no check failed, but ${count(length, 'required check is', 'required checks are')} unproven (see below)`;
@@ -166,7 +167,8 @@ function formatCounts(report: Report): string {
   if (checks.length === 0) return 'none ran';
   const notChecked = countStatus(checks, 'not checked');
   const failed = checks.filter(({ result }) => result === 'fail');
-  const problems = failed.reduce((sum, check) => sum + Math.max(1, listFaults(check, report).length), 0);
+  const isStored = Boolean(report.stored ?? report.job);
+  const problems = failed.reduce((sum, check) => sum + countProblems(check, isStored), 0);
   const withProblems = problems > failed.length ? ` (with ${problems} problems)` : '';
   const others = `${countSuffix(checks, 'fail')}${withProblems}${countSuffix(checks, 'unproven')}`;
   return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;

@@ -96,14 +96,17 @@ const ofFailedChecks = ({ checks, stored = false }: VerdictFacts): Objection[] =
       stored && check.differences[0] !== undefined
         ? red(
             check.kind === 'own-tests' ? check.differences[0].replace(/\n.*/s, '') : check.differences[0],
-            countFindings(check),
+            countProblems(check, stored),
           )
         : red(`check "${check.name}" failed: ${check.detail}`),
     );
 
-/** A comparison with a baseline counts rows and files, and sums up many of them in one sentence. */
-const countFindings = ({ kind, differences, mismatched }: CheckResult): number =>
-  kind?.startsWith('baseline-') ? differences.length : mismatched;
+/** Returns how many problems a failed check stands for. @param isStored whether the drill tests a stored backup or a backup job */
+export function countProblems({ kind, differences, mismatched }: CheckResult, isStored: boolean): number {
+  if (!isStored || differences.length === 0) return 1;
+  // A comparison with a baseline counts rows and files, and sums up many of them in one sentence.
+  return kind?.startsWith('baseline-') ? differences.length : mismatched;
+}
 
 type Format = typeof formatSeconds;
 

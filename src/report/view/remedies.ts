@@ -3,6 +3,7 @@ import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
 import { groupBy } from '../../support/backports/backports.ts';
+import { MOST_MISSING_FILES } from '../../support/redaction/in-full.ts';
 import { isUnresolved } from '../check-status.ts';
 import type { Report } from '../schema.ts';
 import { listDoubts, reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
@@ -47,8 +48,7 @@ export const REPAIR =
   'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
 
 const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
-const AFTER_BACKUP =
-  'This may only be a consequence of what is wrong with the backup. Fix the backup first, and run the drill again.';
+const AFTER_BACKUP = 'The other failures above may be the cause. Fix them first, and run the drill again.';
 
 const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'baseline-rows': FIX_JOB,
@@ -74,8 +74,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'whole-in-time': 'Make the restore faster, or agree on a longer RTO and set it as `rto` in the drill.',
   'files-whole':
     'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
-  'rows-find-files':
-    'Run the drill again with `--in-full list.txt`, which writes the names of up to 200 missing files to list.txt. Look for those files in production. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested `accept` command.',
+  'rows-find-files': `Run the drill again with \`--in-full list.txt\`, which writes the names of up to ${MOST_MISSING_FILES} missing files to list.txt. Look for those files in production. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested \`accept\` command.`,
   'application-answers':
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
   'services-run': READ_LOG,

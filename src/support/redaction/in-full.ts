@@ -17,3 +17,6 @@ export function noteInFull(said: string): void {
     // A full disk must not take the place of the error that is being told.
   }
 }
+
+/** How many missing files of one database column are written to the file. */
+export const MOST_MISSING_FILES = 200;

@@ -193,6 +193,15 @@ test('advises only to fix a failed runbook, whatever advice the missing data has
   ]);
 });
 
+test('counts the problems of a check like the first line does, also those that the check does not list', () => {
+  const report = sampleWithLoss();
+  const found = { kind: 'files-whole', result: 'fail', differences: ['a is damaged'], mismatched: 70 };
+  const checks = [{ ...report.checks[0], ...found }];
+  expect(formatDrill({ ...report, checks } as Report, PLAIN)).toContain(
+    '  checks: 0 of 1 passed, 1 failed (with 70 problems)',
+  );
+});
+
 test('ends with general advice only if an unproven check has none of its own, and lists that check last', () => {
   const unprovenLines = (...details: string[]): string[] => {
     const report = sampleWithLoss();
@@ -204,7 +213,7 @@ test('ends with general advice only if an unproven check has none of its own, an
   };
   const own = advised('no query', 'Add this line: - { sql: x }');
   const printed = ['    - no query', '      what to do: Add this line:\n        - { sql: x }'];
-  expect(unprovenLines(own)).toEqual(printed);
+  expect(unprovenLines(own)).toEqual([...printed, '  drill file: drills/shop.drill.yml']);
   expect(unprovenLines('no dump', own)).toEqual([
     ...printed,
     '    - no dump',
@@ -354,7 +363,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'Check that the'],
     ...['files-arrived', 'dump-loaded', '(for the 2 problems just above) Check the log'],
-    ...['expectation', 'This may only'],
+    ...['expectation', 'The other failures'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
     ...['backup-recent', 'Check that the'],

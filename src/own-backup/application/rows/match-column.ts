@@ -1,5 +1,5 @@
 // Looks for the file of each value of one column, and says which of the rows lack theirs: the newest ones, or some in between.
-import { noteInFull } from '../../../support/redaction/in-full.ts';
+import { MOST_MISSING_FILES, noteInFull } from '../../../support/redaction/in-full.ts';
 import type { SampledColumn } from './find-columns.ts';
 import { type FileNames, hashOfEnd } from './file-names.ts';
 import { readRows } from './tables.ts';
@@ -22,8 +22,6 @@ export interface Matched {
 
 /** Different values without a file that are counted: memory is for a million of them. */
 const MOST_MISSING = 1_000_000;
-/** In the file of `--in-full`. */
-const NAMED = 200;
 
 /** Reads the whole column. @throws DrillError if the database can't be asked */
 export async function matchColumn(column: SampledColumn, names: FileNames): Promise<Matched> {
@@ -43,7 +41,8 @@ export async function matchColumn(column: SampledColumn, names: FileNames): Prom
     if (file !== undefined) firstRows[file] = Math.min(firstRows[file] ?? row, row);
     else if (missing.size < MOST_MISSING) {
       const key = hashOfEnd(reference.path, Infinity);
-      if (missing.size < NAMED && !missing.has(key)) noteInFull(`${column.label}: no file for ${value}`);
+      if (missing.size < MOST_MISSING_FILES && !missing.has(key))
+        noteInFull(`${column.label}: no file for ${value}`);
       missing.set(key, Math.min(missing.get(key) ?? row, row));
     }
   };

@@ -23,11 +23,16 @@ export function listFaults(check: CheckResult, { stored, job }: Report): Problem
   return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
 }
 
-/** Returns the reason of a verdict without advice, for views that show the advice next to its finding. */
-export function briefReason({ reason }: Pick<Report, 'reason'>): string {
-  const [more = ''] = / \(and \d+ more problems?\)$/.exec(reason) ?? [];
-  const { text, advice } = splitAdvice(reason);
-  return advice === undefined ? reason : `${text}${more}`;
+/**
+ * Returns the reason of a verdict without advice, for views that show the advice next to its finding.
+ * @param formatMore gets the number of further problems, such as "2 more problems"
+ */
+export function briefReason(
+  { reason }: Pick<Report, 'reason'>,
+  formatMore = (more: string): string => ` (and ${more})`,
+): string {
+  const [, first = reason, more] = /^(.*) \(and (\d+ more problems?)\)$/s.exec(reason) ?? [];
+  return `${splitAdvice(first).text}${more === undefined ? '' : formatMore(more)}`;
 }
 
 /** Returns the problems that an unproven check saw, but could not attribute to the backup. */
