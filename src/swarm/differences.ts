@@ -44,7 +44,8 @@ function differencesAt(path: readonly string[], before: unknown, after: unknown)
   if (was === is) return [];
   const place = path.map((key) => `.${key}`).join('');
   const changes = compareByName(field, before, after);
-  if (changes.length > 0) return [`${place}: ${changes.join('; ')}`];
+  const more = changes.length > MOST_NAMES ? [`and ${changes.length - MOST_NAMES} more`] : [];
+  if (changes.length > 0) return [`${place}: ${[...changes.slice(0, MOST_NAMES), ...more].join('; ')}`];
   const own = path.reduce(ownTextIn, undefined);
   const show = (side: unknown, other?: string): string =>
     toStableText(withoutOwnText(side ?? defaultAt(path.join('.')), own, other), field);
@@ -53,6 +54,8 @@ function differencesAt(path: readonly string[], before: unknown, after: unknown)
   const then = one === other ? 'the same in another order' : shorten(other, from);
   return [`${place}: was ${shorten(one, from)}, is ${then}`];
 }
+
+const MOST_NAMES = 5;
 
 /** The field that names an item, for lists whose items are objects. */
 const NAME_FIELDS = new Map([
@@ -126,11 +129,8 @@ export function toStableText(value: unknown, field = ''): string {
 }
 
 /** The order of environment variables only matters if one is set twice. */
-function isSet(field: string, list: readonly unknown[]): boolean {
-  if (field !== 'Env') return SETS.has(field);
-  const names = list.map((variable) => String(variable).split('=', 1)[0]);
-  return new Set(names).size === names.length;
-}
+const isSet = (field: string, list: readonly unknown[]): boolean =>
+  field === 'Env' ? byName(field, list) !== undefined : SETS.has(field);
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -115,6 +115,11 @@ test.for([
     { Env: ['C=rose', 'B=2'] },
     '.Env: "A" is missing; "C" is new; the value of "B" has changed',
   ],
+  [
+    { Env: ['A=1', 'B=1', 'C=1', 'D=1', 'E=1', 'F=1', 'G=1'] },
+    { Env: [] },
+    '.Env: "A" is missing; "B" is missing; "C" is missing; "D" is missing; "E" is missing; and 2 more',
+  ],
   [{ Networks: ['back', 'front'] }, { Networks: ['back'] }, '.Networks: "front" is missing'],
   [
     { Secrets: [{ SecretName: 'a' }] },
