@@ -1,7 +1,7 @@
 // The check that the files from which the services have started would still be there without this machine.
 import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
-import { adviseOnLost, describeCopy, isLost } from '../copies/describe.ts';
+import { adviseOnCopy, adviseOnLost, describeCopy, isLost } from '../copies/describe.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
 
 export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>): Check => ({
@@ -18,7 +18,7 @@ export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>)
     const detail = files.map(describeCopy).join('; ');
     const findings = files
       .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
-      .map((file) => ({ is: 'remark' as const, text: describeCopy(file) }));
+      .map((file) => ({ is: 'remark' as const, text: advised(describeCopy(file), adviseOnCopy(file)) }));
     const compared = files.filter(({ hasSecrets, copy }) => hasSecrets && copy.is !== 'stated').length;
     const withSecrets = files
       .filter(({ hasSecrets }) => hasSecrets)

@@ -10,9 +10,7 @@ const SHOWN_VARIABLES = 10;
 export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
   if (copy.is === 'missing') {
     const reason = copy.reason === undefined ? ' in git or the backup' : `: ${copy.reason}`;
-    // A file with secrets gets its advice from `adviseOnLost`.
-    const advice = hasSecrets || copy.reason !== undefined ? '' : '. Commit it, or add it to the backup';
-    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no usable copy of it was found${reason}${advice}`;
+    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no usable copy of it was found${reason}`;
   }
   if (copy.is === 'stated') return `${name} is ${copy.where}, but the drill cannot verify that copy`;
   if (copy.is !== 'other') return `${name} is ${copy.where}`;
@@ -24,6 +22,11 @@ export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
 
 const ownAdvice = ({ copy }: FileWithCopy): string | undefined =>
   copy.is === 'missing' ? copy.advice : undefined;
+
+/** For a file whose copy is missing or outdated, but that does not keep the drill from a verdict. */
+export const adviseOnCopy = (file: FileWithCopy): string =>
+  ownAdvice(file) ??
+  'Keep a current copy in git or in the backup. If you keep one elsewhere, add its location to `copies` in the drill file';
 
 export function adviseOnLost(files: readonly FileWithCopy[]): string {
   const others = files.filter((file) => ownAdvice(file) === undefined);

@@ -1,5 +1,5 @@
 // Whether each line of a runbook does its work: scripts go on after an error, and end as if nothing had happened.
-import { advised } from '../../model/advised-text.ts';
+import { advised, joinAdvised } from '../../model/advised-text.ts';
 import type { Check } from '../../model/check.ts';
 import { WORKS_AGAIN } from './judge.ts';
 import type { FollowedRunbook } from './follow-runbook.ts';
@@ -15,10 +15,7 @@ export const runbookWorks = ({ runbook, trouble, worksAgain }: FollowedRunbook):
     const own = trouble.filter(({ isOfLab }) => !isOfLab);
     if (own.length === 0 && trouble.length > 0)
       return {
-        unproven: advised(
-          trouble.map(({ text }) => text).join('; '),
-          [...new Set(trouble.map(({ advice }) => advice))].join(' '),
-        ),
+        unproven: joinAdvised(trouble.map(({ text, advice }) => (advice ? advised(text, advice) : text))),
       };
     const remark = own.length > 0 && (await worksAgain()) ? `; ${WORKS_AGAIN}` : '';
     const differences = own.map(({ text }) => `${text}${remark}`);

@@ -1,4 +1,5 @@
 // What the checks of the restored application have found, for the page and the terminal.
+import { splitAdvice } from '../../../model/advised-text.ts';
 import { isOfKind } from '../../../model/released-words.ts';
 import type { Report } from '../../schema.ts';
 import { capitalize } from '../format.ts';
@@ -17,7 +18,14 @@ export const isAboutProduction = ({ kind }: CheckResult): boolean => kind === 'm
 export const listFindings = (checks: readonly CheckResult[]) =>
   checks
     .flatMap((source) =>
-      (source.findings ?? []).map((one) => ({ ...one, ...SIGNS[one.is], check: source.name, source })),
+      (source.findings ?? []).map((one) => ({
+        ...one,
+        ...SIGNS[one.is],
+        // The list of warnings has the advice.
+        text: one.is === 'remark' ? splitAdvice(one.text).text : one.text,
+        check: source.name,
+        source,
+      })),
     )
     .sort((a, b) => a.rank - b.rank);
 

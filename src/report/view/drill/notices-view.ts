@@ -51,15 +51,8 @@ function noticesOf(check: CheckResult): Notice[] {
   return [toNotice({ text: `${asQuestion(check)}: ${isWarning ? 'see the warning' : detail}` })];
 }
 
-function remarksOf(check: CheckResult): Notice[] {
-  const next = isOfKind(check, 'files-survive')
-    ? 'Keep a copy in git or in the backup. If a copy exists elsewhere, add its location to `copies` in the drill file'
-    : undefined;
-  return (check.findings ?? [])
-    .filter(({ is }) => is === 'remark')
-    .map(({ text }) => splitAdvice(text))
-    .map(({ text, advice }) => ({ text, next: advice ?? next }));
-}
+const remarksOf = ({ findings = [] }: CheckResult): Notice[] =>
+  findings.filter(({ is }) => is === 'remark').map(({ text }) => toNotice({ text }));
 
 /** The required checks that keep the drill from a verdict. */
 export const listUnproven = ({ checks }: Report): Notice[] =>
