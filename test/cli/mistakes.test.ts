@@ -51,20 +51,20 @@ test.for([
     'restore: { db: { postgres: TODO-dump } }',
     'restore.db.postgres still has the placeholder TODO-dump',
   ],
-  ['an env file that is a directory', 'env: ../drills', 'drills is a directory'],
-  ['what Docker refuses', 'env: ../missing.env', 'missing.env does not exist'],
+  ['an env file that is a directory', 'env: ../drills', /`env` .*drills is a directory/],
+  ['what Docker refuses', 'env: ../missing.env', /`env` .*missing\.env does not exist/],
 ] as const)('%s stops only its own drill', async ([, more, reason]) => {
   await writeDrill('good');
   await writeDrill('shop', more);
   const { stdout } = await swarmDrill('run', ...NO_ENGINE);
   const { drills } = JSON.parse(stdout) as Run;
-  expect(drills.find(({ name }) => name === 'shop')?.reason).toContain(reason);
+  expect(drills.find(({ name }) => name === 'shop')?.reason).toMatch(reason);
   expect(drills.find(({ name }) => name === 'good')?.reason).toContain('/nowhere/docker.sock');
   const listed = await swarmDrill('list');
   expect(listed.exitCode).toBe(2);
   expect(listed.stdout).toMatch(/good .*\n.*shop /);
   expect(listed.stderr).toContain('The drill in drills/shop.drill.yml cannot start:\n');
-  expect(listed.stderr).toContain(reason);
+  expect(listed.stderr).toMatch(reason);
 });
 
 test('a drill that `init` has begun is listed as unfinished, also if there is no other', async () => {
@@ -83,6 +83,14 @@ test('a run whose only drill has a mistake starts nothing, and leaves no report'
   expect(await readdir(project)).not.toContain('reports');
 });
 
+test('names the only drill that a tag selects, if that drill cannot start', async () => {
+  await writeDrill('good');
+  await writeDrill('shop', 'tags: [weekly]\nenv: ../missing.env');
+  const { exitCode, stderr } = await swarmDrill('run', '--tag', 'weekly', ...NO_ENGINE);
+  expect(exitCode).toBe(64);
+  expect(stderr).toContain('swarm-drill: drill "shop": `env` in the drill must name a file');
+});
+
 test('where no drill can start, each mistake has the name of its drill', async () => {
   for (const name of ['one', 'two']) await writeDrill(name, "expect: [{ http: ':8080/' }]");
   const { exitCode, stderr } = await swarmDrill('validate');
@@ -95,7 +103,7 @@ test('lists what is left to fill in line by line', async () => {
   await writeDrill('shop', 'restore:\n  db: { postgres: TODO-dump }\nrto: TODO-time');
   const { exitCode, stderr } = await swarmDrill('validate');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('2 values to fill in (affected restore target: db)\n');
+  expect(stderr).toContain('2 values to fill in. The restore target db is incomplete\n');
   expect(stderr).toContain(
     '  line 4: restore.db.postgres still has the placeholder TODO-dump\n  line 5: rto still has the placeholder TODO-time\n',
   );

@@ -43,7 +43,7 @@ export async function requireFinished(file: string): Promise<void> {
   const reason =
     others.length === 0
       ? `line ${first.line}: ${first.text}`
-      : `lines ${lines}: ${unfilled.length} values to fill in${places.length > 0 ? ` (affected restore ${places.length === 1 ? 'target' : 'targets'}: ${places.join(', ')})` : ''}`;
+      : `lines ${lines}: ${unfilled.length} values to fill in${places.length > 0 ? `. The restore ${places.length === 1 ? 'target' : 'targets'} ${places.join(', ')} ${places.length === 1 ? 'is' : 'are'} incomplete` : ''}`;
   throw new DrillError(`${name}, ${reason}`, {
     code: 'unfinished',
     blame: 'usage',

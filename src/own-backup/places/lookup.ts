@@ -99,7 +99,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `If you meant ${withArticle}, add it to a compose file: none of them defines one yet. Otherwise, correct \`${where}\` in the drill file.`
+      ? `The compose files of this drill define no ${what} at all. Add "${name}" to a compose file as ${withArticle}, or remove this entry from the drill file.`
       : suggestNames(name, known),
   );
 }

@@ -6,7 +6,7 @@ import { DRILL_SUFFIX, type DrillFile, listDrillFiles, toDrillFile } from '../..
 import { declaredDrills } from '../../drill/drill.ts';
 import type { Drill } from '../../drill/plan.ts';
 import type { Tag } from '../../drill/tags.ts';
-import { describeError, DrillError, hintOf, reasonOf, usage } from '../../support/errors.ts';
+import { describeError, DrillError, hintOf, reasonOf, reworded, usage } from '../../support/errors.ts';
 import { nearestName } from '../../support/nearest-name.ts';
 import { PACKAGE, PROJECT } from '../../support/project.ts';
 import { loadOwnCode } from '../jobs/unhandled.ts';
@@ -54,17 +54,18 @@ interface Startable extends Pick<Drill, 'name'> {
   readonly mistake?: Error | undefined;
 }
 
-/** @param drills all of them; one that can start has no mistake @throws DrillError `usage` if none can */
+/** @param drills all of them; one that can start has no mistake @throws DrillError `usage` if none can, with the name of each drill */
 export function requireStartable(drills: readonly Startable[]): void {
   const mistakes = drills.flatMap(({ mistake }) => mistake ?? []);
   const [first, ...others] = mistakes;
   if (!first || mistakes.length < drills.length) return;
-  if (others.length === 0) throw first;
   // Many name their file, with a line.
   const reasons = drills.map(({ name, mistake }) => {
     const reason = reasonOf(mistake);
-    return reason.includes(`${name}.drill.`) ? reason : `drill "${name}": ${reason}`;
+    const isNamed = reason.includes(`${name}.drill.`) || reason.startsWith(`drill ${name}:`);
+    return isNamed ? reason : `drill "${name}": ${reason}`;
   });
+  if (others.length === 0) throw first instanceof DrillError ? reworded(first, reasons.join('')) : first;
   throw new DrillError(`no drill can start, because each has an error. The first error is in ${reasons[0]}`, {
     code: 'usage',
     blame: 'usage',
