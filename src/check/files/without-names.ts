@@ -35,10 +35,15 @@ export const countByFolder = (
 ): string[] =>
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
+      if (folder === TOP) return `${TOP} ${WORDS[kind][0]}`;
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
       return `${count(all, 'file or directory', 'files or directories')} ${folder} ${WORDS[kind][all === 1 ? 0 : 1]} ${WITHOUT_NAMES}`;
     }),
   );
 
-const folderOf = (path: string): string =>
-  path.includes('/') ? `in folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'at the top level';
+const TOP = 'the top directory itself';
+
+function folderOf(path: string): string {
+  if (path === '.') return TOP;
+  return path.includes('/') ? `in folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'at the top level';
+}
