@@ -20,7 +20,9 @@ export function observeChanges(
   const { of, before, production } = compared;
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
-    return notChecked('no earlier run of this drill has counted it, so there is nothing to compare with yet');
+    return notChecked(
+      'its rows or files were not counted in any earlier backup, so there is nothing to compare with yet',
+    );
   const comparable = countComparable(compared, changes);
   if (comparable === 0)
     return notChecked('no count of an earlier backup or of production is comparable with this backup');

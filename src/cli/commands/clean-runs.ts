@@ -47,7 +47,7 @@ export async function cleanRuns(options: CleanRunsOptions): Promise<void> {
   if (isShorter(seconds, recorded))
     throw usage(
       `--keep ${keep} is shorter than the retention period of ${recorded} that the last run (${last?.directory}) recorded in its evidence`,
-      `Pass --keep ${recorded} or longer. Or set a shorter \`retention\` in evidence.yml. The shorter period takes effect with the next drill that you run.`,
+      `Pass --keep ${recorded} or longer. Or set a shorter \`retention\` in evidence.yml, run any drill so that the new period is recorded, and repeat this command.`,
     );
   const plan = planRetention(history, seconds, utcNow());
   const loaded = await readSigningKey({ file, descriptor });

@@ -88,7 +88,9 @@ function describeResult(
   forecast: RestoreForecast | undefined,
 ): string | undefined {
   if (needs.some(({ state }) => state === 'missing'))
-    return needs.length > 1 ? 'the drill would fail. Fix each item above that is not marked "ok"' : undefined;
+    return needs.length > 1
+      ? 'the drill would fail. Fix each item above that is marked "missing", and then any that is marked "unproven"'
+      : undefined;
   if (forecast?.refusals[0])
     return 'the drill can run in the lab, but a real restore of this backup would not start';
   return undefined;

@@ -80,7 +80,7 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   8: 'the drills ran as often as required',
   9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',
-  11: 'each run was reviewed by someone other than the person who ran it',
+  11: 'each run was reviewed by someone other than the person who ran it, and each person who signed was authorised',
   12: 'the restored backup files match your copies of them (--artifact)',
 };
 

@@ -28,8 +28,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `In production, run \`ls\` at the top of this ${mount}. If it shows only a directory named ${folder}, the restore is correct: set the restore target to \`{ files: ${path}/ }\`, with a trailing slash, to hide this message. ` +
-            `Otherwise, set it to \`{ files: ${path}/${folder} }\`, which restores the contents of that directory of the archive to the top of the ${mount}`,
+          `In production, run \`ls\` at the top of this ${mount}. If you see a single directory named \`${folder}/\`, the restore is correct: to record that, change the restore target to \`{ files: ${path}/ }\` (with a trailing slash). ` +
+            `If you see the contents of that directory instead, change it to \`{ files: ${path}/${folder} }\``,
         ),
       }),
     };

@@ -91,7 +91,7 @@ async function readSource(where: string, source: ValueSource, base: string): Pro
     return readFile(resolvePath(base, source.file)).catch((error: unknown) => {
       throw usage(
         `${where}: cannot read its value from the file "${source.file}" (${systemReason(error)})`,
-        'Correct `file` in the drill, or create that file. A relative path starts from the directory of the drill file.',
+        'Create that file, or correct its path in the drill. A relative path starts from the directory of the drill file.',
       );
     });
   const { argv, env } = typedCommand(source.command);

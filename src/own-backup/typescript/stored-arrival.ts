@@ -8,6 +8,9 @@ import { findManifests } from '../locate/find-manifests.ts';
 
 export const IN_TYPESCRIPT = { runner: 'typescript', hidesFileNames: true } as const;
 
+const IF_EMPTY =
+  'The drill stopped because this backup contains no data. Check the log of the backup job, and that the drill names the right path in the backup. Then make a new backup, and run the drill again.';
+
 /** @throws DrillError a finding for a failed check; another error for a required one that is unproven */
 export async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {
   try {
@@ -28,7 +31,8 @@ async function runChecks(restored: RestoredStacks, drillFile: string): Promise<v
     const seen = withAdvice(check, await check.observe());
     const code = errorCodeOf(check, restored);
     if (!('unproven' in seen)) {
-      if (seen.differences[0] !== undefined) throw finding(seen.differences[0], { code });
+      if (seen.differences[0] !== undefined)
+        throw finding(seen.differences[0], { code, ...(code === 'empty-backup' && { hint: IF_EMPTY }) });
     } else if (check.required && !seen.isOpen)
       throw new DrillError(`${check.subject ?? check.name}: ${seen.unproven}`, {
         code,

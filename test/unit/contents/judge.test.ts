@@ -41,7 +41,8 @@ test('a loss names the table, both numbers, both dates, and the command that acc
 
 test('without an earlier backup there is nothing to compare with', () => {
   expect(judge(night(11, { orders: 1 }), { before: [] })).toEqual({
-    unproven: 'no earlier run of this drill has counted it, so there is nothing to compare with yet',
+    unproven:
+      'its rows or files were not counted in any earlier backup, so there is nothing to compare with yet',
     isOpen: true,
   });
 });

@@ -15,7 +15,7 @@ export function buildProduction({ checks, production }: Report) {
       .map(({ subject = '', detail, result }) => ({ subject, detail, isOpen: result === 'unproven' })),
     images: (production?.otherImages ?? []).map(
       (one) =>
-        `service ${one.service} ran a different image in the drill than in production (${shortId(one.lab)} instead of ${shortId(one.production)})`,
+        `service ${one.service} ran a different image in the drill than in production (${shortId(one.lab)} instead of ${shortId(one.production)}). This does not affect the verdict. To test the same image, pin it by digest in the compose file`,
     ),
   };
 }

@@ -94,7 +94,8 @@ test('the first backup has nothing to be compared with', async () => {
   expect(await compare(nightOf(1, 40))).toMatchObject({
     result: 'unproven',
     required: false,
-    detail: 'no earlier run of this drill has counted it, so there is nothing to compare with yet',
+    detail:
+      'its rows or files were not counted in any earlier backup, so there is nothing to compare with yet',
   });
 });
 
@@ -243,7 +244,7 @@ test('a drill that now names the folder in a tar has lost nothing: all files wer
   await compare({ ...inFolder, entries }, { path: '/uploads.tar.gz' });
   const named = '/uploads.tar.gz/uploads';
   expect(await compare(nightOf(2, 40), { path: named })).toMatchObject({
-    detail: expect.stringContaining('no earlier run of this drill has counted it') as string,
+    detail: expect.stringContaining('its rows or files were not counted in any earlier backup') as string,
   });
   expect(await compare(nightOf(3, 1), { path: named })).toMatchObject({ result: 'fail' });
 });
