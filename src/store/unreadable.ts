@@ -46,7 +46,7 @@ export function noBackupIn({ name, others = [] }: Pick<Store, 'name' | 'others'>
   if (dumps === 0 && unreadable === undefined)
     return finding(`no backup was found in the backup source (${name})`, {
       code: 'not-in-store',
-      hint: 'Correct the location of the backup (`from` in the drill file, or --from), or make a backup first.',
+      hint: 'Correct the location of the backup (`from` in the drill file, or `init --from`), or make a backup first.',
     });
   const [has, hint] =
     dumps > 0

@@ -182,7 +182,9 @@ test('a copy that the drill names is read and compared', async () => {
     '.env is in the backup as /keys/notes-2026-01-02.txt',
   );
   expect(await named({ backup: '/keys/gone' })).toContain(`${LOST}: no /keys/gone in`);
-  expect(await named({ command: 'echo TZ=UTC' })).toMatch(/seen: \S+ differs from its copy .*: APP_KEY/);
+  expect(await named({ command: 'echo TZ=UTC' })).toMatch(
+    /seen: \S+ differs from its copy .*: APP_KEY\. What to do: Keep a current copy in the backup\./,
+  );
   expect(await named({ command: 'echo tulip; false' })).toContain(LOST);
 });
 

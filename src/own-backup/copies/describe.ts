@@ -26,7 +26,7 @@ const ownAdvice = ({ copy }: FileWithCopy): string | undefined =>
 /** For a file whose copy is missing or outdated, but that does not keep the drill from a verdict. */
 export const adviseOnCopy = (file: FileWithCopy): string =>
   ownAdvice(file) ??
-  'Keep a current copy in git or in the backup. If you keep one elsewhere, add its location to `copies` in the drill file';
+  `Keep a current copy in ${file.hasSecrets ? 'the backup' : 'git or in the backup'}. If you keep one elsewhere, add its location to \`copies\` in the drill file`;
 
 export function adviseOnLost(files: readonly FileWithCopy[]): string {
   const others = files.filter((file) => ownAdvice(file) === undefined);

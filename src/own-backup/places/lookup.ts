@@ -99,7 +99,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `The compose files of this drill define no ${what} at all. Add "${name}" to a compose file as ${withArticle}, or remove this entry from the drill file.`
+      ? `The compose files of this drill define no ${what} at all. Add "${name}" to a compose file as ${withArticle}, or else change or remove this entry of the drill file.`
       : suggestNames(name, known),
   );
 }

@@ -9,7 +9,7 @@ import { findManifests } from '../locate/find-manifests.ts';
 export const IN_TYPESCRIPT = { runner: 'typescript', hidesFileNames: true } as const;
 
 const IF_EMPTY =
-  'The drill stopped because this backup contains no data. Check the log of the backup job, and that the drill names the right path in the backup. Then make a new backup, and run the drill again.';
+  'The drill stopped because the backup has no data for this restore target. Check the log of the backup job, and that the drill names the right path in the backup. Then make a new backup, and run the drill again.';
 
 /** @throws DrillError a finding for a failed check; another error for a required one that is unproven */
 export async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {

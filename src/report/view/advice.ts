@@ -109,6 +109,6 @@ function adviseOnGreen({ checks, stored }: Report): string {
 function adviseOnRemarks(remarked: Report['checks']): string {
   if (remarked.length === 0) return 'Nothing needs fixing.';
   return remarked.every((check) => isOfKind(check, 'files-survive'))
-    ? 'No check has failed. For each file in the warnings, keep a current copy in git or in the backup.'
+    ? 'No check has failed. Keep a current copy of each file in the warnings somewhere other than this machine.'
     : 'No check has failed. Check whether production has the problems that the warnings describe. If a warning is about missing files, run the drill with `--in-full <file>` to save some of their names.';
 }
