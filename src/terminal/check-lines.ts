@@ -49,7 +49,9 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
       dim('not checked'),
       isBlocked
         ? []
-        : checks.filter(isNotApplicable).map((check) => formatItem(describeNamed(check, checks))),
+        : checks
+            .filter((check) => isNotApplicable(check) || isOnlyWarning(check))
+            .map((check) => formatItem(describeNotChecked(check, checks))),
     ),
   ];
 }
@@ -63,11 +65,19 @@ const shortenChecksums = (text: string): string => text.replaceAll(/(?<=SHA-256 
 const formatItem = (text: string): string => `    - ${shortenChecksums(text)}`;
 
 const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
-  const noun = areOthersListed ? 'more unproven check' : 'unproven check';
+  const which = areOthersListed ? `${length} of the unproven checks` : count(length, 'unproven check');
   return length === 0
     ? []
-    : [`  not listed here: ${count(length, noun)} that cannot change the verdict (see the report)`];
+    : [
+        `  not listed here: ${which}, because ${length === 1 ? 'it' : 'they'} cannot change the verdict (see the report)`,
+      ];
 };
+
+/** The count of checks includes those that have only warnings, so the list has them too. */
+function describeNotChecked(check: CheckResult, all: readonly CheckResult[]): string {
+  const isWarning = check.findings?.some(({ text }) => check.detail.includes(text));
+  return describeNamed(isWarning ? { ...check, detail: 'see the warnings' } : check, all);
+}
 
 /** Such a check did not apply, and its findings are in the list of warnings. */
 const isOnlyWarning = (check: CheckResult): boolean =>

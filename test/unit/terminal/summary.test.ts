@@ -120,6 +120,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
     '    - unknown format',
     '  not checked:',
     '    - check "a": no files',
+    '    - check "b": see the warnings',
   ]);
   const red = { ...report, verdict: 'not-recovered', checks: [...minor, failed] } as Report;
   expect(formatDrill(red, PLAIN)).toContain(
@@ -128,7 +129,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   expect(listsOf(red)).toEqual([
     '  failed:',
     '    - uploads is missing',
-    '  not listed here: 1 unproven check that cannot change the verdict (see the report)',
+    '  not listed here: 1 unproven check, because it cannot change the verdict (see the report)',
     '  warnings:',
     '    - unknown format',
   ]);
@@ -155,7 +156,7 @@ test('prints the message of an unproven required check once, without the name of
   expect(listsOf(report).slice(0, 3)).toEqual([
     '  unproven (neither passed nor failed):',
     '    - no dump',
-    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
+    '  not listed here: 1 of the unproven checks, because it cannot change the verdict (see the report)',
   ]);
 });
 
@@ -609,6 +610,6 @@ test('says that the omitted unproven checks are not those that it lists', () => 
   const report = buildReport(recoveredSample());
   const checks = [true, false].map((required) => ({ ...report.checks[0], result: 'unproven', required }));
   expect(listsOf({ ...report, verdict: 'inconclusive', checks } as unknown as Report)).toContain(
-    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
+    '  not listed here: 1 of the unproven checks, because it cannot change the verdict (see the report)',
   );
 });
