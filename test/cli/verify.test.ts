@@ -24,7 +24,7 @@ test('prints twelve points and what no check can show, and exits with 0 if nothi
   expect(exitCode).toBe(0);
   expect(stdout.match(/^ ?\d+ {2}(passed|unproven|not applicable) /gm)).toHaveLength(12);
   expect(stdout).toContain(
-    ' 1  passed          runs, reviews and approvals are signed with a key that you trust (runs before the first signed one are exempt)',
+    ' 1  passed          runs, reviews and approvals are signed with a key that you trust (runs from before signing began need no signature)',
   );
   expect(stdout).toMatch(
     /What these checks can never prove:\n[^]* - that nobody changed reports\/index.html, /,

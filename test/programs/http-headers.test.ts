@@ -127,7 +127,7 @@ test('validate finds a value that is missing', async () => {
   expect(await swarmDrillWith(env, 'validate', join(shop.path, 'shop.drill.yml'))).toMatchObject({
     exitCode: 64,
     stderr: expect.stringContaining(
-      'expectation ":80/me", header X-Key: cannot read its value from the file "token"',
+      'HTTP expectation ":80/me", request header X-Key: cannot read its value from the file "token"',
     ) as string,
   });
 });

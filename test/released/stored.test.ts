@@ -303,7 +303,7 @@ describe('what 3110a09c stored:', () => {
 
   test('verify knows who closed a finding, and why the drill was red', async () => {
     const { stdout } = await verify('reports', '2026-12-23T12:00:00Z');
-    expect(stdout.match(/closed by Cleo Chen/g)).toHaveLength(2);
+    expect(stdout.match(/marked as fixed by Cleo Chen/g)).toHaveLength(2);
     expect(stdout).toContain('the job left out a table, owner Ben Bauer, OPS-17');
   });
 

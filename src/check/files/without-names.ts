@@ -41,7 +41,7 @@ export const countByFolder = (
     }),
   );
 
-const TOP = 'the top-level directory itself';
+const TOP = 'the mounted directory itself';
 
 function folderOf(path: string): string {
   if (path === '.') return TOP;

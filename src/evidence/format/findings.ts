@@ -42,7 +42,7 @@ export function describeOutcome(
   if (closing) {
     const { person, at, comment, retest = '' } = closing;
     const run = ends.find(({ statement }) => statement === retest)?.directory;
-    return `closed by ${person.name} on ${at.slice(0, 10)}, because the drill recovered in the run ${run ?? `with the statement ${retest.slice(0, 12)}`}${comment ? ` (comment: “${comment}”)` : ''}${because}`;
+    return `marked as fixed by ${person.name} on ${at.slice(0, 10)}, because the drill recovered in the run ${run ?? `with the statement ${retest.slice(0, 12)}`}${comment ? ` (comment: “${comment}”)` : ''}${because}`;
   }
   const isOverdue = suppressedUntil && suppressedUntil < new Date(now).toISOString().slice(0, 10);
   return exception

@@ -70,7 +70,7 @@ const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
-  1: 'runs, reviews and approvals are signed with a key that you trust (runs before the first signed one are exempt)',
+  1: 'runs, reviews and approvals are signed with a key that you trust (runs from before signing began need no signature)',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'no file of a run was changed, removed or added',

@@ -32,7 +32,7 @@ function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest))
     return 'this check needs the original modification times of the files, which the restore did not keep';
   return compared === 0
-    ? 'new files are added too rarely to tell whether a directory is still in use'
+    ? 'the restored files have too few recent modification dates to tell which directories production still writes to'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

@@ -28,8 +28,8 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `In production, run \`ls\` at the top of this ${mount}. If you see a single directory named \`${folder}/\`, the restore is correct: to record that, change the restore target to \`{ files: ${path}/ }\` (with a trailing slash). ` +
-            `If you see the contents of that directory instead, change it to \`{ files: ${path}/${folder} }\``,
+          `In production, run \`ls\` at the top of this ${mount}. If you see a single directory named \`${folder}/\`, the files are in the right place: write \`{ files: ${path}/ }\` as the restore target. With the trailing slash, the same files are restored, but without this message. ` +
+            `If you see the data itself, and no \`${folder}/\`, they were restored too deep: write \`{ files: ${path}/${folder} }\``,
         ),
       }),
     };

@@ -22,7 +22,11 @@ export async function readHeaders({ http, headers }: Page, base: string): Promis
     for (const [name, written] of Object.entries(headers))
       values.push([
         name,
-        await readHeader(`${labelExpectation(shown('address', http))}, header ${name}`, written, base),
+        await readHeader(
+          `HTTP ${labelExpectation(shown('address', http))}, request header ${name}`,
+          written,
+          base,
+        ),
       ]);
     return Object.fromEntries(values);
   };

@@ -99,7 +99,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `The compose files of this drill define no ${what} at all. Add "${name}" to a compose file as ${withArticle}, or else change or remove this entry of the drill file.`
+      ? `This entry of the drill file needs ${withArticle}, but the compose files define none. Correct or remove the entry, or define the ${what} in a compose file.`
       : suggestNames(name, known),
   );
 }

@@ -66,7 +66,7 @@ export async function compareRows(
   const explain = (): string => {
     if (sources.length === 0) return 'the application has no SQL database';
     if (folders.length === 0) return 'no application files were restored';
-    if (columns.length === 0) return 'the database has no rows with text';
+    if (columns.length === 0) return 'the database has no text values that could be file names';
     if (matched.length > 0) return 'no row names a file that this backup should contain';
     return `the database does not seem to refer to files: no column contains the names of ${ENOUGH} or more restored files (${count(columns.length, 'text column')} searched)`;
   };

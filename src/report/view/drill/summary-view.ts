@@ -151,7 +151,7 @@ function describeAge(report: Report): Fact {
 }
 
 const OF_OLDEST =
-  'this is the age of the part of the backup that was saved longest ago, such as a dump that the backup job no longer renews';
+  'one part of the backup, such as a dump, is older than the backup itself; this is the age of that part';
 
 const HOUR = 3600;
 

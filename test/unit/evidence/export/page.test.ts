@@ -164,7 +164,7 @@ test('shows on the page of a period the population, findings with remediation, a
   });
   const closed = textOf(renderPeriodPage(await readPeriod(reports.path, '2026-11-23', '2026-11-30')));
   expect(closed).toContain(
-    'closed by Ada on 2026-11-24, because the drill recovered in the run 2026-11-24T02-15-07Z',
+    'marked as fixed by Ada on 2026-11-24, because the drill recovered in the run 2026-11-24T02-15-07Z',
   );
   expect(closed).not.toContain('finding open');
 });

@@ -127,7 +127,7 @@ test('a finding closes when its check passes, and not when it can no longer be m
   expect(await close(blind)).toEqual(['failed']);
   expect(await close(good)).toEqual(['passed']);
   expect(await page()).toMatch(
-    /closed by Ada on 2026-11-24, because the drill recovered in the run \S+ \(comment: “seen”\)/,
+    /marked as fixed by Ada on 2026-11-24, because the drill recovered in the run \S+ \(comment: “seen”\)/,
   );
 });
 

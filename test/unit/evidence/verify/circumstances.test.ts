@@ -246,7 +246,7 @@ test('what did not recover comes first, with what became of it', async () => {
     retest: green.directory,
   });
   expect(await outcomes()).toEqual([
-    'closed by Ada on 2026-11-24, because the drill recovered in the run 2026-11-24T02-15-07Z (comment: “seen”)',
+    'marked as fixed by Ada on 2026-11-24, because the drill recovered in the run 2026-11-24T02-15-07Z (comment: “seen”)',
   ]);
 });
 

@@ -56,7 +56,9 @@ test.each([
 });
 
 test('does not check a folder that only ever got a file a week', async () => {
-  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: new files are added too rarely/);
+  expect(await judge(daily('media', 400, 60, 7))).toMatch(
+    /^open: the restored files have too few recent modification dates/,
+  );
 });
 
 test('names each empty folder at the top, whatever it is called', async () => {
