@@ -98,6 +98,7 @@ test('keeps the run that closes a finding of a run that stays', async () => {
     key: createKeyPair(),
     finding: 'total-loss',
     retest: retest.directory,
+    at: '2026-11-25T09:00:00.000Z',
   });
   const { stdout } = await clean('--signing-key', key);
   expect(stdout).toContain(

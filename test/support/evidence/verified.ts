@@ -84,6 +84,7 @@ export interface SampleAttestation {
   readonly name?: string;
   /** Id of the key that the statement names. Default: that of `key`. */
   readonly claims?: string;
+  readonly at?: string;
   readonly finding?: string;
   readonly dueDate?: string;
   /** Directory of the run that closes the finding. */

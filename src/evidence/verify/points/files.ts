@@ -25,7 +25,7 @@ export function checkFiles(run: StoredRun, pinned: Pinned, findings: Findings): 
   for (const [file, digest] of expected)
     if (!files.includes(file))
       findings.fail({ where: file, what: 'is missing', expected: digest, got: 'no file' });
-  findings.see(`${expected.size} files compared`);
+  findings.see(`${expected.size} files compared, not counting signature and checksum files`);
 }
 
 /** Each attestation is about the run, and follows the one before it. */

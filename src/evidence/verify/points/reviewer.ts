@@ -44,7 +44,7 @@ function operatorsOf(run: StoredRun, { people }: Pinned): ReadonlySet<string | u
   return new Set([...signers, ...names, ...listed.map(({ key }) => key)]);
 }
 
-const ACTS: Readonly<Record<Attestation['role'], string>> = {
+export const ACTS: Readonly<Record<Attestation['role'], string>> = {
   reviewer: 'review a run',
   approver: 'approve a run',
   exception: 'sign an exception for a failed drill',

@@ -9,6 +9,7 @@ import type { Statement } from '../../format/statement.ts';
 import { endOf, isBeforeSigning, type Ledger } from '../ledger.ts';
 import type { Pinned } from '../pinned.ts';
 import type { Findings } from '../result.ts';
+import { ACTS } from './reviewer.ts';
 
 export function checkSignatures(
   run: StoredRun,
@@ -17,7 +18,6 @@ export function checkSignatures(
   findings: Findings,
 ): void {
   const { files, statement, testResult, attestations, problems } = run;
-  const ofRuns = { ...pinned, advice: GET_RUN_KEY };
   const unreadable = problems.filter(({ where }) => where !== PLAN_FILE);
   findings.fail(...unreadable);
   if (files.includes(BUNDLE_FILE) && files.includes(STATEMENT_FILE))
@@ -25,7 +25,7 @@ export function checkSignatures(
       where: STATEMENT_FILE,
       what: 'a second statement, without a signature, next to the signed one',
     });
-  if (statement?.bundle) checkSignature(statement.bundle, BUNDLE_FILE, ofRuns, findings);
+  if (statement?.bundle) checkSignature(statement.bundle, BUNDLE_FILE, pinned, findings);
   else if (statement && isBeforeSigning(ledger, run.name))
     findings.see(`${STATEMENT_FILE}: unsigned, from before the first signed run`);
   else if (statement) checkUnsigned(pinned, findings);
@@ -34,7 +34,7 @@ export function checkSignatures(
       where: BUNDLE_FILE,
       what: 'the run has no statement: it never ended, or its statement was removed',
     });
-  if (testResult?.bundle) checkSignature(testResult.bundle, TEST_RESULT_FILE, ofRuns, findings);
+  if (testResult?.bundle) checkSignature(testResult.bundle, TEST_RESULT_FILE, pinned, findings);
   else if (statement?.bundle && !files.includes(TEST_RESULT_FILE))
     findings.fail({ where: TEST_RESULT_FILE, what: 'is missing: signed runs have one' });
   if (statement && testResult && !isDeepStrictEqual(subjectsOf(testResult), subjectsOf(statement)))
@@ -42,14 +42,15 @@ export function checkSignatures(
       where: TEST_RESULT_FILE,
       what: 'lists different files than the statement: it is the result of another run',
     });
-  for (const { bundle, file, person } of attestations) {
+  for (const { bundle, file, person, role } of attestations) {
     // The list may have only the id of a person's key, not the key.
     const hasOnlyId =
       everyone(pinned.people ?? {}).some(({ key }) => key === bundle.keyId) &&
       !pinned.persons.some(({ id }) => id === bundle.keyId);
     const keys = hasOnlyId ? [] : pinned.persons;
     const advice = `Get the public key of ${person.name}, and pass it with \`--person-key <file>\`.`;
-    checkSignature(bundle, file, { keys, advice, people: null }, findings);
+    const origin = `this file says that ${person.name} used a personal key to ${ACTS[role]}, but `;
+    checkSignature(bundle, file, { keys, advice, origin, people: null }, findings);
   }
   checkKeyTime(run, ledger, pinned, findings);
 }
@@ -73,12 +74,12 @@ function checkUnsigned({ keys }: Pinned, findings: Findings): void {
 function checkSignature(
   bundle: Bundle,
   where: string,
-  trusted: Pick<Pinned, 'keys' | 'people'> & { readonly advice: string },
+  trusted: Pick<Pinned, 'keys' | 'people'> & { readonly advice?: string; readonly origin?: string },
   findings: Findings,
 ): void {
-  const { keys, advice } = trusted;
+  const { keys, advice, origin = '' } = trusted;
   const id = shortId(bundle.keyId);
-  if (keys.length === 0) return findings.cannotShow(`${where}: ${describeUntrusted(id, advice)}`);
+  if (keys.length === 0) return findings.cannotShow(`${where}: ${origin}${describeUntrusted(id, advice)}`);
   const state = verifySignature(bundle, keys);
   if (state === 'valid') return findings.see(`${where}: signed by ${id}`);
   findings.fail({
