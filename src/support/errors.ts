@@ -141,11 +141,13 @@ export function describeError(error: unknown): string {
       ? (error.stack ?? '').replace(error.message, () => messageOf(error)) || messageOf(error)
       : String(error);
   const output = shownOutput(error);
+  // The list of mistakes in a drill is not the output of a program.
+  const label = error.blame === 'usage' && error.isOwnOutput ? 'details' : 'output';
   return [
     reasonOf(error),
     error.node && `node: ${error.node}`,
     error.command && `command: ${shownScript(error.command)}`,
-    output && `output:\n${output.replaceAll(/^/gm, '  ')}`,
+    output && `${label}:\n${output.replaceAll(/^/gm, '  ')}`,
     error.hint && `what to do: ${error.hint}`,
   ]
     .filter(Boolean)

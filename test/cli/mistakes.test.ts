@@ -103,7 +103,7 @@ test('lists what is left to fill in line by line', async () => {
   await writeDrill('shop', 'restore:\n  db: { postgres: TODO-dump }\nrto: TODO-time');
   const { exitCode, stderr } = await swarmDrill('validate');
   expect(exitCode).toBe(64);
-  expect(stderr).toContain('2 values to fill in. The restore target db is incomplete\n');
+  expect(stderr).toContain('2 values to fill in: restore.db.postgres, rto\ndetails:\n');
   expect(stderr).toContain(
     '  line 4: restore.db.postgres still has the placeholder TODO-dump\n  line 5: rto still has the placeholder TODO-time\n',
   );

@@ -16,7 +16,7 @@ export async function requireFinished(file: string): Promise<void> {
   const name = relative(process.cwd(), file);
   const tree = readYaml(await readText(file), { name, hint: 'Correct the file. Nothing was started.' });
   const lineOf = (path: Path): number => tree.nearestTo(path, 'key').line;
-  const unfilled: { readonly line: number; readonly text: string; readonly place: string | undefined }[] = [];
+  const unfilled: { readonly line: number; readonly field: string; readonly word: string }[] = [];
   for (const [path, text] of textsIn(tree.value)) {
     const field = String(path.at(-1));
     const known = fieldsAt(path);
@@ -30,20 +30,23 @@ export async function requireFinished(file: string): Promise<void> {
     for (const word of words)
       unfilled.push({
         line: lineOf(path),
-        text: `${path[0] === 'restore' && String(path[1]).includes('/') ? `the restore target ${path[1]}` : formatPath(path)} still has the placeholder ${word}`,
-        place: path[0] === 'restore' ? String(path[1]) : undefined,
+        field:
+          path[0] === 'restore' && String(path[1]).includes('/')
+            ? `the restore target ${path[1]}`
+            : formatPath(path),
+        word,
       });
   }
   const [first, ...others] = unfilled;
   if (!first) return;
-  const list = unfilled.map(({ line, text }) => `line ${line}: ${text}`).join('\n');
+  const list = unfilled
+    .map(({ line, field, word }) => `line ${line}: ${field} still has the placeholder ${word}`)
+    .join('\n');
   const lines = [...new Set(unfilled.map(({ line }) => line))].join(', ');
-  // Their data may be missing in the backup.
-  const places = [...new Set(unfilled.flatMap(({ place }) => place ?? []))];
+  // A notification has only the reason, and the data of such a restore target may be missing in the backup.
+  const fields = [...new Set(unfilled.map(({ field }) => field))].join(', ');
   const reason =
-    others.length === 0
-      ? `line ${first.line}: ${first.text}`
-      : `lines ${lines}: ${unfilled.length} values to fill in${places.length > 0 ? `. The restore ${places.length === 1 ? 'target' : 'targets'} ${places.join(', ')} ${places.length === 1 ? 'is' : 'are'} incomplete` : ''}`;
+    others.length === 0 ? list : `lines ${lines}: ${unfilled.length} values to fill in: ${fields}`;
   throw new DrillError(`${name}, ${reason}`, {
     code: 'unfinished',
     blame: 'usage',
