@@ -49,9 +49,7 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
       dim('not checked'),
       isBlocked
         ? []
-        : checks
-            .filter((check) => isNotApplicable(check) || isOnlyWarning(check))
-            .map((check) => formatItem(describeNotChecked(check, checks))),
+        : checks.filter(isNotApplicable).map((check) => formatItem(describeNamed(check, checks))),
     ),
   ];
 }
@@ -65,22 +63,14 @@ const shortenChecksums = (text: string): string => text.replaceAll(/(?<=SHA-256 
 const formatItem = (text: string): string => `    - ${shortenChecksums(text)}`;
 
 const formatOmitted = ({ length }: readonly CheckResult[], areOthersListed: boolean): string[] => {
-  const which = areOthersListed ? `${length} of the unproven checks` : count(length, 'unproven check');
+  const noun = areOthersListed ? 'more unproven check' : 'unproven check';
   return length === 0
     ? []
-    : [
-        `  not listed here: ${which}, because ${length === 1 ? 'it' : 'they'} cannot change the verdict (see the report)`,
-      ];
+    : [`  not listed here: ${count(length, noun)} that cannot change the verdict (see the report)`];
 };
 
-/** The count of checks includes those that have only warnings, so the list has them too. */
-function describeNotChecked(check: CheckResult, all: readonly CheckResult[]): string {
-  const isWarning = check.findings?.some(({ text }) => check.detail.includes(text));
-  return describeNamed(isWarning ? { ...check, detail: 'see the warnings' } : check, all);
-}
-
 /** Such a check did not apply, and its findings are in the list of warnings. */
-const isOnlyWarning = (check: CheckResult): boolean =>
+export const isOnlyWarning = (check: CheckResult): boolean =>
   check.notChecked === true && !check.required && isUnresolved(check) && listDoubts(check).length === 0;
 
 /** A problem, with the lines that belong under it. */
@@ -118,11 +108,14 @@ function formatItems(items: readonly Item[], usual?: string): string[] {
     ]);
 }
 
-/** A line to copy into the drill file stands alone. */
+/** A line to copy into the drill file stands alone, as does each of the cases that an advice ends with. */
 function formatAdvice(advice: string, items: number): string {
   const scope = items > 1 ? `(for the ${items} problems just above) ` : '';
   const sentences = asReachedHere(advice).replace(/(?<![.}])$/, '.');
-  return `      what to do: ${scope}${sentences.replace(/: (- \{ .* \})$/, ':\n        $1')}`;
+  const lines = sentences
+    .replace(/: (- \{ .* \})$/, ':\n        $1')
+    .replace(/: \(a\) (.*) \(b\) /, ':\n        (a) $1\n        (b) ');
+  return `      what to do: ${scope}${lines}`;
 }
 
 const formatCommands = (commands: readonly string[]): string[] =>

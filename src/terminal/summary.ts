@@ -14,7 +14,7 @@ import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
-import { formatChecks } from './check-lines.ts';
+import { formatChecks, isOnlyWarning } from './check-lines.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
@@ -165,13 +165,18 @@ function formatChanges(report: Report): string[] {
 function formatCounts(report: Report): string {
   const { checks } = report;
   if (checks.length === 0) return 'none ran';
-  const notChecked = countStatus(checks, 'not checked');
+  const warning = checks.filter(isOnlyWarning).length;
+  const notChecked = countStatus(checks, 'not checked') - warning;
   const failed = checks.filter(({ result }) => result === 'fail');
   const isStored = Boolean(report.stored ?? report.job);
   const problems = failed.reduce((sum, check) => sum + countProblems(check, isStored), 0);
   const withProblems = problems > failed.length ? ` (with ${problems} problems)` : '';
   const others = `${countSuffix(checks, 'fail')}${withProblems}${countSuffix(checks, 'unproven')}`;
-  return `${formatPassed(checks)} passed${others}${notChecked > 0 ? `; ${notChecked} more not checked` : ''}`;
+  return [
+    `${formatPassed(checks)} passed${others}`,
+    ...(warning > 0 ? [`${warning} more with only a warning`] : []),
+    ...(notChecked > 0 ? [`${notChecked} more not checked`] : []),
+  ].join('; ');
 }
 
 /** The same as on the first screen of the report. */

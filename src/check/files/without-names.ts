@@ -35,13 +35,14 @@ export const countByFolder = (
 ): string[] =>
   (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
     [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
-      if (folder === TOP) return `${TOP} ${WORDS[kind][0]}`;
+      if (folder === TOP)
+        return `${TOP} ${kind === 'metadata' ? 'has different metadata, such as its owner, permissions or modification time' : WORDS[kind][0]}`;
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
       return `${count(all, 'file or directory', 'files or directories')} ${folder} ${WORDS[kind][all === 1 ? 0 : 1]} ${WITHOUT_NAMES}`;
     }),
   );
 
-const TOP = 'the mounted directory itself';
+const TOP = 'the top directory of the volume or bind mount';
 
 function folderOf(path: string): string {
   if (path === '.') return TOP;

@@ -28,8 +28,9 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `In production, run \`ls\` at the top of this ${mount}. If you see a single directory named \`${folder}/\`, the files are in the right place: write \`{ files: ${path}/ }\` as the restore target. With the trailing slash, the same files are restored, but without this message. ` +
-            `If you see the data itself, and no \`${folder}/\`, they were restored too deep: write \`{ files: ${path}/${folder} }\``,
+          `In production, run \`ls\` at the top of this ${mount}, and then edit the restore target in the drill file: ` +
+            `(a) If \`ls\` shows only the directory \`${folder}/\`, the restore is correct. Silence this message with a trailing slash: \`{ files: ${path}/ }\`. ` +
+            `(b) If \`ls\` shows the data itself, the restore is too deep. Fix it with \`{ files: ${path}/${folder} }\``,
         ),
       }),
     };

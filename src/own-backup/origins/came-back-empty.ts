@@ -45,7 +45,7 @@ export function adviseOnEmpty(
   const declare = isTypeScript
     ? `add \`mounts: { ${mounts} }\` to the options of \`stack()\` or \`composeProject()\` in the code of the drill`
     : `set ${lines.join(' and ')} under \`restore\` in the drill file`;
-  return `If production has data there, make the backup job save it, and check that the restore target names its path. If it is empty in production too, ${declare}, and replace <why> with the reason.`;
+  return `If production has data there, fix the backup job or the restore target. If it is empty in production too, ${declare}, and replace <why> with the reason.`;
 }
 
 /** The engine makes an empty folder where a service mounts something else into the volume. */

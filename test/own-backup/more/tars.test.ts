@@ -64,7 +64,7 @@ test('a tar with a folder of the name of the volume: the author of the drill has
   expect(reports.open).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /restored files of uploads .* named `uploads\/`, the files are in the right place: write `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}` .* too deep: write `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`/,
+      /restored files of uploads .* the directory `uploads\/`, the restore is correct\. .* `\{ files: \/shop-\*\/uploads\.tar\.gz\/ \}`\. .* too deep\. Fix it with `\{ files: \/shop-\*\/uploads\.tar\.gz\/uploads \}`/,
     ) as string,
   });
 });

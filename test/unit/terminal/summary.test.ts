@@ -120,16 +120,15 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
     '    - unknown format',
     '  not checked:',
     '    - check "a": no files',
-    '    - check "b": see the warnings',
   ]);
   const red = { ...report, verdict: 'not-recovered', checks: [...minor, failed] } as Report;
   expect(formatDrill(red, PLAIN)).toContain(
-    '  checks: 0 of 2 passed, 1 failed, 1 unproven; 2 more not checked',
+    '  checks: 0 of 2 passed, 1 failed, 1 unproven; 1 more with only a warning; 1 more not checked',
   );
   expect(listsOf(red)).toEqual([
     '  failed:',
     '    - uploads is missing',
-    '  not listed here: 1 unproven check, because it cannot change the verdict (see the report)',
+    '  not listed here: 1 unproven check that cannot change the verdict (see the report)',
     '  warnings:',
     '    - unknown format',
   ]);
@@ -156,7 +155,7 @@ test('prints the message of an unproven required check once, without the name of
   expect(listsOf(report).slice(0, 3)).toEqual([
     '  unproven (neither passed nor failed):',
     '    - no dump',
-    '  not listed here: 1 of the unproven checks, because it cannot change the verdict (see the report)',
+    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
   ]);
 });
 
@@ -215,6 +214,9 @@ test('ends with general advice only if an unproven check has none of its own, an
   const own = advised('no query', 'Add this line: - { sql: x }');
   const printed = ['    - no query', '      what to do: Add this line:\n        - { sql: x }'];
   expect(unprovenLines(own)).toEqual([...printed, '  drill file: drills/shop.drill.yml']);
+  expect(unprovenLines(advised('too deep', 'Look: (a) If x, do y. (b) If z, do w'))[1]).toBe(
+    '      what to do: Look:\n        (a) If x, do y.\n        (b) If z, do w.',
+  );
   expect(unprovenLines('no dump', own)).toEqual([
     ...printed,
     '    - no dump',
@@ -610,6 +612,6 @@ test('says that the omitted unproven checks are not those that it lists', () => 
   const report = buildReport(recoveredSample());
   const checks = [true, false].map((required) => ({ ...report.checks[0], result: 'unproven', required }));
   expect(listsOf({ ...report, verdict: 'inconclusive', checks } as unknown as Report)).toContain(
-    '  not listed here: 1 of the unproven checks, because it cannot change the verdict (see the report)',
+    '  not listed here: 1 more unproven check that cannot change the verdict (see the report)',
   );
 });

@@ -151,7 +151,7 @@ function describeAge(report: Report): Fact {
 }
 
 const OF_OLDEST =
-  'one part of the backup, such as a dump, is older than the backup itself; this is the age of that part';
+  'some of the data, such as a dump, was saved before the newest backup was made. The data age is that of this older data';
 
 const HOUR = 3600;
 

@@ -471,7 +471,9 @@ test('memory is the same however many files there are: lines of 25 MB in a heap 
 test('with hidden names, the top directory is not counted as one of its own entries', async () => {
   const hidden = Object.assign(list(root, file('a')), { areNamesHidden: true as const });
   const { differences } = await compareFiles(hidden, list({ ...root, owner: '7:7' }, file('a')));
-  expect(differences).toEqual(['the mounted directory itself differs only in metadata']);
+  expect(differences).toEqual([
+    'the top directory of the volume or bind mount has different metadata, such as its owner, permissions or modification time',
+  ]);
 });
 
 test('of files of production, only numbers and folders at the top are named', async () => {
