@@ -157,7 +157,15 @@ async function writeSettings({ first }: Advice): Promise<void> {
 
 /** @param prepare does what the advice says in words */
 async function follow(name: string, prepare?: (advice: Advice) => Promise<unknown>): Promise<void> {
-  expect(await statusOf(name)).toBe('');
+  // On a busy engine, a container whose program has exited at once may still be listed as up.
+  await waitUntil(
+    `the end of ${name}`,
+    async () => {
+      const now = await statusOf(name);
+      return now === '' ? { done: true } : { notYet: now };
+    },
+    { limit: seconds(20) },
+  );
   const advice = adviceFor(name);
   await prepare?.(advice);
   for (const command of advice.commands) await machine.ok(command);
