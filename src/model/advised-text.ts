@@ -23,3 +23,18 @@ export function joinAdvised(findings: readonly string[]): string {
   const advices = new Set(parts.flatMap(({ advice }) => advice ?? []));
   return [...advices].reduce(advised, parts.map(({ text }) => text).join('; '));
 }
+
+/** Returns an advice that ends with two cases. It is stored as one line, because it becomes part of a verdict's reason. */
+export const withCases = (lead: string, first: string, second: string): string =>
+  `${lead}: (a) ${first} (b) ${second}`;
+
+/** Returns the lines of an advice: each of its cases, and a line to copy into the drill file, stands alone. */
+export const linesOfAdvice = (advice: string): string[] =>
+  advice
+    .replace(/: (- \{ .* \})$/, ':\n$1')
+    .replace(/: \(a\) (.*) \(b\) /, ':\n(a) $1\n(b) ')
+    .split('\n');
+
+/** For a restore target without data: the remedy of a failed check, and the hint of the error that stops a TypeScript drill. */
+export const NOTHING_RESTORED =
+  'Check the log of the backup job, and that the drill names the right path in the backup. Then make a new backup, and run the drill again.';

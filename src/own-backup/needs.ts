@@ -34,7 +34,7 @@ import { type Tops, topsOf } from './locate/top-folders.ts';
 import { adviseOnUnused, describeUnused, findUnused, type Unused } from './locate/unused.ts';
 import { adviseOnEmpty, findEmptyParts } from './origins/came-back-empty.ts';
 import { USE_COMPOSE } from './compose/swarm-changes.ts';
-import { adviseOnLost, describeCopy, isLost } from './copies/describe.ts';
+import { adviseOnCopies, describeCopy, isLost } from './copies/describe.ts';
 import { findCopies } from './copies/find-copies.ts';
 import { listNeededFiles } from './copies/needed-files.ts';
 import { sourcesOf } from './machine-needs.ts';
@@ -178,7 +178,7 @@ async function checkCopies(stored: readonly StoredTarget[], request: Needs): Pro
   const search = { ...request, base: options.base, stored };
   const needed = (await listNeededFiles(search)).filter(({ hasSecrets }) => hasSecrets);
   return (await findCopies(needed, search)).flatMap((file): CheckedNeed[] => {
-    if (isLost(file)) return [unproven('copies', describeCopy(file), `${adviseOnLost([file])}.`)];
+    if (isLost(file)) return [unproven('copies', describeCopy(file), `${adviseOnCopies([file])}.`)];
     return file.copy.is === 'other' ? [{ subject: 'copies', state: 'ok', detail: describeCopy(file) }] : [];
   });
 }

@@ -1,6 +1,6 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
-import { splitAdvice } from '../model/advised-text.ts';
+import { linesOfAdvice, splitAdvice } from '../model/advised-text.ts';
 import { type CheckResult, summariseDifferences } from '../model/check.ts';
 import { isNotApplicable, isRequiredButUnproven, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
@@ -108,14 +108,10 @@ function formatItems(items: readonly Item[], usual?: string): string[] {
     ]);
 }
 
-/** A line to copy into the drill file stands alone, as does each of the cases that an advice ends with. */
 function formatAdvice(advice: string, items: number): string {
   const scope = items > 1 ? `(for the ${items} problems just above) ` : '';
   const sentences = asReachedHere(advice).replace(/(?<![.}])$/, '.');
-  const lines = sentences
-    .replace(/: (- \{ .* \})$/, ':\n        $1')
-    .replace(/: \(a\) (.*) \(b\) /, ':\n        (a) $1\n        (b) ');
-  return `      what to do: ${scope}${lines}`;
+  return `      what to do: ${scope}${linesOfAdvice(sentences).join('\n        ')}`;
 }
 
 const formatCommands = (commands: readonly string[]): string[] =>

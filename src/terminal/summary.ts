@@ -3,13 +3,13 @@ import { join, relative } from 'node:path';
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import type { CheckResult } from '../model/check.ts';
-import { countStatus, countSuffix, formatPassed, isRequiredButUnproven } from '../report/check-status.ts';
+import { countStatus, isRequiredButUnproven } from '../report/check-status.ts';
 import { describeGain } from '../report/concurrency.ts';
 import type { Report, Run } from '../report/schema.ts';
 import { adviseOn, adviseOnRemovedNodes, hasOnlyRemedies } from '../report/view/advice.ts';
 import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { describeComparedData, listData } from '../report/view/drill/data-view.ts';
-import { briefReason, listDoubts } from '../report/view/drill/problems.ts';
+import { briefReason, listDoubts, testsOwnBackup } from '../report/view/drill/problems.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
 import { formatLongDate } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
@@ -59,13 +59,14 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
   const forecast = report.stored?.restoreForecast;
   const removed = adviseOnRemovedNodes(report);
   const advice = asReachedHere(adviseOn(report));
+  const hasUnprovenAdvice = areUnprovenAdvised(report);
   const isAdvised =
     verdict === 'recovered' ||
     hasOnlyRemedies(report) ||
-    areUnprovenAdvised(report) ||
+    hasUnprovenAdvice ||
     result.some((line) => line.endsWith(advice));
   // The advice of an unproven check is often to edit this file. The general advice names it, too.
-  const file = report.stored && areUnprovenAdvised(report) ? report.file : undefined;
+  const file = report.stored && hasUnprovenAdvice ? report.file : undefined;
   const printed = audience
     .lastLines(result.join('\n'), name)
     .flatMap(({ of, lines }) => [`  last lines of ${of}:`, ...lines.map((line) => `    | ${line}`)]);
@@ -143,7 +144,7 @@ function formatResult(report: Report, colours: Palette): string[] {
 /** A reason that quotes a check with its name and its advice is too long to print twice. */
 function formatReason(report: Report): string {
   const failed = countStatus(report.checks, 'fail');
-  if (failed > 1 && !(report.stored ?? report.job) && hasOnlyRemedies(report))
+  if (failed > 1 && !testsOwnBackup(report) && hasOnlyRemedies(report))
     return `${failed} checks failed (see below)`;
   if (hasOnlyRemedies(report)) return briefReason(report, (more) => `. See below for ${more}`);
   if (!isDecidedByUnproven(report)) return report.reason;
@@ -162,21 +163,25 @@ function formatChanges(report: Report): string[] {
   ];
 }
 
+/** Each check is in one group, so the numbers add up to the total. */
 function formatCounts(report: Report): string {
   const { checks } = report;
   if (checks.length === 0) return 'none ran';
   const warning = checks.filter(isOnlyWarning).length;
-  const notChecked = countStatus(checks, 'not checked') - warning;
   const failed = checks.filter(({ result }) => result === 'fail');
-  const isStored = Boolean(report.stored ?? report.job);
-  const problems = failed.reduce((sum, check) => sum + countProblems(check, isStored), 0);
-  const withProblems = problems > failed.length ? ` (with ${problems} problems)` : '';
-  const others = `${countSuffix(checks, 'fail')}${withProblems}${countSuffix(checks, 'unproven')}`;
-  return [
-    `${formatPassed(checks)} passed${others}`,
-    ...(warning > 0 ? [`${warning} more with only a warning`] : []),
-    ...(notChecked > 0 ? [`${notChecked} more not checked`] : []),
-  ].join('; ');
+  const problems = failed.reduce((sum, check) => sum + countProblems(check, testsOwnBackup(report)), 0);
+  const groups = [
+    { number: countStatus(checks, 'pass'), label: 'passed' },
+    {
+      number: failed.length,
+      label: problems > failed.length ? `failed with ${problems} problems` : 'failed',
+    },
+    { number: countStatus(checks, 'unproven'), label: 'unproven' },
+    { number: warning, label: 'with only a warning' },
+    { number: countStatus(checks, 'not checked') - warning, label: 'not checked' },
+  ].filter(({ number }) => number > 0);
+  const total = groups.length > 1 ? ` (${checks.length} in total)` : '';
+  return `${groups.map(({ number, label }) => `${number} ${label}`).join(', ')}${total}`;
 }
 
 /** The same as on the first screen of the report. */
@@ -211,7 +216,10 @@ function formatBasis(report: Report, colours: Palette): string[] {
   const advice = verdict === 'recovered' && basis?.comparedWith !== 'production' && production?.advice;
   return [
     ...(basis && verdict !== 'recovered' && checks.length > 0 ? formatComparisons(basis, report) : []),
-    ...(buildProduction(report)?.images ?? []).map((text) => `  ${colours.yellow('warning')}: ${text}`),
+    ...(buildProduction(report)?.images ?? []).flatMap((image) => [
+      `  ${colours.yellow('warning')}: ${image.text}`,
+      `    what to do: ${image.advice}`,
+    ]),
     ...(advice
       ? [`  to compare with production, run before each backup: ${advice.command}`, `    ${advice.note}`]
       : []),

@@ -20,6 +20,7 @@ const WORDS = {
   content: ['has different contents', 'have different contents'],
   metadata: ['differs only in metadata', 'differ only in metadata'],
 } as const;
+type Kind = keyof typeof WORDS;
 
 const WITHOUT_NAMES = '(file names are hidden, because a stored backup may contain personal data)';
 
@@ -30,21 +31,18 @@ export interface NamedDifference {
 }
 
 /** Returns a sentence for each folder and kind of difference: `3 files or directories in folder 2026 are missing`. */
-export const countByFolder = (
-  differences: Readonly<Record<keyof typeof WORDS, readonly NamedDifference[]>>,
-): string[] =>
-  (Object.keys(WORDS) as (keyof typeof WORDS)[]).flatMap((kind) =>
-    [...groupBy(differences[kind], ({ path }) => folderOf(path))].map(([folder, found]) => {
-      if (folder === TOP)
-        return `${TOP} ${kind === 'metadata' ? 'has different metadata, such as its owner, permissions or modification time' : WORDS[kind][0]}`;
+export const countByFolder = (differences: Readonly<Record<Kind, readonly NamedDifference[]>>): string[] =>
+  (Object.keys(WORDS) as Kind[]).flatMap((kind) => {
+    const inside = differences[kind].filter(({ path }) => path !== '.');
+    const counts = [...groupBy(inside, ({ path }) => folderOf(path))].map(([folder, found]) => {
       const all = found.reduce((sum, { within }) => sum + 1 + within, 0);
       return `${count(all, 'file or directory', 'files or directories')} ${folder} ${WORDS[kind][all === 1 ? 0 : 1]} ${WITHOUT_NAMES}`;
-    }),
-  );
+    });
+    return inside.length < differences[kind].length ? [describeTop(kind), ...counts] : counts;
+  });
 
-const TOP = 'the top directory of the volume or bind mount';
+const describeTop = (kind: Kind): string =>
+  `the top-level directory ${WORDS[kind][0]}${kind === 'metadata' ? ', such as its owner, permissions or modification time' : ''}`;
 
-function folderOf(path: string): string {
-  if (path === '.') return TOP;
-  return path.includes('/') ? `in folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'at the top level';
-}
+const folderOf = (path: string): string =>
+  path.includes('/') ? `in folder ${nameOf(path.slice(0, path.indexOf('/')))}` : 'at the top level';

@@ -5,7 +5,7 @@ import { harmless } from '../../support/redaction/sentence.ts';
 import { shownScript } from '../../support/redaction/shell.ts';
 
 /** Lines of an error that swarm-drill has written alone. */
-const OWN_LINE = /^(?:what to do: |node: |(?:output|details):$)/;
+const OWN_LINE = /^(?:what to do: |node: |output:$)/;
 const COMMAND = /^(command: )(.*)/;
 /** As a reason quotes a runbook. */
 const LINE_OF_RUNBOOK = /(line \d+: )`(.*?)`(?= ended| asks| did not end|$)/;

@@ -1,7 +1,7 @@
 // The check that the files from which the services have started would still be there without this machine.
 import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
-import { adviseOnCopy, adviseOnLost, describeCopy, isLost } from '../copies/describe.ts';
+import { adviseOnCopies, describeCopy, isLost } from '../copies/describe.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
 
 export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>): Check => ({
@@ -14,11 +14,12 @@ export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>)
   async observe() {
     const files = await findCopies();
     const lost = files.filter(isLost);
-    if (lost.length > 0) return { unproven: advised(lost.map(describeCopy).join('; '), adviseOnLost(lost)) };
+    if (lost.length > 0)
+      return { unproven: advised(lost.map(describeCopy).join('; '), adviseOnCopies(lost)) };
     const detail = files.map(describeCopy).join('; ');
     const findings = files
       .filter(({ copy }) => copy.is === 'missing' || copy.is === 'other')
-      .map((file) => ({ is: 'remark' as const, text: advised(describeCopy(file), adviseOnCopy(file)) }));
+      .map((file) => ({ is: 'remark' as const, text: advised(describeCopy(file), adviseOnCopies([file])) }));
     const compared = files.filter(({ hasSecrets, copy }) => hasSecrets && copy.is !== 'stated').length;
     const withSecrets = files
       .filter(({ hasSecrets }) => hasSecrets)

@@ -1,6 +1,6 @@
 // Finds files that a tar may have put one folder too deep: `tar czf uploads.tar.gz uploads` has the folder itself, and so would the volume.
 import { posix } from 'node:path';
-import { advised } from '../../model/advised-text.ts';
+import { advised, withCases } from '../../model/advised-text.ts';
 import type { Check } from '../../model/check.ts';
 import type { StoredItem } from '../../store/store.ts';
 import type { Session } from '../deploy/session.ts';
@@ -28,9 +28,11 @@ export const tarsAreInPlace = ({ found, data, session }: RestoredStacks): Check[
       observe: async () => ({
         unproven: advised(
           `the restored files of ${name} may be one directory too deep. Everything in the archive ${path} is inside one directory, so the files were restored to <${mount}>/${folder}/`,
-          `In production, run \`ls\` at the top of this ${mount}, and then edit the restore target in the drill file: ` +
-            `(a) If \`ls\` shows only the directory \`${folder}/\`, the restore is correct. Silence this message with a trailing slash: \`{ files: ${path}/ }\`. ` +
-            `(b) If \`ls\` shows the data itself, the restore is too deep. Fix it with \`{ files: ${path}/${folder} }\``,
+          withCases(
+            `In production, run \`ls\` at the top of this ${mount}, and then edit the restore target in the drill file`,
+            `If \`ls\` shows only the directory \`${folder}/\`, the restore is correct. Silence this message with a trailing slash: \`{ files: ${path}/ }\`.`,
+            `If \`ls\` shows the data itself, the restore is too deep. Fix it with \`{ files: ${path}/${folder} }\``,
+          ),
         ),
       }),
     };

@@ -23,12 +23,8 @@ export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
 const ownAdvice = ({ copy }: FileWithCopy): string | undefined =>
   copy.is === 'missing' ? copy.advice : undefined;
 
-/** For a file whose copy is missing or outdated, but that does not keep the drill from a verdict. */
-export const adviseOnCopy = (file: FileWithCopy): string =>
-  ownAdvice(file) ??
-  `Keep a current copy in ${file.hasSecrets ? 'the backup' : 'git or in the backup'}. If you keep one elsewhere, add its location to \`copies\` in the drill file`;
-
-export function adviseOnLost(files: readonly FileWithCopy[]): string {
+/** For files whose copy is missing or outdated. */
+export function adviseOnCopies(files: readonly FileWithCopy[]): string {
   const others = files.filter((file) => ownAdvice(file) === undefined);
   return [
     ...files.flatMap((file) => ownAdvice(file) ?? []),
@@ -38,5 +34,6 @@ export function adviseOnLost(files: readonly FileWithCopy[]): string {
 
 function usualAdvice(files: readonly FileWithCopy[]): string {
   const copies = Object.fromEntries(files.map(({ name }) => [name, '<where a copy is>']));
-  return `Add ${files.length === 1 ? files[0]?.name : 'these files'} to the backup, or, if you keep a copy elsewhere, record that with \`${yamlLine({ copies })}\` in the drill file`;
+  const place = files.some(({ hasSecrets }) => hasSecrets) ? 'the backup' : 'git or in the backup';
+  return `Keep a current copy of ${files.length === 1 ? files[0]?.name : 'each of these files'} in ${place}. If you already keep a copy elsewhere, add \`${yamlLine({ copies })}\` to the drill file`;
 }

@@ -37,8 +37,7 @@ export async function requireFinished(file: string): Promise<void> {
         word,
       });
   }
-  const [first, ...others] = unfilled;
-  if (!first) return;
+  if (unfilled.length === 0) return;
   const list = unfilled
     .map(({ line, field, word }) => `line ${line}: ${field} still has the placeholder ${word}`)
     .join('\n');
@@ -46,13 +45,13 @@ export async function requireFinished(file: string): Promise<void> {
   // A notification has only the reason, and the data of such a restore target may be missing in the backup.
   const fields = [...new Set(unfilled.map(({ field }) => field))].join(', ');
   const reason =
-    others.length === 0 ? list : `lines ${lines}: ${unfilled.length} values to fill in: ${fields}`;
+    unfilled.length === 1 ? list : `lines ${lines}: ${unfilled.length} values to fill in: ${fields}`;
   throw new DrillError(`${name}, ${reason}`, {
     code: 'unfinished',
     blame: 'usage',
-    ...(others.length > 0 && { output: list, isOwnOutput: true }),
+    ...(unfilled.length > 1 && { output: list, isOwnOutput: true }),
     hint:
-      others.length === 0
+      unfilled.length === 1
         ? 'Replace the placeholder with the real value. The comment on that line says what is needed.'
         : 'Replace each placeholder with the real value. The comment on its line says what is needed.',
   });

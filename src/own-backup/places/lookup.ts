@@ -56,11 +56,6 @@ export function sourceOf(name: string, stacks: readonly StackFacts[], where = `r
   // `service:/path` is a volume without a name.
   const [service = '', path] = name.split(':');
   if (path?.startsWith('/')) return anonymousVolume(findService(service, stacks, where).fullName, path);
-  if (where.startsWith('restore.') && stacks.every(({ volumes }) => volumes.length === 0))
-    throw usage(
-      `${where}: no stack has a volume named "${name}"`,
-      `The compose files define no volumes at all. Define the volume there, or correct the entry: for a bind mount, its name must be the host path, and for a database dump, the name of the database service.`,
-    );
   const named = stacks.flatMap(({ volumes }) => allNamed(volumes, name));
   return findNamed('volume', name, named.length > 0 ? named : stacks.flatMap(({ volumes }) => volumes), where)
     .fullName;
@@ -101,10 +96,12 @@ function findUsers(
 
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
   const withArticle = `${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what}`;
+  const orBindMount =
+    what === 'volume' ? ' If you mean a bind mount, write its host path, such as ./uploads.' : '';
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `The compose files define no ${what} at all. Define one there, or correct or remove this entry of the drill file.`
+      ? `Correct or remove "${name}" in the drill file: the compose files define no ${what} at all.${orBindMount}`
       : suggestNames(name, known),
   );
 }

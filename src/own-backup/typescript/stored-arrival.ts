@@ -1,5 +1,6 @@
 // Ends the restore of a TypeScript drill if its data has not arrived. A drill may use the backup only in `seed`, where no checks follow.
 import { withAdvice } from '../../drill/run-check.ts';
+import { NOTHING_RESTORED } from '../../model/advised-text.ts';
 import type { Check } from '../../model/check.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import type { RestoredStacks } from '../checks/restored.ts';
@@ -7,9 +8,6 @@ import { selectChecks } from '../checks/select.ts';
 import { findManifests } from '../locate/find-manifests.ts';
 
 export const IN_TYPESCRIPT = { runner: 'typescript', hidesFileNames: true } as const;
-
-const IF_EMPTY =
-  'The drill stopped because the backup has no data for this restore target. Check the log of the backup job, and that the drill names the right path in the backup. Then make a new backup, and run the drill again.';
 
 /** @throws DrillError a finding for a failed check; another error for a required one that is unproven */
 export async function requireArrived(restored: RestoredStacks, drillFile: string): Promise<void> {
@@ -32,7 +30,10 @@ async function runChecks(restored: RestoredStacks, drillFile: string): Promise<v
     const code = errorCodeOf(check, restored);
     if (!('unproven' in seen)) {
       if (seen.differences[0] !== undefined)
-        throw finding(seen.differences[0], { code, ...(code === 'empty-backup' && { hint: IF_EMPTY }) });
+        throw finding(seen.differences[0], {
+          code,
+          ...(code === 'empty-backup' && { hint: NOTHING_RESTORED }),
+        });
     } else if (check.required && !seen.isOpen)
       throw new DrillError(`${check.subject ?? check.name}: ${seen.unproven}`, {
         code,

@@ -1,4 +1,5 @@
 // What to do about each failed check, and about each problem that a check could not attribute to the backup.
+import { NOTHING_RESTORED } from '../../model/advised-text.ts';
 import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';
@@ -31,9 +32,6 @@ const FIX_RUNBOOK =
   'Correct the runbook line that failed, and run the drill again. If the line cannot find a file from the backup, also check that the backup contains that file.';
 const FIX_JOB =
   'Make the backup job save this data, and check that a target under `restore` in the drill file covers it.';
-
-const NOTHING_RESTORED =
-  'Check the log of the backup job, and that the drill file names the right path in the backup. Then make a new backup, and run the drill again.';
 
 const OF_FIRST_BACKUP =
   'Change the backup job so that it saves what is missing. If the backup already has it, add it to `restore` in the drill file.';

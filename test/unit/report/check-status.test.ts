@@ -23,7 +23,7 @@ test.for<[string, string, string]>([
   [
     'the terminal',
     formatDrill(report, createPalette()).join('\n'),
-    'checks: 2 of 2 passed; 1 more not checked',
+    'checks: 2 passed, 1 not checked (3 in total)',
   ],
   ['JUnit', renderJunit(run), '<skipped message="not checked: '],
   ['vitest', writeTests('shop.drill.yml', [report]), 'context.skip("not checked: '],

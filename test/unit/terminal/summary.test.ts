@@ -96,7 +96,7 @@ test('counts failed checks, gives expected counts their unit, and prints a warni
     },
   ];
   const lines = formatDrill({ ...report, checks }, PLAIN);
-  expect.soft(lines).toContain('  checks: 0 of 1 passed, 1 failed; 1 more not checked');
+  expect.soft(lines).toContain('  checks: 1 failed, 1 not checked (2 in total)');
   expect.soft(lines.join('\n')).toContain('4 files  40 B; 42 files in production');
   expect.soft(lines).toContain('    - 2 files are empty');
   expect.soft(lines.filter((line) => line.includes('2 files are empty'))).toHaveLength(1);
@@ -123,7 +123,7 @@ test('lists checks that cannot change the verdict only if nothing failed or is u
   ]);
   const red = { ...report, verdict: 'not-recovered', checks: [...minor, failed] } as Report;
   expect(formatDrill(red, PLAIN)).toContain(
-    '  checks: 0 of 2 passed, 1 failed, 1 unproven; 1 more with only a warning; 1 more not checked',
+    '  checks: 1 failed, 1 unproven, 1 with only a warning, 1 not checked (4 in total)',
   );
   expect(listsOf(red)).toEqual([
     '  failed:',
@@ -170,7 +170,7 @@ test("prints a failure's own advice below it, in place of the usual advice, and 
   const reason = `${differences[0]} (and 2 more problems)`;
   const lines = formatDrill({ ...report, reason, checks } as Report, PLAIN);
   expect(lines[0]).toBe('not-recovered: shop: a is missing. See below for 2 more problems');
-  expect(lines).toContain('  checks: 0 of 1 passed, 1 failed (with 3 problems)');
+  expect(lines).toContain('  checks: 1 failed with 3 problems');
   expect(lines.slice(lines.indexOf('  failed:') + 1)).toEqual([
     '    - a is missing',
     '    - c is missing',
@@ -198,7 +198,7 @@ test('counts the problems of a check like the first line does, also those that t
   const found = { kind: 'files-whole', result: 'fail', differences: ['a is damaged'], mismatched: 70 };
   const checks = [{ ...report.checks[0], ...found }];
   expect(formatDrill({ ...report, checks } as Report, PLAIN)).toContain(
-    '  checks: 0 of 1 passed, 1 failed (with 70 problems)',
+    '  checks: 1 failed with 70 problems',
   );
 });
 

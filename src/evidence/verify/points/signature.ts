@@ -47,10 +47,13 @@ export function checkSignatures(
     const hasOnlyId =
       everyone(pinned.people ?? {}).some(({ key }) => key === bundle.keyId) &&
       !pinned.persons.some(({ id }) => id === bundle.keyId);
-    const keys = hasOnlyId ? [] : pinned.persons;
+    if (pinned.persons.length > 0 && !hasOnlyId) {
+      checkSignature(bundle, file, { keys: pinned.persons, people: null }, findings);
+      continue;
+    }
+    const claim = `this file says that ${person.name} signed it to ${ACTS[role]}`;
     const advice = `Get the public key of ${person.name}, and pass it with \`--person-key <file>\`.`;
-    const origin = `this file says that ${person.name} used a personal key to ${ACTS[role]}, but `;
-    checkSignature(bundle, file, { keys, advice, origin, people: null }, findings);
+    findings.cannotShow(`${file}: ${claim}, but ${describeUntrusted(shortId(bundle.keyId), advice)}`);
   }
   checkKeyTime(run, ledger, pinned, findings);
 }
@@ -74,12 +77,12 @@ function checkUnsigned({ keys }: Pinned, findings: Findings): void {
 function checkSignature(
   bundle: Bundle,
   where: string,
-  trusted: Pick<Pinned, 'keys' | 'people'> & { readonly advice?: string; readonly origin?: string },
+  trusted: Pick<Pinned, 'keys' | 'people'>,
   findings: Findings,
 ): void {
-  const { keys, advice, origin = '' } = trusted;
+  const { keys } = trusted;
   const id = shortId(bundle.keyId);
-  if (keys.length === 0) return findings.cannotShow(`${where}: ${origin}${describeUntrusted(id, advice)}`);
+  if (keys.length === 0) return findings.cannotShow(`${where}: ${describeUntrusted(id)}`);
   const state = verifySignature(bundle, keys);
   if (state === 'valid') return findings.see(`${where}: signed by ${id}`);
   findings.fail({

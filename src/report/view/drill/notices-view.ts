@@ -73,7 +73,7 @@ export function listWarnings(report: Report): Notice[] {
         next: "Compare it with production: the earlier backups can't tell whether that is usual",
       })),
     ...checks.flatMap(remarksOf),
-    ...(buildProduction(report)?.images ?? []).map((text) => ({ text })),
+    ...(buildProduction(report)?.images ?? []).map(({ text, advice }) => ({ text, next: advice })),
   ];
 }
 

@@ -10,16 +10,19 @@ export interface Problem {
   readonly accept?: string | undefined;
 }
 
+/** Whether the drill tests a user's stored backup or backup job. */
+export const testsOwnBackup = ({ stored, job }: Report): boolean => (stored ?? job) !== undefined;
+
 /**
  * Returns the differences of a failed check, if each can be read without the name of the check. That holds for the checks of a user's
  * backup. Otherwise it returns none, and the caller shows the name and the detail.
  */
-export function listFaults(check: CheckResult, { stored, job }: Report): Problem[] {
+export function listFaults(check: CheckResult, report: Report): Problem[] {
   const { differences, findings = [], comparison } = check;
   const acceptable = [...findings, ...(comparison?.changes ?? [])];
   // A TypeScript drill runs these checks too, when it restores a stored backup.
   const isOfBackup = !isNamedByUser(check) && !Object.hasOwn(CHECK_RULES, check.kind ?? '');
-  if (!(stored ?? job) && !isOfBackup && acceptable.length === 0) return [];
+  if (!testsOwnBackup(report) && !isOfBackup && acceptable.length === 0) return [];
   return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
 }
 

@@ -1,4 +1,5 @@
 // The comparison with production, for the page and the terminal: the verdict's basis, the manifests, the findings and other images.
+import type { AdvisedText } from '../../../model/advised-text.ts';
 import type { Report } from '../../schema.ts';
 import { isAboutProduction, listFindings } from './findings-view.ts';
 
@@ -13,10 +14,10 @@ export function buildProduction({ checks, production }: Report) {
     results: checks
       .filter((one) => isAboutProduction(one) && (one.result === 'pass' || !one.findings))
       .map(({ subject = '', detail, result }) => ({ subject, detail, isOpen: result === 'unproven' })),
-    images: (production?.otherImages ?? []).map(
-      (one) =>
-        `service ${one.service} ran a different image in the drill than in production (${shortId(one.lab)} instead of ${shortId(one.production)}). This does not affect the verdict. To test the same image, pin it by digest in the compose file`,
-    ),
+    images: (production?.otherImages ?? []).map((one): AdvisedText => ({
+      text: `service ${one.service} ran a different image in the drill than in production (${shortId(one.lab)} instead of ${shortId(one.production)}). This does not affect the verdict.`,
+      advice: 'To test the same image, pin it by digest in the compose file.',
+    })),
   };
 }
 

@@ -472,7 +472,7 @@ test('with hidden names, the top directory is not counted as one of its own entr
   const hidden = Object.assign(list(root, file('a')), { areNamesHidden: true as const });
   const { differences } = await compareFiles(hidden, list({ ...root, owner: '7:7' }, file('a')));
   expect(differences).toEqual([
-    'the top directory of the volume or bind mount has different metadata, such as its owner, permissions or modification time',
+    'the top-level directory differs only in metadata, such as its owner, permissions or modification time',
   ]);
 });
 
