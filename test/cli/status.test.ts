@@ -28,7 +28,7 @@ test('prints a line for each drill and exits with 0 if all recovered in time', a
   );
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/total-loss +│ recovered +│ 60(?:\.\d)? min ago +│ every 26 h +│ 38\.5 s/);
-  expect(stdout).toMatch(/all drills recovered, in time$/);
+  expect(stdout).toMatch(/status: ok\. All drills recovered, and none is overdue$/);
 });
 
 test('exits with 1 for an overdue drill, and says so as JSON', async () => {
@@ -50,7 +50,7 @@ test('exits with 1 for an overdue drill, and says so as JSON', async () => {
     problems: [
       {
         drill: 'total-loss',
-        text: expect.stringMatching(/^overdue: its last recovery is 3 d old/) as string,
+        text: expect.stringMatching(/^overdue: it last recovered 3 d ago/) as string,
       },
     ],
   });
@@ -87,7 +87,7 @@ test('misses an objective for the last recoveries that an option sets', async ()
   const { exitCode, stdout } = await swarmDrill('status', '--reports', reports.path, '--p95-rta', '30');
   expect(exitCode).toBe(1);
   expect(stdout).toContain(
-    'total-loss: 95 % of its last 1 recoveries have an RTA of up to 38.5 s, 30 s allowed',
+    'total-loss: the 95th percentile of its RTA is 38.5 s, which is over the limit of 30 s (based on 1 recovery)',
   );
 });
 

@@ -47,7 +47,7 @@ Examples:
 
 How often drills have to recover, and their objectives over time, are in evidence.yml: see docs/reference/history.md.
 
-Exit codes: 0 every drill recovered in time, 1 one did not or is overdue, 2 not known, 64 usage error.`;
+Exit codes: 0 all drills recovered and none is overdue, 1 a drill did not recover, is overdue or is over a limit, 2 unknown, 64 usage error.`;
 
 export const statusSubcommand = new Command('status')
   .description('print the state of all drills: last result, last recovery, what is overdue')
@@ -116,9 +116,9 @@ async function findRegressions(
 }
 
 const HEADLINES = {
-  0: 'all drills recovered, in time',
-  1: 'not all drills recovered in time',
-  2: 'not known: a drill or a run is missing',
+  0: 'status: ok. All drills recovered, and none is overdue',
+  1: 'status: failed. At least one drill did not recover, is overdue, or is over a limit (see above)',
+  2: 'status: unknown, for the reason above',
 } as const;
 
 async function printStatus(
@@ -143,9 +143,20 @@ async function printStatus(
   const verdict = hasNoReport ? 'no report' : lastRun?.verdict.replace('-', ' ');
   console.log(`last run: ${lastRun ? `${lastRun.directory}, ${verdict}` : 'none'}`);
   console.log(HEADLINES[exitCode]);
+  if (drills.length === 0)
+    console.log('what to do: Run a drill first, or pass the reports directory with --reports.');
 }
 
-const HEAD = ['drill', 'last result', 'last recovered', 'required', 'RTA', 'p95 of RTA', 'RPA', 'run'];
+const HEAD = [
+  'drill',
+  'last result',
+  'last recovered',
+  'required frequency',
+  'RTA',
+  'p95 of RTA',
+  'RPA',
+  'run',
+];
 
 const toRow = (drill: DrillStatus): string[] => [
   drill.drill,
@@ -155,7 +166,7 @@ const toRow = (drill: DrillStatus): string[] => [
     : `${formatAge(drill.ageSeconds)} ago${drill.overdue ? ', overdue' : ''}`,
   drill.requiredSeconds === null ? 'not set' : `every ${formatAge(drill.requiredSeconds)}`,
   formatTime(drill.rtaSeconds),
-  drill.rta ? `${formatTime(drill.rta.p95)} of ${count(drill.rta.count, 'recovery', 'recoveries')}` : '',
+  drill.rta ? `${formatTime(drill.rta.p95)} (${count(drill.rta.count, 'recovery', 'recoveries')})` : '',
   formatLossWindow(drill.rpaSeconds, drill.rpaIsLowerBound),
   drill.last?.directory ?? '',
 ];

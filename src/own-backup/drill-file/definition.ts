@@ -105,7 +105,9 @@ export const RestoreEntry = z.union([
   }),
   z.strictObject({ empty: text.describe('why it needs no restore') }),
   z.strictObject({
-    project: text.describe('why it comes with the project: the lab gets what a fresh clone has'),
+    project: text.describe(
+      'why this bind mount needs no backup; the lab gets the files that a fresh clone has',
+    ),
   }),
 ]);
 export type RestoreEntry = z.infer<typeof RestoreEntry>;

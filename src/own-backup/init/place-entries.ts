@@ -39,10 +39,13 @@ export function proposePlace(one: PlaceWithoutEntry, sources: Sources, choices: 
 
 export const STAYS_EMPTY = 'nothing has to be restored';
 
-/** Answers that are no path, with the reason that the entry gets. */
-const WITHOUT_BACKUP: Readonly<Record<string, string>> = {
-  project: 'it comes with the project',
-  empty: STAYS_EMPTY,
+/** Answers that are not a path: the note next to the answer, and the reason that is written to the drill file. */
+const WITHOUT_BACKUP: Readonly<Record<string, { readonly note: string; readonly reason: string }>> = {
+  project: {
+    note: '(restore nothing; use the files in the project directory)',
+    reason: 'it is part of the project',
+  },
+  empty: { note: '(restore nothing; leave it empty)', reason: STAYS_EMPTY },
 };
 
 function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, choices: Choices): Entry {
@@ -52,20 +55,21 @@ function askForFolder(name: string, one: PlaceWithoutEntry, sources: Sources, ch
   const isSettings = isCommitted && fitting.length === 0;
   const unknown = isSettings ? OF_PROJECT : `${whyUnknown(one, stack, sources)}${orProject}`;
   if (name.includes('TODO-')) return { name, value: { files: 'TODO-path' }, todo: unknown };
-  const otherwise = Object.entries(WITHOUT_BACKUP).flatMap(([value, note]) =>
+  const otherwise = Object.entries(WITHOUT_BACKUP).flatMap(([value, { note }]) =>
     value === 'project' && !isOfProject ? [] : { value, note },
   );
   const { value, todo } = choices.choose(
     {
       about: `restore.${name}`,
-      what: fitting.length > 0 ? 'the directory in the backup that contains all of its files' : unknown,
+      what: fitting.length > 0 ? `the directory in the backup from which to restore ${name}` : unknown,
       placeholder: isSettings ? 'TODO-why' : 'TODO-path',
       otherwise,
       topic: fitting.length === 0 ? topicOfAbsent(one, sources) : undefined,
     },
     { fitting, others },
   );
-  if (Object.hasOwn(WITHOUT_BACKUP, value)) return { name, value: { [value]: WITHOUT_BACKUP[value] } };
+  if (Object.hasOwn(WITHOUT_BACKUP, value))
+    return { name, value: { [value]: WITHOUT_BACKUP[value]?.reason } };
   if (isSettings && !value.startsWith('/')) return { name, value: { project: value }, todo };
   // With the slash, a drill does not ask again whether a folder in the tar was meant.
   return { name, value: { files: isTar(value) ? `${value}/` : value }, todo };
@@ -109,7 +113,7 @@ function proposeSnapshot(
 }
 
 const OF_PROJECT =
-  'why it comes with the project, such as "settings" (it is fully committed to git); or { files: <path in the backup> } if a service keeps data there';
+  'why this directory needs no backup, such as "settings" (all of it is committed to git); or { files: <path in the backup> } if a service keeps data there';
 
 function whyUnknown(
   { name, place, services: [user = ''] }: PlaceWithoutEntry,

@@ -75,7 +75,8 @@ test('agrees with itself where a drill recovers, and is too slow over time', asy
   expect(html).toContain('Not all drills recovered in time');
   expect(html).toContain('1 of 2 drills recovered in time.');
   expect(html).toMatch(/<article class="bad" aria-labelledby="drill-quorum-loss">/);
-  const problem = '95 % of its last 20 recoveries have an RTA of up to 1 min 20 s, 60 s allowed';
+  const problem =
+    'the 95th percentile of its RTA is 1 min 20 s, which is over the limit of 60 s (based on 20 recoveries)';
   expect(html.split(problem)).toHaveLength(3);
   expect(html).toContain('p95 1 min 20 s, RTO 90 s');
 });

@@ -59,7 +59,7 @@ test('is 1 if the last recovery of a drill is older than allowed', async () => {
     {
       kind: 'wrong',
       drill: 'total-loss',
-      text: 'overdue: its last recovery is 27 h old, and it has to recover every 26 h',
+      text: 'overdue: it last recovered 27 h ago, but evidence.yml requires a successful run every 26 h. Run the drill, and check its schedule',
     },
   ]);
 });
@@ -182,7 +182,10 @@ test('is 1 for a drill that a rule names and that never ran', async () => {
   const status = await statusOf(night(MONDAY, [drillResult()]), rules, MONDAY);
   expect(status.exitCode).toBe(1);
   expect(status.problems).toMatchObject([
-    { drill: 'quorum-loss', text: 'overdue: it never recovered, and has to recover every 7 d' },
+    {
+      drill: 'quorum-loss',
+      text: 'overdue: it has never recovered, but evidence.yml requires a successful run every 7 d. Run the drill, and check its schedule',
+    },
   ]);
 });
 
@@ -327,7 +330,7 @@ test('measures objectives over the last recoveries at their 95th percentile', as
   );
   expect(missed.exitCode).toBe(1);
   expect(missed.problems.map(({ text }) => text)).toEqual([
-    '95 % of its last 20 recoveries have an RTA of up to 58.0 s, 57 s allowed',
+    'the 95th percentile of its RTA is 58.0 s, which is over the limit of 57 s (based on 20 recoveries)',
   ]);
 });
 

@@ -3,6 +3,7 @@ import { formatObjective, formatTime } from '../../../report/view/format.ts';
 import { asReachedHere } from '../../../support/project.ts';
 import type { History } from '../../../history/history.ts';
 import { formatAge } from '../../../support/clock.ts';
+import { count } from '../../../support/count.ts';
 import type { DrillHistory } from '../../../history/drill-history.ts';
 import type { DrillStatus } from './drill-status.ts';
 import { DEFAULT_SAMPLES, summarize } from '../../../history/percentile.ts';
@@ -51,10 +52,9 @@ export function describeDrillProblems(status: DrillStatus): Problem[] {
 function describeOverdue({ ageSeconds, requiredSeconds, isUsual, last }: DrillStatus): string {
   if (isUsual)
     return `overdue: no run since ${last?.at.slice(0, 10)}, although it ran on a schedule: restart the schedule, or set \`frequency\` for the drill in evidence.yml`;
-  const required = `has to recover every ${formatAge(requiredSeconds ?? 0)}`;
-  return ageSeconds === null
-    ? `overdue: it never recovered, and ${required}`
-    : `overdue: its last recovery is ${formatAge(ageSeconds)} old, and it ${required}`;
+  const actual =
+    ageSeconds === null ? 'it has never recovered' : `it last recovered ${formatAge(ageSeconds)} ago`;
+  return `overdue: ${actual}, but evidence.yml requires a successful run every ${formatAge(requiredSeconds ?? 0)}. Run the drill, and check its schedule`;
 }
 
 /** Returns a problem for each objective over time that the drill's last recoveries miss. A drill without a recovery misses none: it has other problems. */
@@ -67,7 +67,7 @@ export const judgeObjectives = ({ drill, last, recoveries }: DrillHistory, rules
       if (most === undefined || !summary || summary.p95 <= most) return [];
       return wrong(
         drill,
-        `95 % of its last ${summary.count} recoveries have an ${measure.toUpperCase()} of up to ${formatTime(summary.p95)}, ${formatObjective(most)} allowed`,
+        `the 95th percentile of its ${measure.toUpperCase()} is ${formatTime(summary.p95)}, which is over the limit of ${formatObjective(most)} (based on ${count(summary.count, 'recovery', 'recoveries')})`,
       );
     });
   });
