@@ -13,6 +13,8 @@ async function start(): Promise<void> {
   await runCommandLine(process.argv.slice(2), {
     description:
       'The part of swarm-drill for production hosts: records a manifest, and backs up and restores the state of a swarm.',
+    afterUsage:
+      'note: this file is the small build of swarm-drill for production hosts. For other commands, such as `run`, install the npm package.',
     commands: {
       manifest: async () => (await import('../src/cli/commands/manifest.ts')).manifestSubcommand,
       swarm: async () => (await import('../src/cli/commands/swarm/swarm.ts')).swarmSubcommand,

@@ -10,6 +10,8 @@ export type Commands = Readonly<Record<string, () => Promise<Command>>>;
 
 interface ProgramParts {
   readonly description: string;
+  /** Printed after the usage, if the command or a top-level option is unknown. */
+  readonly afterUsage?: string;
   readonly examples?: string;
   readonly commands: Commands;
   /** Changes help and usage errors before they are printed. */
@@ -40,7 +42,7 @@ export async function runCommandLine(args: readonly string[], parts: ProgramPart
 /** @param used the command that is loaded; any other text but `--version` loads all of them, to list them */
 async function createProgram(
   used: string,
-  { description, examples = '', commands, reword = (text) => text }: ProgramParts,
+  { description, examples = '', commands, afterUsage, reword = (text) => text }: ProgramParts,
 ): Promise<Command> {
   const load = Object.hasOwn(commands, used) ? commands[used] : undefined;
   const needed = load ? [load] : used === '--version' ? [] : Object.values(commands);
@@ -59,6 +61,7 @@ async function createProgram(
   // A command without a description is for other programs.
   for (const command of loaded) root.addCommand(command, { hidden: command.description() === '' });
   configure(root);
+  if (afterUsage !== undefined) root.showHelpAfterError(`${usageHint(root)}\n${afterUsage}`);
   return root;
 }
 

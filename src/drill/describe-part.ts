@@ -13,12 +13,15 @@ export const describeShare = (fact: PartFact): string =>
 export const describePart = (fact: PartFact): string =>
   `${count(fact.restored.files, 'file')} with ${formatSize(fact.restored.bytes)}; ${describeShare(fact)}`;
 
-const FOLDERS: Readonly<Record<string, string>> = { '.': 'its top', '*': 'other folders' };
+const FOLDERS: Readonly<Record<string, string>> = {
+  '.': 'the top-level directory',
+  '*': 'other directories',
+};
 
 /** Empty if each file was restored. */
-export const listNever = ({ never }: PartFact): string[] =>
+export const listNever = ({ never }: PartFact, nameOf = (folder: string): string => folder): string[] =>
   never.map(({ folder, files, bytes, isWhole }) => {
-    const name = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : folder;
+    const name = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : nameOf(folder);
     return `${isWhole && folder !== '.' ? 'all of' : `${count(files, 'file')} in`} ${name} (${formatSize(bytes)})`;
   });
 
@@ -30,15 +33,18 @@ export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
     ? undefined
     : `${count(tooLarge, 'file')} would not fit into any part: raise \`part\`, or name ${tooLarge === 1 ? 'it' : 'them'} in \`always\``;
 
-/** All of it, in one line. */
+/** Returns the share, what was never restored, and the estimate, in one line. */
 export function describeProgress(fact: PartFact): string {
-  const [never, estimate] = [listNever(fact), describeEstimate(fact)];
+  const [never, estimate] = [listNever(fact, (folder) => `the directory ${folder}/`), describeEstimate(fact)];
   return [
-    `${fact.of}: ${describeShare(fact)}`,
-    never.length === 0 ? 'each file at least once' : `never ${never.join(', ')}`,
+    `${fact.of} is restored in parts`,
+    `The runs of the last ${RECENT_DAYS} days restored ${formatShare(shareOf(fact))} of its ${formatSize(fact.all.bytes)}`,
+    never.length === 0
+      ? 'Each file has been restored at least once'
+      : `Not restored by any run yet: ${never.join(', ')}`,
     describeTooLarge(fact),
-    estimate && `all of it would take ${estimate}`,
+    estimate && `A full restore would take ${estimate}`,
   ]
     .filter(Boolean)
-    .join('; ');
+    .join('. ');
 }

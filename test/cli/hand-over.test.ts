@@ -50,5 +50,5 @@ test('an auditor checks an archive of the reports in ten commands', { timeout: 1
   rmSync(directory, { recursive: true });
   const hidden = await check(NEXT_VISIT);
   expect(hidden.exitCode).toBe(1);
-  expect(hidden.stdout).toContain('hidden runs: 1: ');
+  expect(hidden.stdout).toContain('hidden runs (1): ');
 });

@@ -58,6 +58,7 @@ test.for(['oldest', 'current'])(
     const unknown = await run(node, [bundle.file, 'run']);
     expect(unknown).toMatchObject({ exitCode: 64, stdout: '' });
     expect(unknown.stderr).toContain('expected a command: manifest, swarm');
+    expect(unknown.stderr).toContain('For other commands, such as `run`, install the npm package.');
   },
 );
 

@@ -159,7 +159,7 @@ const WAYS: Readonly<Record<string, Lost>> = {
       await killed;
     },
     told: async () => `${ping()} ${await status()}`,
-    reason: /^\/ping\/start .*did not end in /s,
+    reason: /^\/ping\/start .*started but recorded no result/s,
   },
   'the schedule is gone, or the machine is off': {
     lose: () => enterNights(2, () => ['shop']),

@@ -63,7 +63,7 @@ function buildPage(view: RunView) {
     moreFindings: sayMore(findings.length - MOST.findings, 'finding'),
     notChecked: [
       ...results.drills.flatMap(({ drill, parts = [] }) =>
-        parts.map((part) => `${drill} restores only a part in each run: ${describeProgress(part)}`),
+        parts.map((part) => `${drill}: ${describeProgress(part)}`),
       ),
       ...uncovered.filter((one) => 'accepted-by' in one).map(describeExclusion),
       ...describeUncovered(uncovered.filter((one) => !('accepted-by' in one)).map(({ object }) => object)),

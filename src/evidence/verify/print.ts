@@ -102,7 +102,11 @@ function renderAbsent({ absent }: Verification): string[] {
   const lines = absent.map(({ run, verdict, startedAt, findings, state, files }) => {
     if (verdict === 'did not end' && files.startsWith(NOTHING_STARTED)) return `  ${run}: ${state}: ${files}`;
     const drills = findings.length > 0 ? ` (${findings.join(', ')})` : '';
-    return `  ${run}: ${verdict}${drills}, started ${startedAt}, ${state}: ${files}`;
+    const where =
+      state === 'hidden'
+        ? 'hidden: the ledger gives no reason why its files are missing'
+        : `${state}: ${files}`;
+    return `  ${run}: ${verdict}${drills}, started ${startedAt}, ${where}`;
   });
   return ['Runs in the ledger whose files are not here:', ...limit(lines), ''];
 }
@@ -112,7 +116,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
   const of = (wanted: string): string[] =>
     absent.filter(({ state }) => state === wanted).map(({ run }) => run);
   const hidden = of('hidden');
-  if (hidden.length > 0) return `hidden runs: ${hidden.length}: ${limit(hidden).join(', ')}`;
+  if (hidden.length > 0) return `hidden runs (${hidden.length}): ${limit(hidden).join(', ')}`;
   if (points.find(({ point }) => point === 7)?.outcome !== 'passed')
     return 'hidden runs: not ruled out, because point 7 did not pass';
   const places = [

@@ -207,7 +207,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     reply.unasked,
     change && `probable cause: ${change.reason}. ${USE_COMPOSE}`,
     replaced &&
-      `the cause may be that the image ${replaced.image} could not be pulled, and the service ran a substitute. Make that image available, and run the drill again`,
+      `it ran a substitute image, because ${replaced.image} could not be pulled, and that may be the cause. Make the real image available, and run the drill again`,
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
   ].filter((one) => typeof one === 'string');

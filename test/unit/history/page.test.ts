@@ -56,7 +56,7 @@ test('shows the state of all drills first, then what is wrong', async () => {
   expect(html).toContain('<h1>Restore drills of Shop</h1>');
   expect(html).toContain('1 of 2 drills recovered in time.');
   expect(html).toContain(
-    '<strong>quorum-loss</strong>: not recovered in 2026-11-24T02-00-00Z: check &quot;rows match&quot; failed',
+    '<strong>quorum-loss</strong>: not recovered in the run 2026-11-24T02-00-00Z: check &quot;rows match&quot; failed',
   );
   expect(html.indexOf('id="drill-quorum-loss"')).toBeLessThan(html.indexOf('id="drill-total-loss"'));
 });

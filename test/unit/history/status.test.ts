@@ -85,7 +85,9 @@ test('is 1 if nights stop that nobody asked for in evidence.yml', async () => {
   expect(tomorrow.drills).toMatchObject([{ overdue: false, requiredSeconds: 26 * 3600, isUsual: true }]);
   const later = await statusOf(nights, {}, '2026-11-30T05:00:00.000Z');
   expect(later.exitCode).toBe(1);
-  expect(later.problems.at(-1)?.text).toMatch(/^overdue: no run since 2026-11-29, .* on a schedule:/);
+  expect(later.problems.at(-1)?.text).toMatch(
+    /^overdue: no run since 2026-11-29\. .* a run is expected every 26 h\./,
+  );
 });
 
 test.each<Rules>([
@@ -125,7 +127,7 @@ test('is 1 if the last run of a drill did not recover, and names the last recove
     lastRecoveredRun: { directory: '2026-11-23T02-00-00Z' },
   });
   expect(status.problems.map(({ text }) => text)).toEqual([
-    'not recovered in 2026-11-24T02-00-00Z: check "rows match" failed: 3 of 500 rows differ',
+    'not recovered in the run 2026-11-24T02-00-00Z: check "rows match" failed: 3 of 500 rows differ',
   ]);
 });
 
@@ -218,7 +220,7 @@ test('is 2 for a damaged line, and still finds what the others say', async () =>
   const { status } = buildStatus(await readHistory(reports.path), { now: MONDAY, rules: {} });
   expect(status).toMatchObject({ exitCode: 2, drills: [{ state: 'recovered' }] });
   expect(status.problems.map(({ text: words }) => words)).toEqual([
-    'the ledger was changed or damaged in line 2: check it with `node src/cli/start.mjs verify`',
+    'the ledger was changed or damaged in line 2, so results may be missing here. Check it with `node src/cli/start.mjs verify`',
   ]);
 });
 

@@ -141,7 +141,7 @@ test('says what came of the drills if there is no room for their report, and tha
   const now = { now: AT, rules: {} };
   const [drill] = collectDrills(await readHistory(reports.path));
   expect(drill && describeDrillProblems(describeDrill(drill, false, now))).toMatchObject([
-    { text: expect.stringMatching(/^has no report in \S+: E/) as string },
+    { text: expect.stringMatching(/^has no report in the run \S+: E/) as string },
   ]);
   expect(printed).toContain('recovered: total-loss: ');
   expect(warned).toMatch(

@@ -126,7 +126,9 @@ function checkDrill(
   // Who looks at an archive may not know that time went on for it.
   const hint =
     Math.abs(Date.now() - until) < MINUTE_MS ? ' (to verify a past period, pass its end with --at)' : '';
-  for (const { from, to, due } of findGaps(rule, times, (time) => countedTime(pauses, drill, time))) {
+  const gaps = findGaps(rule, times, (time) => countedTime(pauses, drill, time));
+  const isOverdue = gaps.length > 0;
+  for (const { from, to, due } of gaps) {
     if (to === until && isLeftOut(drill, rule, from, ledger)) {
       findings.cannotShow(
         `${where}: not started since ${format(from)}, although other drills ran. If the drill was retired, record that in evidence.yml, under \`pauses\``,
@@ -144,7 +146,10 @@ function checkDrill(
     });
   }
   // What is due and missing has failed above.
-  if (counted.length === 0) findings.see(`${where}: no recovery yet, required every ${rule.every}`);
+  if (counted.length === 0)
+    findings.see(
+      `${where}: no recovery is recorded yet; one is required every ${rule.every}${isOverdue ? '' : ', and the first is not yet overdue'}`,
+    );
   else {
     const recovered = counted.filter(({ verdict }) => verdict === 'recovered').length;
     const closed = counted.length - recovered;

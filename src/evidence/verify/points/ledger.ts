@@ -43,9 +43,7 @@ export function checkLedger(reports: Scene, findings: Findings): void {
   const unpushed = ledger.entries.filter(isFromArtifact);
   for (const { directory } of unpushed)
     findings.see(`${directory}: its end was not pushed, and is taken from its statement`);
-  findings.see(
-    `its ${ledger.entries.length - unpushed.length} entries, several for each run, form an unbroken chain`,
-  );
+  findings.see(`its ${ledger.entries.length - unpushed.length} entries form an unbroken chain`);
 }
 
 function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {
@@ -166,7 +164,7 @@ function checkEntries(
     fail(
       end,
       `the run ${end.directory} is hidden: the ledger lists it, but its files are missing`,
-      `${end.directory} with the statement ${end.statement}, or an entry that says why it was removed`,
+      `the directory ${end.directory} (with evidence checksum ${end.statement}), or a ledger entry that says why it was removed`,
     );
 }
 

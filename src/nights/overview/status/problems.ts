@@ -25,33 +25,30 @@ export const exitCodeOf = (problems: readonly Problem[]): 0 | 1 | 2 =>
 
 export const describeDamage = ({ damaged }: History): string =>
   asReachedHere(
-    `the ledger was changed or damaged in line ${[...damaged].sort((a, b) => a - b).join(', ')}: check it with \`swarm-drill verify\``,
+    `the ledger was changed or damaged in line ${[...damaged].sort((a, b) => a - b).join(', ')}, so results may be missing here. Check it with \`swarm-drill verify\``,
   );
 
 export function describeDrillProblems(status: DrillStatus): Problem[] {
-  const { drill, state, reason, last, overdue, unreported } = status;
+  const { drill, state, overdue } = status;
   if (state === 'retired') return [];
   const problems: Problem[] = [];
-  if (state !== 'recovered' && state !== 'never ran') {
-    const where = `in ${last?.directory ?? ''}`;
-    const because = state === 'did not end' ? '' : `: ${reason}`;
-    problems.push(
-      wrong(
-        drill,
-        unreported === null
-          ? `${state.replace('-', ' ')} ${where}${because}`
-          : `has no report ${where}: ${unreported}`,
-      ),
-    );
-  }
+  if (state !== 'recovered' && state !== 'never ran') problems.push(wrong(drill, describeLastRun(status)));
   if (overdue) problems.push(wrong(drill, describeOverdue(status)));
   else if (state === 'never ran') problems.push({ kind: 'unknown', drill, text: 'never ran to completion' });
   return problems;
 }
 
+function describeLastRun({ state, reason, last, unreported }: DrillStatus): string {
+  const run = `the run ${last?.directory ?? ''}`;
+  if (unreported !== null) return `has no report in ${run}: ${unreported}`;
+  return state === 'did not end'
+    ? `${run} started but recorded no result, so it was probably killed or has hung. Check its log, and run the drill again`
+    : `${state.replace('-', ' ')} in ${run}: ${reason}`;
+}
+
 function describeOverdue({ ageSeconds, requiredSeconds, isUsual, last }: DrillStatus): string {
   if (isUsual)
-    return `overdue: no run since ${last?.at.slice(0, 10)}, although it ran on a schedule: restart the schedule, or set \`frequency\` for the drill in evidence.yml`;
+    return `overdue: no run since ${last?.at.slice(0, 10)}. Its earlier runs were regular, so a run is expected every ${formatAge(requiredSeconds ?? 0)}. Check the cron or CI job that starts it. If it should now run less often, set \`frequency\` in evidence.yml`;
   const actual =
     ageSeconds === null ? 'it has never recovered' : `it last recovered ${formatAge(ageSeconds)} ago`;
   return `overdue: ${actual}, but evidence.yml requires a successful run every ${formatAge(requiredSeconds ?? 0)}. Run the drill, and check its schedule`;

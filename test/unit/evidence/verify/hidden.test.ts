@@ -32,7 +32,7 @@ test('finds a night that was deleted, also if only the latest run is verified', 
     absent: [{ run: RED, verdict: 'not-recovered', findings: ['total-loss'], state: 'hidden' }],
   });
   const printed = renderVerification(verification);
-  expect(printed).toContain(`hidden runs: 1: ${RED}`);
+  expect(printed).toContain(`hidden runs (1): ${RED}`);
   expect(printed).toContain(
     `2026-11-24T02-15-07Z: recovered, started ${LATER}, key ${reports.key.id.slice(0, 16)}`,
   );

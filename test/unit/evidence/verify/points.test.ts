@@ -80,12 +80,15 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   expect(await pointOf(8, directory, await pin(reports))).toMatchObject({
     problems: [],
     notShown: [],
-    seen: ['drill quorum-loss: no recovery yet, required every 26h'],
+    seen: [
+      'drill quorum-loss: no recovery is recorded yet; one is required every 26h, and the first is not yet overdue',
+    ],
   });
   const now = NOW + 86_400_000;
-  expect((await pointOf(8, reports.path, await pin(reports, { now }))).problems).toMatchObject([
-    { where: 'drill quorum-loss', got: 'no result' },
-  ]);
+  expect(await pointOf(8, reports.path, await pin(reports, { now }))).toMatchObject({
+    problems: [{ where: 'drill quorum-loss', got: 'no result' }],
+    seen: ['drill quorum-loss: no recovery is recorded yet; one is required every 26h'],
+  });
 });
 
 test('point 8: does not decide about a drill that later nights leave out', async () => {

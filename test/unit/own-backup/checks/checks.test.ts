@@ -54,7 +54,7 @@ test('blames no backup for what a service does that runs another image than the 
     'a service is not ready: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'a service is not ready; the cause may be that the image postgres:15-alpine could not be pulled, and the service ran a substitute. Make that image available, and run the drill again. The error was: FATAL: incompatible (db)',
+    'a service is not ready; it ran a substitute image, because postgres:15-alpine could not be pulled, and that may be the cause. Make the real image available, and run the drill again. The error was: FATAL: incompatible (db)',
   ]);
 });
 
