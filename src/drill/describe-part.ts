@@ -38,7 +38,7 @@ export function describeProgress(fact: PartFact): string {
   const [never, estimate] = [listNever(fact, (folder) => `the directory ${folder}/`), describeEstimate(fact)];
   return [
     `${fact.of} is restored in parts`,
-    `The runs of the last ${RECENT_DAYS} days restored ${formatShare(shareOf(fact))} of its ${formatSize(fact.all.bytes)}`,
+    `In the ${RECENT_DAYS} days up to its last restore, the runs together covered ${formatShare(shareOf(fact))} of its ${formatSize(fact.all.bytes)}`,
     never.length === 0
       ? 'Each file has been restored at least once'
       : `Not restored by any run yet: ${never.join(', ')}`,

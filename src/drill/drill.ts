@@ -24,7 +24,7 @@ export function drill<W extends Seeded, B, K extends Backups, S, R extends Resto
   plan: Omit<Plan<W, B, K, S, R>, 'topology'> & Partial<Pick<Plan, 'topology'>>,
 ): Rehearsal {
   const file = callingFile();
-  requirePhases(plan);
+  requirePhases(nameOf(file, plan.variant), plan);
   const workload = onlyWorkloadOf(file);
   const { topology = workload?.topology, images = workload?.images } = plan;
   // The five types are the author's; the runner passes each function what the one before it returned.
@@ -53,12 +53,12 @@ export function callingFile(): string {
 }
 
 /** The types say so, too, in a dozen errors of which none names the phase. */
-function requirePhases(plan: Partial<Record<(typeof REQUIRED_PHASES)[number], unknown>>): void {
+function requirePhases(name: string, plan: Partial<Record<(typeof REQUIRED_PHASES)[number], unknown>>): void {
   const missing = REQUIRED_PHASES.filter((phase) => typeof plan[phase] !== 'function');
   if (missing.length === 0) return;
   const names = missing.map((phase) => `\`${phase}\``).join(', ');
   throw usage(
-    `${missing.length === 1 ? `phase ${names} is` : `phases ${names} are`} missing`,
+    `drill ${name}: ${missing.length === 1 ? `phase ${names} is` : `phases ${names} are`} missing`,
     'Add a function for each missing phase to the drill definition. docs/writing-drills.md has an example of each phase.',
   );
 }
@@ -68,12 +68,12 @@ function validate(name: string, plan: Conditions): void {
   const hint = `Correct the definition of the drill "${name}".`;
   if (typeof topology !== 'object')
     throw usage(
-      '`topology` is missing',
+      `drill ${name}: \`topology\` is missing`,
       'In the options of `drill()`, set the number of nodes, e.g. `topology: { managers: 1, workers: 2 }`, and list the images of your services in `images`. If your code contains `const shop = await stack(…)` or `composeProject(…)`, add `topology: shop.topology, images: shop.images` instead.',
     );
   if (typeof objectives !== 'object')
     throw usage(
-      '`objectives` is missing',
+      `drill ${name}: \`objectives\` is missing`,
       'Add `objectives` to the object that you pass to `drill()`, e.g. `objectives: { rto: minutes(5), rpo: minutes(5) }`, or `objectives: {}` for none.',
     );
   const { managers, workers } = topology;

@@ -51,7 +51,7 @@ test.for([
     'a phase that is missing',
     'no-drift',
     drillWith(RESTORE),
-    ['drill "no-drift": phase `drift` is missing', 'what to do: Add a function for each missing phase'],
+    ['drill no-drift: phase `drift` is missing', 'what to do: Add a function for each missing phase'],
   ],
   [
     'a file that can’t be loaded',

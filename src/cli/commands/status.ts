@@ -117,8 +117,8 @@ async function findRegressions(
 
 const HEADLINES = {
   0: 'status: ok. All drills recovered, and none is overdue',
-  1: 'status: failed. At least one drill did not recover, is overdue, or is over a limit (see above)',
-  2: 'status: unknown, for the reason above',
+  1: 'status: failed (see the problems above)',
+  2: 'status: unknown (see the reason above)',
 } as const;
 
 async function printStatus(

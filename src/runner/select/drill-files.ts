@@ -62,7 +62,8 @@ export function requireStartable(drills: readonly Startable[]): void {
   // Many name their file, with a line.
   const reasons = drills.map(({ name, mistake }) => {
     const reason = reasonOf(mistake);
-    return reason.includes(`${name}.drill.`) ? reason : `drill "${name}": ${reason}`;
+    const isNamed = reason.includes(`${name}.drill.`) || reason.startsWith(`drill ${name}:`);
+    return isNamed ? reason : `drill "${name}": ${reason}`;
   });
   if (others.length === 0) throw first instanceof DrillError ? reworded(first, reasons.join('')) : first;
   throw new DrillError(`no drill can start, because each has an error. The first error is in ${reasons[0]}`, {

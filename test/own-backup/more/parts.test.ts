@@ -108,7 +108,7 @@ test('a lost pack is found on the night of its part, and until it is back', asyn
 
 test('`status` and the evidence have the share', async () => {
   const share =
-    'photos is restored in parts. The runs of the last 30 days restored 100 % of its 3.0 MB. Each file has been restored at least once';
+    'photos is restored in parts. In the 30 days up to its last restore, the runs together covered 100 % of its 3.0 MB. Each file has been restored at least once';
   expect((await program('status', ...reports())).all).toContain(share);
   const statement = JSON.parse(
     await readFile(join(shop.path, 'reports/latest/evidence.json'), 'utf8'),

@@ -61,8 +61,8 @@ test.each([
 });
 
 test.each([
-  [['drift'], 'phase `drift` is missing'],
-  [['seed', 'verify'], 'phases `seed`, `verify` are missing'],
+  [['drift'], 'drill drill: phase `drift` is missing'],
+  [['seed', 'verify'], 'drill drill: phases `seed`, `verify` are missing'],
 ])('refuses a plan without %j', (phases, message) => {
   const incomplete = { ...plan, ...Object.fromEntries(phases.map((phase) => [phase, undefined])) };
   expect(() => drill('incomplete', incomplete)).toThrow(expect.objectContaining({ message, blame: 'usage' }));

@@ -127,7 +127,7 @@ function checkDrill(
   const hint =
     Math.abs(Date.now() - until) < MINUTE_MS ? ' (to verify a past period, pass its end with --at)' : '';
   const gaps = findGaps(rule, times, (time) => countedTime(pauses, drill, time));
-  const isOverdue = gaps.length > 0;
+  const isFirstPeriod = gaps.length === 0 && !older;
   for (const { from, to, due } of gaps) {
     if (to === until && isLeftOut(drill, rule, from, ledger)) {
       findings.cannotShow(
@@ -148,7 +148,7 @@ function checkDrill(
   // What is due and missing has failed above.
   if (counted.length === 0)
     findings.see(
-      `${where}: no recovery is recorded yet; one is required every ${rule.every}${isOverdue ? '' : ', and the first is not yet overdue'}`,
+      `${where}: no recovery is recorded yet; one is required every ${rule.every}${isFirstPeriod ? ', but that much time has not passed yet' : ''}`,
     );
   else {
     const recovered = counted.filter(({ verdict }) => verdict === 'recovered').length;

@@ -81,7 +81,7 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
     problems: [],
     notShown: [],
     seen: [
-      'drill quorum-loss: no recovery is recorded yet; one is required every 26h, and the first is not yet overdue',
+      'drill quorum-loss: no recovery is recorded yet; one is required every 26h, but that much time has not passed yet',
     ],
   });
   const now = NOW + 86_400_000;
