@@ -77,17 +77,22 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   const facts = 'frequency: [{ drill: quorum-loss, every: 26h }]\n';
   await reports.addRun({ facts });
   const { directory } = await reports.addRun({ facts, startedAt: '2026-11-24T02:15:07.120Z' });
+  const required = 'drill quorum-loss: no recovery is recorded yet; one is required every 26h';
+  // A single run does not show since when the rule has applied.
   expect(await pointOf(8, directory, await pin(reports))).toMatchObject({
     problems: [],
     notShown: [],
-    seen: [
-      'drill quorum-loss: no recovery is recorded yet; one is required every 26h, but that much time has not passed yet',
-    ],
+    seen: [required],
+  });
+  const inFirstPeriod = { now: Date.parse('2026-11-24T03:00:00Z') };
+  expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
+    problems: [],
+    seen: [`${required}, but that much time has not passed yet`],
   });
   const now = NOW + 86_400_000;
   expect(await pointOf(8, reports.path, await pin(reports, { now }))).toMatchObject({
     problems: [{ where: 'drill quorum-loss', got: 'no result' }],
-    seen: ['drill quorum-loss: no recovery is recorded yet; one is required every 26h'],
+    seen: [required],
   });
 });
 
