@@ -37,8 +37,8 @@ export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
 export function describeProgress(fact: PartFact): string {
   const [never, estimate] = [listNever(fact, (folder) => `the directory ${folder}/`), describeEstimate(fact)];
   return [
-    `${fact.of} is restored in parts`,
-    `In the ${RECENT_DAYS} days up to its last restore, the runs together covered ${formatShare(shareOf(fact))} of its ${formatSize(fact.all.bytes)}`,
+    `each run restores only a part of the restore target "${fact.of}" (${formatSize(fact.all.bytes)})`,
+    `The latest run and the runs of the ${RECENT_DAYS} days before it restored ${formatShare(shareOf(fact))} of the data`,
     never.length === 0
       ? 'Each file has been restored at least once'
       : `Not restored by any run yet: ${never.join(', ')}`,

@@ -60,9 +60,11 @@ export async function sendMessage(
   const deliveries = await deliver(message, recipients);
   // After an error, "delivered" alone would read as if something had worked after all.
   const what = message.event === 'failed' ? ' the message "no drill ran"' : '';
+  // A ping gets two messages, and both may fail in the same way.
+  const prefix = message.event === 'start' ? 'notify (message "run started")' : 'notify';
   for (const delivery of deliveries)
     if (message.event !== 'start' || delivery.result === 'failed')
-      print(`notify: ${describeDelivery(delivery)}${delivery.result === 'delivered' ? what : ''}`);
+      print(`${prefix}: ${describeDelivery(delivery)}${delivery.result === 'delivered' ? what : ''}`);
   await recordDeliveries(reports, message, deliveries).catch((error: unknown) =>
     print(`warning: the delivery status of the notifications was not recorded: ${reasonOf(error)}`),
   );

@@ -29,7 +29,7 @@ test('prints how long a drill took when it last ran, and its verdict, also if on
   const list = async (...args: string[]) =>
     (await swarmDrill('list', '--reports', reports.path, ...args)).stdout;
   const stdout = await list();
-  expect(stdout).toMatch(/total-loss .*│ 1 min 44 s, recovered +│/);
+  expect(stdout).toMatch(/total-loss .*│ recovered \(took 1 min 44 s\) +│/);
   expect(stdout).toMatch(/single-manager .*│ never +│/);
   expect(JSON.parse(await list('--json'))).toContainEqual(
     expect.objectContaining({
@@ -50,7 +50,7 @@ test('prints the last result of a run that the ledger does not have', async () =
   const run = buildRun([buildReport(recoveredSample())]);
   await writeBelow(reports.path, '2026-11-23T02-15-07Z/run.json', JSON.stringify(run));
   const { stdout } = await swarmDrill('list', '--reports', reports.path);
-  expect(stdout).toMatch(/total-loss .*│ 1 min 44 s, recovered +│/);
+  expect(stdout).toMatch(/total-loss .*│ recovered \(took 1 min 44 s\) +│/);
 });
 
 test('prints a table with a line for each drill', async () => {

@@ -70,7 +70,7 @@ const tabulate = (rows: readonly Row[]): string[][] => [
     String(topology.workers),
     formatObjective(objectives.rtoSeconds),
     formatObjective(objectives.rpoSeconds),
-    last ? `${formatTime(last.totalSeconds)}, ${last.verdict}` : 'never',
+    last ? `${last.verdict} (took ${formatTime(last.totalSeconds)})` : 'never',
     file,
   ]),
 ];

@@ -54,26 +54,32 @@ function conclude({ exitCode, points, undecided }: Verification): string[] {
       'what to conclude: These are the results as they were signed, including drills that did not recover.',
       'passed: nothing failed',
     ];
+  const failed = points.flatMap(({ point, outcome }) => (outcome === 'failed' ? point : []));
   if (exitCode === 1)
     return [
-      'what to conclude: The evidence is inconsistent, or a required action is outstanding. Get an explanation for each problem before you rely on the affected run.',
+      `what to do: Get an explanation for each problem under ${namePoints(failed)}. Until then, do not rely on the affected runs.`,
       `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
     ];
-  const names = `${undecided.length === 1 ? 'point' : 'points'} ${new Intl.ListFormat('en-GB').format(undecided.map(String))}`;
+  const names = namePoints(undecided);
   return [
     `what to do: Resolve what is listed under ${names}, and verify again. Optional points may stay unproven.`,
     `not decided: the evidence could not be fully verified. No point failed, but the essential ${names} ${undecided.length === 1 ? 'is' : 'are'} unproven`,
   ];
 }
 
+function namePoints(points: readonly number[]): string {
+  const numbers = [...new Set(points)].toSorted((a, b) => a - b).map(String);
+  return `${numbers.length === 1 ? 'point' : 'points'} ${new Intl.ListFormat('en-GB').format(numbers)}`;
+}
+
 const LEGEND =
-  'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
+  'The evidence was checked on these points, each of which is a requirement. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
   1: 'runs, reviews and approvals are signed with a key that you trust (runs from before signing began need no signature)',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
-  4: 'no file of a run was changed, removed or added',
+  4: 'the files of each run are complete and unchanged, and none was added',
   5: 'the reports match the journals that were recorded during the drills',
   6: 'the verdicts match the results of the checks',
   7: 'the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
@@ -120,7 +126,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
   if (points.find(({ point }) => point === 7)?.outcome !== 'passed')
     return 'hidden runs: not ruled out, because point 7 did not pass';
   const places = [
-    [recorded - absent.length, 'here'],
+    [recorded - absent.length, 'in this directory'],
     [of('removed').length, 'removed on purpose'],
     [of('elsewhere').length, 'stored elsewhere'],
   ] as const;

@@ -80,7 +80,9 @@ export class Findings {
   /** Adds what was found in a part of the run, with its place in front. */
   include(place: string, part: Findings): void {
     this.#seen.push(...part.#seen.map((line) => `${place}/${line}`));
-    this.#notShown.push(...part.#notShown.map((line) => `${place}: ${line}`));
+    this.#notShown.push(
+      ...part.#notShown.map((line) => `a run that was merged into it (in ${place}): ${line}`),
+    );
     this.fail(...part.#problems.map((problem) => ({ ...problem, where: `${place}/${problem.where}` })));
   }
 

@@ -48,8 +48,8 @@ export class TemporaryFailure extends DrillError {
   /** How long the server asks to wait before the next attempt. */
   readonly wait: Seconds;
 
-  constructor(reason: string, wait: Seconds = seconds(0)) {
-    super(reason, { code: 'not-delivered' });
+  constructor(reason: string, wait: Seconds = seconds(0), hint?: string) {
+    super(reason, { code: 'not-delivered', hint });
     this.wait = wait;
   }
 }
@@ -71,7 +71,7 @@ export async function withAttempts<T>(
       const pause = Math.max(asked, pauses[attempts - 1] ?? Infinity);
       const isLast = monotonic() + pause > end;
       if (isLast && attempts > 1)
-        throw new DrillError(`attempt ${attempts}`, { code: 'not-delivered', cause: error });
+        throw new DrillError(`gave up after ${attempts} attempts`, { code: 'not-delivered', cause: error });
       if (isLast) throw error;
       await sleep(pause * 1000);
     }
@@ -100,7 +100,7 @@ export async function request(
     });
     text = await response.text();
   } catch (error) {
-    throw new TemporaryFailure(connectionReason(error, limit));
+    throw new TemporaryFailure(connectionReason(error, limit), seconds(0), CHECK_ADDRESS);
   }
   if (response.ok) return text;
   const { status } = response;
@@ -130,6 +130,9 @@ function askedWait(headers: Headers, said: string): Seconds | undefined {
   if (headers.get('x-ratelimit-remaining') === '0' && reset > 0) return until(reset * 1000);
   return /rate limit/i.test(said) ? seconds(60) : undefined;
 }
+
+const CHECK_ADDRESS =
+  'Check the URL of this notification target, and that this machine can reach it. `swarm-drill notify test` sends a test message.';
 
 /** Returns the code of the system's error: its message contains the address, which may be part of the secret. */
 function connectionReason(error: unknown, limit: Seconds): string {

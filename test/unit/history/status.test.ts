@@ -131,6 +131,12 @@ test('is 1 if the last run of a drill did not recover, and names the last recove
   ]);
 });
 
+test('says where the further problems of a drill are listed', async () => {
+  const entries = night(MONDAY, [{ ...failed, reason: 'a is missing (and 2 more problems)' }]);
+  const { problems } = await statusOf(entries, {}, MONDAY);
+  expect(problems[0]?.text).toMatch(/: a is missing\. The report of that run lists 2 more problems$/);
+});
+
 test('is 1 after a run that started and did not end', async () => {
   const entries = [
     ...night(MONDAY, [drillResult()]),

@@ -1,4 +1,5 @@
 // What is wrong with a drill, in words for a monitor.
+import { splitReason } from '../../../model/advised-text.ts';
 import { formatObjective, formatTime } from '../../../report/view/format.ts';
 import { asReachedHere } from '../../../support/project.ts';
 import type { History } from '../../../history/history.ts';
@@ -41,9 +42,10 @@ export function describeDrillProblems(status: DrillStatus): Problem[] {
 function describeLastRun({ state, reason, last, unreported }: DrillStatus): string {
   const run = `the run ${last?.directory ?? ''}`;
   if (unreported !== null) return `has no report in ${run}: ${unreported}`;
+  const { first, more } = splitReason(reason);
   return state === 'did not end'
     ? `${run} started but recorded no result, so it was probably killed or has hung. Check its log, and run the drill again`
-    : `${state.replace('-', ' ')} in ${run}: ${reason}`;
+    : `${state.replace('-', ' ')} in ${run}: ${first}${more === undefined ? '' : `. The report of that run lists ${more}`}`;
 }
 
 function describeOverdue({ ageSeconds, requiredSeconds, isUsual, last }: DrillStatus): string {

@@ -1,5 +1,5 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
-import { splitAdvice } from '../../../model/advised-text.ts';
+import { splitAdvice, splitReason } from '../../../model/advised-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { CHECK_RULES } from '../../../model/check-kinds.ts';
 import type { Report } from '../../schema.ts';
@@ -34,7 +34,7 @@ export function briefReason(
   { reason }: Pick<Report, 'reason'>,
   formatMore = (more: string): string => ` (and ${more})`,
 ): string {
-  const [, first = reason, more] = /^(.*) \(and (\d+ more problems?)\)$/s.exec(reason) ?? [];
+  const { first, more } = splitReason(reason);
   return `${splitAdvice(first).text}${more === undefined ? '' : formatMore(more)}`;
 }
 

@@ -33,6 +33,7 @@ test('finds a night that was deleted, also if only the latest run is verified', 
   });
   const printed = renderVerification(verification);
   expect(printed).toContain(`hidden runs (1): ${RED}`);
+  expect(printed).toMatch(/^what to do: Get an explanation for each problem under points? 7\b/m);
   expect(printed).toContain(
     `2026-11-24T02-15-07Z: recovered, started ${LATER}, key ${reports.key.id.slice(0, 16)}`,
   );
@@ -83,7 +84,7 @@ test('names the runs of other CI jobs with their verdicts, those first that did 
       { verdict: 'recovered', state: 'elsewhere', files: jobs[1] },
     ]);
     expect(printed).toContain(
-      'hidden runs: none. The ledger lists 4 runs, and each is accounted for: 1 here, 3 stored elsewhere',
+      'hidden runs: none. The ledger lists 4 runs, and each is accounted for: 1 in this directory, 3 stored elsewhere',
     );
   }
 });

@@ -196,7 +196,7 @@ describe('a webhook that fails', () => {
     await using server = await HttpServer.start(({ path }) => ({ status: 500, body: `cannot POST ${path}` }));
     const delivery = await failWith(server);
     expect(delivery).toMatchObject({ result: 'failed' });
-    expect(delivery?.reason).toBe('attempt 3: the server answered 500: cannot POST [secret]');
+    expect(delivery?.reason).toBe('gave up after 3 attempts: the server answered 500: cannot POST [secret]');
     expect(server.received).toHaveLength(3);
   });
 
@@ -251,7 +251,7 @@ describe('a webhook that fails', () => {
   test('ends after its time limit if the server never answers', async () => {
     await using server = await HttpServer.start(() => 'never');
     const delivery = await failWith(server, IMPATIENT);
-    expect(delivery?.reason).toBe('attempt 3: no answer within 100 ms');
+    expect(delivery?.reason).toBe('gave up after 3 attempts: no answer within 100 ms');
     expect(delivery?.seconds).toBeLessThan(3);
   });
 
@@ -271,7 +271,7 @@ describe('a webhook that fails', () => {
     await server[Symbol.asyncDispose]();
     vi.stubEnv('HOOK', url);
     const delivery = await deliverTo({ kind: 'ntfy', 'url-env': 'HOOK' }, brokenNight());
-    expect(delivery?.reason).toBe('attempt 3: no connection (ECONNREFUSED)');
+    expect(delivery?.reason).toBe('gave up after 3 attempts: no connection (ECONNREFUSED)');
   });
 
   test.each([
