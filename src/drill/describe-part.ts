@@ -38,7 +38,7 @@ export function describeProgress(fact: PartFact): string {
   const [never, estimate] = [listNever(fact, (folder) => `the directory ${folder}/`), describeEstimate(fact)];
   return [
     `each run restores only a part of the restore target "${fact.of}" (${formatSize(fact.all.bytes)})`,
-    `The latest run and the runs of the ${RECENT_DAYS} days before it restored ${formatShare(shareOf(fact))} of the data`,
+    `The last restore and those of the ${RECENT_DAYS} days before it covered ${formatShare(shareOf(fact))} of the data`,
     never.length === 0
       ? 'Each file has been restored at least once'
       : `Not restored by any run yet: ${never.join(', ')}`,

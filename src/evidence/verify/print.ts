@@ -57,7 +57,7 @@ function conclude({ exitCode, points, undecided }: Verification): string[] {
   const failed = points.flatMap(({ point, outcome }) => (outcome === 'failed' ? point : []));
   if (exitCode === 1)
     return [
-      `what to do: Get an explanation for each problem under ${namePoints(failed)}. Until then, do not rely on the affected runs.`,
+      `what to do: Get an explanation for each problem under ${namePoints(failed)} before you rely on this evidence.`,
       `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
     ];
   const names = namePoints(undecided);
@@ -73,7 +73,7 @@ function namePoints(points: readonly number[]): string {
 }
 
 const LEGEND =
-  'The evidence was checked on these points, each of which is a requirement. "Unproven" means that the evidence is not enough to decide.';
+  'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
   1: 'runs, reviews and approvals are signed with a key that you trust (runs from before signing began need no signature)',
@@ -126,7 +126,7 @@ function describeHidden({ absent, points, recorded }: Verification): string {
   if (points.find(({ point }) => point === 7)?.outcome !== 'passed')
     return 'hidden runs: not ruled out, because point 7 did not pass';
   const places = [
-    [recorded - absent.length, 'in this directory'],
+    [recorded - absent.length, 'in the reports directory'],
     [of('removed').length, 'removed on purpose'],
     [of('elsewhere').length, 'stored elsewhere'],
   ] as const;

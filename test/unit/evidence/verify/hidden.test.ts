@@ -84,7 +84,7 @@ test('names the runs of other CI jobs with their verdicts, those first that did 
       { verdict: 'recovered', state: 'elsewhere', files: jobs[1] },
     ]);
     expect(printed).toContain(
-      'hidden runs: none. The ledger lists 4 runs, and each is accounted for: 1 in this directory, 3 stored elsewhere',
+      'hidden runs: none. The ledger lists 4 runs, and each is accounted for: 1 in the reports directory, 3 stored elsewhere',
     );
   }
 });
