@@ -138,7 +138,7 @@ export const DUMP = '/dump';
 function folder(name: string): string {
   if (name === DUMP) return 'the dump';
   if (name === '*') return 'all folders';
-  return name === '.' ? 'the top-level folder' : `folder ${name}`;
+  return name === '.' ? 'the root directory, without its subdirectories' : `folder ${name}`;
 }
 
 const format = (number: number): string => number.toLocaleString('en');

@@ -30,14 +30,11 @@ export function measureConcurrency(
 /** A smaller gain is that of drills that overlapped for a moment, or not at all. */
 const NOTABLE = 1.05;
 
-/**
- * Returns e.g. `the drills took 12 min 0.0 s in total, in 7 min 0.0 s: at most 1.7 times as fast as one after the other`; null if they
- * ran one after the other. It is an upper bound: drills that share a machine are slower than those that have it for themselves.
- */
+/** Returns how long the drills took together and individually; null if they ran one after the other. */
 export function describeGain({ drillSeconds, elapsedSeconds, gain }: Run['concurrency']): string | null {
   if (gain < NOTABLE) return null;
   return (
-    `the drills took ${formatSeconds(drillSeconds)} in total and ${formatSeconds(elapsedSeconds)} of wall-clock time: ` +
-    `at most ${gain.toFixed(1)} times as fast as a sequential run`
+    `the drills ran in parallel and took ${formatSeconds(elapsedSeconds)}; ` +
+    `their individual times add up to ${formatSeconds(drillSeconds)}`
   );
 }

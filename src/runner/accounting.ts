@@ -44,7 +44,7 @@ function describe(backups: readonly AccountedBackup[], excuses: string): string[
     ...(others.length === 0
       ? []
       : [
-          `note: no drill restores ${count(others.length, 'item')} of the backup (${formatRoughly(bytes)}); the page of the run lists ${others.length === 1 ? 'it' : 'them'}`,
+          `note: the backup also contains data that no drill restores (${count(others.length, 'file or directory', 'files or directories')}, ${formatRoughly(bytes)}). The report lists it`,
         ]),
   ];
 }

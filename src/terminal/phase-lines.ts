@@ -36,7 +36,7 @@ export function createPhaseLines({ green, red }: Palette): (event: JournalEvent)
     if (event.event === 'mark' && event.mark === 'first-response') hasAnswered = true;
     if (event.event === 'failed') return fail(event.reason);
     if (event.event === 'check' && event.check.result === 'fail')
-      return fail(`check failed: ${event.check.name}: ${event.check.detail}`);
+      return fail(`check "${event.check.name}" failed: ${event.check.detail}`);
     if (event.event !== 'phase' && event.event !== 'end') return [];
     if (current?.phase === 'first-response' && !hasAnswered) current.hasFailed = true;
     const lines = endPhase(event.t);

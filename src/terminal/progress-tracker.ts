@@ -8,6 +8,8 @@ interface TrackedStep {
   readonly parent: number | null;
   readonly name: string;
   readonly start: number;
+  /** Set if the drill failed during this step. A drill that was killed never ends its steps. */
+  isAbandoned?: boolean;
   wait?: { readonly because: string; readonly since: number };
 }
 
@@ -38,6 +40,7 @@ export class ProgressTracker {
     this.#origin = Math.min(this.#origin, monotonic() - event.t);
     if (event.event === 'phase') this.phase = { name: event.phase, start: event.t };
     else if (event.event === 'end') this.phase = undefined;
+    else if (event.event === 'failed') for (const step of this.#steps.values()) step.isAbandoned = true;
     else if (event.event === 'step') {
       this.#steps.set(event.id, { parent: event.parent, name: event.name, start: event.t });
     } else if (event.event === 'step-end') {
@@ -53,7 +56,7 @@ export class ProgressTracker {
 
   /** Returns the running steps, outermost first. */
   runningSteps(): TrackedStep[] {
-    return [...this.#steps.values()];
+    return [...this.#steps.values()].filter(({ isAbandoned }) => !isAbandoned);
   }
 
   /** Returns the seconds since the drill started. */

@@ -38,7 +38,7 @@ export function describeOutcome(
   const missed = exceptions.slice(0, -1).flatMap((one) => one.suppressedUntil ?? one.dueDate ?? []);
   const before = missed.length === 0 ? '' : `, and before that ${[...new Set(missed)].join(', ')}`;
   const known = [cause, owner && `owner ${owner}`, ticket].filter(Boolean).join(', ');
-  const because = known === '' ? '' : `: ${known}`;
+  const because = known === '' ? '' : ` (recorded details: ${known})`;
   if (closing) {
     const { person, at, comment, retest = '' } = closing;
     const run = ends.find(({ statement }) => statement === retest)?.directory;

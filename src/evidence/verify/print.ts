@@ -80,7 +80,7 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'the files of each run are complete and unchanged, and none was added',
-  5: 'the reports match the journals that were recorded during the drills',
+  5: 'the reports match the journal files of the drills',
   6: 'the verdicts match the results of the checks',
   7: 'the ledger (the list of runs) is intact, and the files of each run in it are accounted for',
   8: 'the drills ran as often as required',
@@ -125,6 +125,8 @@ function describeHidden({ absent, points, recorded }: Verification): string {
   if (hidden.length > 0) return `hidden runs (${hidden.length}): ${limit(hidden).join(', ')}`;
   if (points.find(({ point }) => point === 7)?.outcome !== 'passed')
     return 'hidden runs: not ruled out, because point 7 did not pass';
+  if (recorded > 0 && absent.length === 0)
+    return `hidden runs: none. The ledger lists ${count(recorded, 'run')}, and no run is missing from the reports directory`;
   const places = [
     [recorded - absent.length, 'in the reports directory'],
     [of('removed').length, 'removed on purpose'],

@@ -46,7 +46,13 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
   await checkArtifacts(reports, pinned, artifacts);
   const points = [
     ...(reports.runs.length === 0
-      ? [check(1, (own) => own.cannotShow('no run has its files here: only the ledger is verified'))]
+      ? [
+          check(1, (own) =>
+            own.cannotShow(
+              'the signatures of the runs cannot be checked, because the directory contains the files of no run',
+            ),
+          ),
+        ]
       : reports.runs.flatMap(resultsOf)),
     check(7, (findings) => checkLedger(all, findings)),
     check(8, (findings) => checkCadence(all, findings)),

@@ -131,3 +131,7 @@ function observe(judged: Judged, accept: (thing: string) => string): Observation
     ? { unproven: detail, isOpen: true, findings }
     : { compared, differences: [], detail, excluded, findings };
 }
+
+/** Why a check of the application's files does not apply. */
+export const NO_FILES =
+  'no application files were restored; files in the volumes of database services are not checked here';

@@ -1,7 +1,7 @@
 // Whether the job copies the folders that the application writes to: it may go on copying one that nobody uses any longer.
 import { DAY } from '../../store/age.ts';
 import { count } from '../../support/count.ts';
-import type { Finding, Judged, Past } from './findings.ts';
+import { type Finding, type Judged, NO_FILES, type Past } from './findings.ts';
 import type { SurveyedFolder } from './survey.ts';
 
 /** A folder got files every day if it did on so many of its last four or two weeks: offices have weekends. */
@@ -24,7 +24,7 @@ export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past
     usual: {},
     sound: folders.flatMap((one, index) => (quiet[index] ? [] : thingOf(one))),
     compared,
-    detail: folders.length === 0 ? 'no application files were restored' : describeNewest(newest, compared),
+    detail: folders.length === 0 ? NO_FILES : describeNewest(newest, compared),
   };
 }
 

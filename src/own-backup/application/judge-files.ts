@@ -3,7 +3,7 @@ import { count } from '../../support/count.ts';
 import { noteInFull } from '../../support/redaction/in-full.ts';
 import { formatShare, formatSize } from '../../support/size.ts';
 import { asWallTime, type RestoredApplication } from './application.ts';
-import type { Finding, Judged, Past } from './findings.ts';
+import { type Finding, type Judged, NO_FILES, type Past } from './findings.ts';
 import { describeShare } from './describe-share.ts';
 import { type FileKind, type FormatsRead, type KindRead, readFormats } from './formats/read-formats.ts';
 import {
@@ -111,7 +111,7 @@ function describeRead(
   { all, read, unrecognised }: Readonly<Record<'all' | 'read' | 'unrecognised', number>>,
   share: string,
 ): string {
-  if (all === 0) return 'no application files were restored';
+  if (all === 0) return NO_FILES;
   if (read === 0) return 'no file could be read within the time budget';
   if (read === unrecognised) return `no known format among the ${count(read, 'file')} read`;
   const extent =

@@ -59,7 +59,10 @@ export async function keepProof(
 async function write(drillFile: string, proof: Proof): Promise<void> {
   const file = fileOf(drillFile);
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
-    () => console.log(`wrote ${relative(process.cwd(), file)}: commit it, and the next run takes less time`),
+    () =>
+      console.log(
+        `wrote ${relative(process.cwd(), file)}, which records whether each expectation also passes on empty volumes. Commit the file, so that later runs can skip this extra test`,
+      ),
     () => undefined,
   );
 }

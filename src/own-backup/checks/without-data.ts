@@ -80,7 +80,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
     if (others.length === 0)
-      return notChecked('only databases and data stores were restored, and other checks cover those');
+      return notChecked('all restored data belongs to database services, which other checks cover');
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };

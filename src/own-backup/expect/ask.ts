@@ -97,14 +97,16 @@ async function askUntilClear(
       return { done: { holds: false, found: crash.found, missing: 'service' } as const };
     const found = isSilent ? 'no answer' : reply.found;
     if (wrong?.found !== found) wrong = { found, since: now };
-    return now - wrong.since >= longest ? { done: reply } : { notYet: (crash ?? reply).found };
+    return now - wrong.since >= longest
+      ? { done: reply }
+      : { notYet: crash?.found ?? (isSilent ? reply.found : `the last result was ${reply.found}`) };
   };
   let missing: Reply['missing'] = 'service';
   try {
     // First, since a service that can't start says why; a question would only find that nothing answers.
     if (services.length > 0) await awaitRunning(swarm, services, { limit, patience: crashes });
     missing = 'answer';
-    const reply = await waitUntil('a response', ask, { limit });
+    const reply = await waitUntil('the expected result', ask, { limit });
     if (reply instanceof DrillError) throw reply;
     return reply.isServerError ? await withOwnError(swarm, question, reply) : reply;
   } catch (error) {

@@ -52,8 +52,8 @@ export function warnOfUnequalLoad(drills: readonly Pick<Report, 'name' | 'sideBy
   const most = rest.at(-1);
   if (!least || !most || most.others - least.others <= SAME) return null;
   return (
-    `Recovery times are not comparable: during recovery, drill ${least.name} shared its machine with ` +
-    `${formatOthers(least.others)}, but drill ${most.name} shared its machine with ${formatOthers(most.others)}. ` +
+    `Recovery times are not comparable: the drills ran in parallel, and the drill "${most.name}" ` +
+    `had more load from other drills than "${least.name}". ` +
     'For comparable times, run the drills with --jobs 1.'
   );
 }

@@ -28,7 +28,9 @@ test('names each explained finding with its owner and its date', async () => {
   });
   const page = await readPage();
   expect(page).toContain('Open findings');
-  expect(page).toContain('open, due 2099-01-31, and before that 2098-12-31: the disk was full, owner Ada');
+  expect(page).toContain(
+    'open, due 2099-01-31, and before that 2098-12-31 (recorded details: the disk was full, owner Ada',
+  );
   const green = await reports.addRun({ startedAt: '2026-11-24T02:15:07.120Z' });
   await addAttestation(reports, red.directory, { ...about, role: 'closed-by', retest: green.directory });
   expect(await readPage()).not.toContain('Open findings');

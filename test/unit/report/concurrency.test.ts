@@ -30,7 +30,7 @@ test.each([
 
 test('describes the gain as an upper bound', () => {
   expect(describeGain({ drillSeconds: 720, elapsedSeconds: 420, gain: 1.714 })).toBe(
-    'the drills took 12 min in total and 7 min of wall-clock time: at most 1.7 times as fast as a sequential run',
+    'the drills ran in parallel and took 7 min; their individual times add up to 12 min',
   );
 });
 

@@ -45,7 +45,7 @@ test('without --verbose, prints an aligned line for each phase, and a failed che
   expect(phases.length).toBeGreaterThan(5);
   expect(new Set(phases.map(({ length }) => length)).size).toBe(1);
   expect(phases.filter((line) => line.includes('failed'))).toEqual([expect.stringContaining('verify')]);
-  const at = lines.findIndex((line) => line.includes('check failed: rows match'));
+  const at = lines.findIndex((line) => line.includes('check "rows match'));
   expect(lines[at + 1]).toMatch(/verify +failed/);
   expect(lines).toHaveLength(phases.length + 2);
 });
@@ -110,4 +110,12 @@ test('a long step says every half minute that it goes on, and how long it took l
     'd:   restore db: 1 min so far, last time 50.0 s',
   ]);
   expect(tracker.describeProgress()).toBe('about 35 %, last time 3 min 20 s');
+});
+
+test('a step of a killed drill no longer counts as running', () => {
+  const tracker = new ProgressTracker('shop');
+  tracker.apply({ t: 0, event: 'step', id: 1, parent: null, name: 'load the dump' } as JournalEvent);
+  expect(tracker.runningSteps()).toHaveLength(1);
+  tracker.apply({ t: 1, event: 'failed', phase: 'restore', reason: 'killed' } as JournalEvent);
+  expect(tracker.runningSteps()).toEqual([]);
 });

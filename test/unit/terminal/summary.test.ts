@@ -403,8 +403,10 @@ test('says what running side by side gained, if anything', () => {
   const report = buildReport(recoveredSample());
   const summary = (...names: string[]): string =>
     formatSummary(buildRun(names.map((name) => ({ ...report, name }))), 'reports/x', PLAIN);
-  expect(summary('one', 'other')).toContain(': at most 2.0 times as fast as a sequential run\n');
-  expect(summary('one')).not.toContain('times as fast');
+  expect(summary('one', 'other')).toMatch(
+    /ran in parallel and took .*; their individual times add up to .*\n/,
+  );
+  expect(summary('one')).not.toContain('ran in parallel');
 });
 
 test('says how to enter what was kept, and how to remove it', () => {

@@ -55,8 +55,10 @@ function judgeFinding(
     where,
     what: due
       ? `the finding has been overdue since ${due}`
-      : 'the finding is open: no one linked a run that closes it',
-    expected: later ? `\`attest --as closed-by\` that names ${later.directory}` : 'a later run that recovers',
+      : 'the drill failed, and nobody has marked it as fixed',
+    expected: later
+      ? `\`attest --as closed-by\` that names ${later.directory}`
+      : 'a later run that recovers, and then `attest --as closed-by`',
     got: exception ? 'an exception' : 'no attestation',
   });
 }

@@ -12,7 +12,7 @@ export function checkReviewer(run: StoredRun, pinned: Pinned, findings: Findings
   const approvals = run.attestations.filter(({ role }) => role === 'approver');
   if (reviews.length === 0)
     findings.cannotShow('not reviewed: a reviewer signs a run with `swarm-drill attest --as reviewer`');
-  if (approvals.length === 0) findings.see('not approved');
+  if (approvals.length === 0) findings.see('no approval was signed; this point does not require one');
   const operators = operatorsOf(run, pinned);
   for (const review of reviews) {
     const { bundle, person } = review;

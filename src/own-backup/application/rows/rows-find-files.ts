@@ -6,7 +6,7 @@ import { HOUR } from '../../../support/dates-in-names.ts';
 import { runsSql } from '../../../databases/recognise.ts';
 import { servicesOf } from '../../deploy/session.ts';
 import type { RestoredApplication } from '../application.ts';
-import type { Judged, Past } from '../findings.ts';
+import { type Judged, NO_FILES, type Past } from '../findings.ts';
 import type { Survey } from '../survey.ts';
 import { whenServerIsUp } from '../when-server-is-up.ts';
 import { findEmptyBesideRows } from './empty-folders.ts';
@@ -65,7 +65,7 @@ export async function compareRows(
   if (judged.compared > 0) return { ...judged, findings };
   const explain = (): string => {
     if (sources.length === 0) return 'the application has no SQL database';
-    if (folders.length === 0) return 'no application files were restored';
+    if (folders.length === 0) return NO_FILES;
     if (columns.length === 0) return 'the database has no text values that could be file names';
     if (matched.length > 0) return 'no row names a file that this backup should contain';
     return `the database does not seem to refer to files: no column contains the names of ${ENOUGH} or more restored files (${count(columns.length, 'text column')} searched)`;

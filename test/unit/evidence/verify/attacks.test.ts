@@ -350,7 +350,7 @@ test('accepts a run that did not recover: the evidence of a failure is evidence'
   const { directory } = await reports.addRun({ drills: [notRecoveredSample()] });
   const problems = await problemsOf(directory, await pin(reports));
   expect(problems).toEqual([
-    '10: 2026-11-23T02-15-07Z/total-loss: the finding is open: no one linked a run that closes it',
+    '10: 2026-11-23T02-15-07Z/total-loss: the drill failed, and nobody has marked it as fixed',
   ]);
 });
 
