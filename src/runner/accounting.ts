@@ -6,7 +6,6 @@ import { accountForBackups } from '../own-backup/accounting/account-for-backups.
 import { WITHOUT_DRILL } from '../own-backup/drill-file/without-drill.ts';
 import { toJson } from '../report/write.ts';
 import { groupBy } from '../support/backports/backports.ts';
-import { count } from '../support/count.ts';
 import { reasonOf } from '../support/errors.ts';
 import { formatRoughly } from '../support/size.ts';
 import { writeAtomically } from '../support/write-file.ts';
@@ -44,7 +43,7 @@ function describe(backups: readonly AccountedBackup[], excuses: string): string[
     ...(others.length === 0
       ? []
       : [
-          `note: the backup also contains data that no drill restores (${count(others.length, 'file or directory', 'files or directories')}, ${formatRoughly(bytes)}). The report lists it`,
+          `note: the backup also contains data that no drill restores (${formatRoughly(bytes)}). The report lists it`,
         ]),
   ];
 }

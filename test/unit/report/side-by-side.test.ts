@@ -43,10 +43,12 @@ const drills = (...numbers: (number | null)[]) =>
 
 test('warns when recovery times were measured with different numbers of others', () => {
   expect(warnOfUnequalLoad(drills(1, 0, 0.6))).toBe(
-    'Recovery times are not comparable: the drills ran in parallel, and the drill "drill-0" had more load from other drills than "drill-1". For comparable times, run the drills with --jobs 1.',
+    'Recovery times are not comparable: during its recovery, the drill "drill-0" shared its machine with more drills than "drill-1". For comparable times, run the drills with --jobs 1.',
   );
-  expect(warnOfUnequalLoad(drills(1, 0.6))).toContain('0.6 other drills on average');
-  expect(warnOfUnequalLoad(drills(0.98, 0.02))).toMatch(/with no other drill, but .* with 1 other drill\./);
+  expect(warnOfUnequalLoad(drills(1, 0.6))).toContain('Recovery times are not comparable');
+  expect(warnOfUnequalLoad(drills(0.98, 0.02))).toMatch(
+    /"drill-\d" shared its machine with more drills than/,
+  );
 });
 
 test.each([
