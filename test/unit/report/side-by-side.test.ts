@@ -1,7 +1,7 @@
 // How many other drills shared the machine: measured from the journal, and compared between drills.
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { measureOthers, warnOfUnequalLoad } from '../../../src/report/measure/side-by-side.ts';
+import { formatOthers, measureOthers, warnOfUnequalLoad } from '../../../src/report/measure/side-by-side.ts';
 
 const marks = { disaster: 10, firstResponse: 20, proven: 25 };
 const others = (t: number, ...names: string[]): JournalEvent => ({ t, event: 'others', names });
@@ -57,4 +57,13 @@ test.each([
   ['one drill only was measured', drills(1, null)],
 ])('does not warn when %s', (_, compared) => {
   expect(warnOfUnequalLoad(compared)).toBeNull();
+});
+
+test.each([
+  [0.02, 'no other drill'],
+  [0.6, '0.6 other drills on average'],
+  [0.98, '1 other drill'],
+  [2, '2 other drills'],
+])('describes a mean of %d other drills', (mean, text) => {
+  expect(formatOthers(mean)).toBe(text);
 });
