@@ -183,7 +183,7 @@ test('a copy that the drill names is read and compared', async () => {
   );
   expect(await named({ backup: '/keys/gone' })).toContain(`${LOST}: no /keys/gone in`);
   expect(await named({ command: 'echo TZ=UTC' })).toMatch(
-    /seen: \S+ differs from its copy .*: APP_KEY\. What to do: Keep a current copy of \S+ in the backup\./,
+    /seen: (\S+) differs from its copy .*: APP_KEY\. What to do: Keep a current copy of \1 in the backup\./,
   );
   expect(await named({ command: 'echo tulip; false' })).toContain(LOST);
 });

@@ -45,7 +45,7 @@ test('without --verbose, prints an aligned line for each phase, and a failed che
   expect(phases.length).toBeGreaterThan(5);
   expect(new Set(phases.map(({ length }) => length)).size).toBe(1);
   expect(phases.filter((line) => line.includes('failed'))).toEqual([expect.stringContaining('verify')]);
-  const at = lines.findIndex((line) => line.includes('check "rows match'));
+  const at = lines.findIndex((line) => /check "rows match[^"]*" failed: /.test(line));
   expect(lines[at + 1]).toMatch(/verify +failed/);
   expect(lines).toHaveLength(phases.length + 2);
 });
