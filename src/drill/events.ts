@@ -219,6 +219,8 @@ export type JournalEvent = { readonly t: number } & (
   | ({ readonly event: 'restore-forecast' } & RestoreForecast)
   | ({ readonly event: 'production' } & ProductionFact)
   | ({ readonly event: 'source' } & BackupSource)
+  /** When the data of a restore target was saved, UTC. Recorded before the restore, which may stop before it reads this data. */
+  | { readonly event: 'saved'; readonly of: string; readonly savedAt: string }
   | ({ readonly event: 'part' } & PartFact)
   /** Time of the newest file that an entry of `restore` has brought, UTC. */
   | { readonly event: 'newest-file'; readonly of: string; readonly changedAt: string }

@@ -102,6 +102,8 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
     async find(context) {
       const found = await findBackup(read, restorer, context);
       for (const source of sourcesOf(found.stored)) reportFact({ event: 'source', ...source });
+      for (const { target, item } of found.stored)
+        reportFact({ event: 'saved', of: target.name, savedAt: item.changedAt.toISOString() });
       const history = { drillFile: file, reports: context.reports };
       return {
         ...found,

@@ -33,14 +33,17 @@ type Writes = Omit<Report['actual'], 'rtaSeconds' | 'provenSeconds'>;
 
 /**
  * Of a drill that restores a stored backup, the RPA is the age that its oldest part had when the recovery began. Such a backup is recorded when
- * it is read, and one that the drill makes before the disaster.
+ * it is read, and one that the drill makes before the disaster. Once any part was read, the unread ones count too.
  */
 function measureStoredAge(events: readonly JournalEvent[], writes: Writes): Partial<Writes> {
   const began = selectEvents(events, 'mark').find(({ mark }) => mark === 'disaster');
   if (!began) return {};
   const read = selectEvents(events, 'artifact').filter(({ t }) => t >= began.t);
   if (read.length === 0) return {};
-  const created = read.map(({ artifact }) => Date.parse(artifact.createdAt));
+  const created = [
+    ...read.map(({ artifact }) => artifact.createdAt),
+    ...selectEvents(events, 'saved').map(({ savedAt }) => savedAt),
+  ].map((time) => Date.parse(time));
   const age = round(Math.max(0, (Date.parse(began.at) - Math.min(...created)) / 1000));
   const { lostWrites, acknowledgedWrites, lostBeforeBackup } = writes;
   return {

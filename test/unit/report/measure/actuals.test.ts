@@ -100,6 +100,14 @@ test('the RPA of a restored backup that was there before the drill is its age', 
   expect(actual({ ...read, t: 55 }, ...events, surviving('a'))).toMatchObject({ rpaSeconds: 90 });
 });
 
+test('the RPA includes an older part that the restore did not get to', () => {
+  const artifact = { createdAt: '2026-11-23T02:14:07.000Z' } as ArtifactFact;
+  const read: JournalEvent = { t: 110, event: 'artifact', artifact };
+  const unread: JournalEvent = { t: 1, event: 'saved', of: 'uploads', savedAt: '2026-11-23T00:15:07.000Z' };
+  expect(actual(disaster, read).rpaSeconds).toBe(60);
+  expect(actual(unread, disaster, read).rpaSeconds).toBe(7200);
+});
+
 test('subtracts the time that the drill held the recovery back from the RTA', () => {
   const answered: JournalEvent = { t: 130, event: 'mark', mark: 'first-response', at };
   expect(actual(disaster, { t: 120, event: 'paused', seconds: 12 }, answered).rtaSeconds).toBe(18);
