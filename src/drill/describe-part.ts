@@ -19,9 +19,9 @@ const FOLDERS: Readonly<Record<string, string>> = {
 };
 
 /** Empty if each file was restored. */
-export const listNever = ({ never }: PartFact, nameOf = (folder: string): string => folder): string[] =>
+export const listNever = ({ never }: PartFact): string[] =>
   never.map(({ folder, files, bytes, isWhole }) => {
-    const name = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : nameOf(folder);
+    const name = Object.hasOwn(FOLDERS, folder) ? FOLDERS[folder] : `the directory ${folder}/`;
     return `${isWhole && folder !== '.' ? 'all of' : `${count(files, 'file')} in`} ${name} (${formatSize(bytes)})`;
   });
 
@@ -35,7 +35,7 @@ export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
 
 /** Returns the share, what was never restored, and the estimate, in one line. */
 export function describeProgress(fact: PartFact): string {
-  const [never, estimate] = [listNever(fact, (folder) => `the directory ${folder}/`), describeEstimate(fact)];
+  const [never, estimate] = [listNever(fact), describeEstimate(fact)];
   return [
     `each run restores only a part of the restore target "${fact.of}" (${formatSize(fact.all.bytes)})`,
     `The last restore and those of the ${RECENT_DAYS} days before it covered ${formatShare(shareOf(fact))} of the data`,

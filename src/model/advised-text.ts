@@ -34,13 +34,3 @@ export const linesOfAdvice = (advice: string): string[] =>
     .replace(/: (- \{ .* \})$/, ':\n$1')
     .replace(/: \(a\) (.*) \(b\) /, ':\n(a) $1\n(b) ')
     .split('\n');
-
-/** For a restore target without data: the remedy of a failed check, and the hint of the error that stops a TypeScript drill. */
-export const NOTHING_RESTORED =
-  'Check the log of the backup job, and that the drill names the right path in the backup. Then make a new backup, and run the drill again.';
-
-/** Splits the reason of a verdict into its first problem and the number of the others, such as "2 more problems". */
-export function splitReason(reason: string): { readonly first: string; readonly more: string | undefined } {
-  const [, first = reason, more] = /^(.*) \(and (\d+ more problems?)\)$/s.exec(reason) ?? [];
-  return { first, more };
-}

@@ -4,6 +4,7 @@ import { judge } from '../drill/verdict/verdict.ts';
 import type { CheckResult } from '../model/check.ts';
 import { statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
+import { testsOwnBackup } from '../report/view/drill/problems.ts';
 import { asReachedHere } from '../support/project.ts';
 import { lineOfCheck, lineOfDrill } from './lines.ts';
 
@@ -66,7 +67,7 @@ function testAround(file: string, report: Report): Test {
     cleanup,
     damagedLines,
     basis: report.basis,
-    stored: (report.stored ?? report.job) !== undefined,
+    stored: testsOwnBackup(report),
     checks: checks.map((check) => ({ ...check, result: 'pass' })),
     failures: ended ? [ended] : [],
     disaster: report.marks.disaster !== null,

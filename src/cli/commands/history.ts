@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { buildBaseline, BASELINE_FILE, writeBaseline } from '../../nights/overview/regression/baseline.ts';
 import { findDifferences } from '../../nights/overview/difference.ts';
 import { buildRunRow } from '../../nights/overview/page/run-rows.ts';
-import { describeDamage } from '../../nights/overview/status/problems.ts';
+import { describeDamage, NO_RUNS_HINT } from '../../nights/overview/status/problems.ts';
 import { refreshHistory } from '../../nights/overview/update.ts';
 import { type History, readHistory } from '../../history/history.ts';
 import { type Occurrence, type PastRun, resultsByDrill } from '../../history/past-run.ts';
@@ -95,8 +95,7 @@ const resultRow = ({ run, result }: Occurrence): string[] => [
   result.verdict === 'recovered' ? '' : result.reason,
 ];
 
-const noRuns = (reason: string): Error =>
-  usage(reason, 'Run a drill first, or pass the reports directory with --reports.');
+const noRuns = (reason: string): Error => usage(reason, NO_RUNS_HINT);
 
 async function saveBaseline(
   history: History,

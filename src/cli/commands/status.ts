@@ -9,7 +9,7 @@ import { readHistory } from '../../history/history.ts';
 import type { DrillHistory } from '../../history/drill-history.ts';
 import type { DrillStatus } from '../../nights/overview/status/drill-status.ts';
 import { findDeclared } from '../../history/declared.ts';
-import { exitCodeOf, wrong } from '../../nights/overview/status/problems.ts';
+import { exitCodeOf, NO_RUNS_HINT, wrong } from '../../nights/overview/status/problems.ts';
 import { loadRules, type Rules } from '../../nights/overview/status/rules.ts';
 import { buildStatus, type Status } from '../../nights/overview/status/status.ts';
 import { formatLossWindow, formatTime } from '../../report/view/format.ts';
@@ -137,14 +137,13 @@ async function printStatus(
       );
   for (const { drill, outcome, detail } of regressions)
     if (outcome === 'unproven') console.log(`${drill}: not compared with the baseline: ${detail}`);
+  if (drills.length === 0) console.log(`what to do: ${NO_RUNS_HINT}`);
   const hasNoReport = drills.some(
     ({ last, unreported }) => unreported !== null && last?.directory === lastRun?.directory,
   );
   const verdict = hasNoReport ? 'no report' : lastRun?.verdict.replace('-', ' ');
   console.log(`last run: ${lastRun ? `${lastRun.directory}, ${verdict}` : 'none'}`);
   console.log(HEADLINES[exitCode]);
-  if (drills.length === 0)
-    console.log('what to do: Run a drill first, or pass the reports directory with --reports.');
 }
 
 const HEAD = [

@@ -242,3 +242,9 @@ function recoveredReason(facts: VerdictFacts): string {
     return `${time}; every write from before the backup was restored; ${describeBasis(basis)}`;
   return `${time}; ${writes}${basis ? `; ${describeBasis(basis)}` : ''}`;
 }
+
+/** Splits the reason of a verdict into its first problem and the number of the others, such as "2 more problems". */
+export function splitReason(reason: string): { readonly first: string; readonly more: string | undefined } {
+  const [, first = reason, more] = /^(.*) \(and (\d+ more problems?)\)$/s.exec(reason) ?? [];
+  return { first, more };
+}

@@ -1,6 +1,6 @@
 // Ends the restore of a TypeScript drill if its data has not arrived. A drill may use the backup only in `seed`, where no checks follow.
 import { withAdvice } from '../../drill/run-check.ts';
-import { NOTHING_RESTORED } from '../../model/advised-text.ts';
+import { NOTHING_RESTORED } from '../../model/nothing-restored.ts';
 import type { Check } from '../../model/check.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import type { RestoredStacks } from '../checks/restored.ts';

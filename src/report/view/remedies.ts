@@ -1,5 +1,5 @@
 // What to do about each failed check, and about each problem that a check could not attribute to the backup.
-import { NOTHING_RESTORED } from '../../model/advised-text.ts';
+import { NOTHING_RESTORED } from '../../model/nothing-restored.ts';
 import type { CheckResult } from '../../model/check.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../model/released-words.ts';

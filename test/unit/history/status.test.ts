@@ -226,7 +226,7 @@ test('is 2 for a damaged line, and still finds what the others say', async () =>
   const { status } = buildStatus(await readHistory(reports.path), { now: MONDAY, rules: {} });
   expect(status).toMatchObject({ exitCode: 2, drills: [{ state: 'recovered' }] });
   expect(status.problems.map(({ text: words }) => words)).toEqual([
-    'the ledger was changed or damaged in line 2, so results may be missing here. Check it with `node src/cli/start.mjs verify`',
+    'the ledger was changed or damaged in line 2, so results may be missing here, and a drill may seem never to have run. Check it with `node src/cli/start.mjs verify <reports directory>`',
   ]);
 });
 

@@ -1,5 +1,5 @@
 // What is wrong with a drill, in words for a monitor.
-import { splitReason } from '../../../model/advised-text.ts';
+import { splitReason } from '../../../drill/verdict/verdict.ts';
 import { formatObjective, formatTime } from '../../../report/view/format.ts';
 import { asReachedHere } from '../../../support/project.ts';
 import type { History } from '../../../history/history.ts';
@@ -24,9 +24,11 @@ export const wrong = (drill: string, text: string): Problem => ({ kind: 'wrong',
 export const exitCodeOf = (problems: readonly Problem[]): 0 | 1 | 2 =>
   problems.some(({ kind }) => kind === 'wrong') ? 1 : problems.length > 0 ? 2 : 0;
 
+export const NO_RUNS_HINT = 'Run a drill first, or pass the reports directory with --reports.';
+
 export const describeDamage = ({ damaged }: History): string =>
   asReachedHere(
-    `the ledger was changed or damaged in line ${[...damaged].sort((a, b) => a - b).join(', ')}, so results may be missing here. Check it with \`swarm-drill verify\``,
+    `the ledger was changed or damaged in line ${[...damaged].sort((a, b) => a - b).join(', ')}, so results may be missing here, and a drill may seem never to have run. Check it with \`swarm-drill verify <reports directory>\``,
   );
 
 export function describeDrillProblems(status: DrillStatus): Problem[] {

@@ -1,5 +1,6 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
-import { splitAdvice, splitReason } from '../../../model/advised-text.ts';
+import { splitReason } from '../../../drill/verdict/verdict.ts';
+import { splitAdvice } from '../../../model/advised-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { CHECK_RULES } from '../../../model/check-kinds.ts';
 import type { Report } from '../../schema.ts';
