@@ -107,7 +107,10 @@ export function describeChange(
     return `${name} (${of}): the repository went from ${before} backups to ${now}${reason}`;
   if (kind === 'flaws' && isSentence(name)) return `${named}${reason}`;
   const own = kind === 'tables' ? words : undefined;
-  const thing = `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;
+  const isTopLevel = THINGS[kind] === folder && name === '.';
+  const thing = isTopLevel
+    ? `${of} (not counting its subdirectories)`
+    : `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;
   const unit = kind === 'flaws' ? '' : ` ${own?.unit ?? AMOUNTS[kind]}`;
   const withUnit = (number: number): string => format(number) + (number === 1 ? singularOf(unit) : unit);
   const had = before === null ? 'none' : now === null ? withUnit(before) : format(before);
@@ -138,7 +141,7 @@ export const DUMP = '/dump';
 function folder(name: string): string {
   if (name === DUMP) return 'the dump';
   if (name === '*') return 'all folders';
-  return name === '.' ? 'the root directory, without its subdirectories' : `folder ${name}`;
+  return name === '.' ? 'the top-level directory' : `folder ${name}`;
 }
 
 const format = (number: number): string => number.toLocaleString('en');

@@ -48,7 +48,7 @@ export class LineView {
     const { bold, red } = this.colours;
     if (event.event === 'plan')
       this.print(
-        bold(`${name}: ${event.title}`) +
+        bold(`${name}: starting the drill "${event.title}"`) +
           (drill.last ? ` (last time ${formatSeconds(drill.last.total)})` : ''),
       );
     if (!this.#isVerbose) return this.#showPhase(drill, event);
@@ -94,7 +94,8 @@ export class LineView {
         ? undefined
         : drill.runningSteps().findLast(({ wait }) => wait)?.wait?.because;
       const waiting = because === undefined ? '' : `; waiting for ${this.audience.show(because, drill.name)}`;
-      this.print(`${drill.name}:   ${step.name}: ${formatSeconds(seconds)} so far${last}${waiting}`);
+      const time = `${formatSeconds(seconds)} so far${last}`;
+      this.print(`${drill.name}:   the step "${step.name}" is still running (${time})${waiting}`);
     }
   }
 

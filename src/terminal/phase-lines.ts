@@ -12,7 +12,7 @@ const SHORTEST_SECONDS = 0.05;
 type Labels = Readonly<Partial<Record<Phase, string>>>;
 
 /** A drill of a stored backup makes no backup, and destroys nothing. */
-const OF_STORED: Labels = { backup: 'find backup', disaster: 'check empty lab' };
+const OF_STORED: Labels = { backup: 'find backup', disaster: 'lab is empty' };
 
 /** Returns what turns each event of one drill into lines, without the drill's name. */
 export function createPhaseLines({ green, red }: Palette): (event: JournalEvent) => string[] {

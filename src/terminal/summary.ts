@@ -107,12 +107,12 @@ const ONLY_IN_LAB =
 const HIDDEN = '<hidden>';
 
 function explainMasks(text: string, audience: Audience): string[] {
+  const masked =
+    audience === EVERYBODY
+      ? 'may be sensitive. To see the sensitive text, run the drill again with --in-full <file>, and read that file.'
+      : 'may be sensitive, such as a password.';
   return [
-    ...(audience === EVERYBODY && text.includes('…')
-      ? [
-          '  note: "…" in this summary replaces text that is long or may be sensitive. To see the sensitive text, run the drill again with --in-full <file>, and read that file.',
-        ]
-      : []),
+    ...(text.includes('…') ? [`  note: "…" in this summary replaces text that is long or ${masked}`] : []),
     ...(/ accept .*@[\da-f]{8}\b/.test(text)
       ? [
           '  note: some `accept` commands below identify a hidden path by a short hash after an @ sign. Run them as they are shown.',
@@ -231,7 +231,8 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const rows = basis.subjects ? listData(report) : [];
   const withFixtures = rows.filter(({ expectedFrom }) => expectedFrom.includes('fixtures'));
   const names = withFixtures.map(({ name }) => name).join(', ');
-  const fixtures = names === '' ? '' : `compared with the fixtures (${names}); `;
+  const fixtures =
+    names === '' ? '' : `compared with the fixtures that the drill created in its seed phase (${names}); `;
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),

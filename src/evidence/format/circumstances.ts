@@ -38,7 +38,7 @@ export function listCircumstances(
     ...listRenames(entries).map(({ from, to, directory }) => ({
       directory,
       drill: to,
-      text: `was called ${from} before`,
+      text: `was renamed: the old name of this drill is "${from}"`,
     })),
     ...findOtherLists(entries, (directory) => planned.get(directory)),
     ...findOtherPeople(runs),

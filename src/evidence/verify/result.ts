@@ -81,7 +81,9 @@ export class Findings {
   include(place: string, part: Findings): void {
     this.#seen.push(...part.#seen.map((line) => `${place}/${line}`));
     this.#notShown.push(
-      ...part.#notShown.map((line) => `a run that was merged into it (in ${place}): ${line}`),
+      ...part.#notShown.map(
+        (line) => `this run combines earlier runs, which are checked too. For the one in ${place}/: ${line}`,
+      ),
     );
     this.fail(...part.#problems.map((problem) => ({ ...problem, where: `${place}/${problem.where}` })));
   }

@@ -48,9 +48,7 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
     ...(reports.runs.length === 0
       ? [
           check(1, (own) =>
-            own.cannotShow(
-              'the signatures of the runs cannot be checked, because the directory contains the files of no run',
-            ),
+            own.cannotShow('the directory contains no runs, so there are no signatures to check'),
           ),
         ]
       : reports.runs.flatMap(resultsOf)),

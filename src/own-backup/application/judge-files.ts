@@ -169,10 +169,11 @@ function describeBroken(
     .filter(([top]) => top !== '.')
     .sort(([, a], [, b]) => b - a)
     .map(([top]) => top);
+  const named = tops.slice(0, NAMED_FOLDERS).map((top) => `"${top}"`);
   const where =
     tops.length === 0
       ? ''
-      : ` (${tops.length === 1 ? 'subdirectory' : 'subdirectories'} ${tops.slice(0, NAMED_FOLDERS).join(', ')}${tops.length > NAMED_FOLDERS ? ' and more' : ''})`;
+      : ` (in the ${tops.length === 1 ? 'subdirectory' : 'subdirectories'} ${named.join(', ')}${tops.length > NAMED_FOLDERS ? ' and more' : ''})`;
   const isOne = broken === 1;
   const wrong =
     zeros === broken

@@ -6,7 +6,8 @@ import type { Check, Observation } from '../../model/check.ts';
 import { NEWEST_FILE } from '../../store/age.ts';
 import { formatAge, formatSeconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
-import { servicesOf } from '../deploy/session.ts';
+import { nameOf } from '../compose/names.ts';
+import { servicesOf, type Session } from '../deploy/session.ts';
 import type { Answered } from '../expect/ask.ts';
 import { describeAbsent } from '../expect/in-parts.ts';
 import { adviseExpectation } from '../expect/proposal.ts';
@@ -196,7 +197,8 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     servicesOf(session)
       .filter(({ fullName }) => question.services.some((one) => one.fullName === fullName))
       .find(({ image }) => isSubstituted(image, session.swarm.lab.images));
-  const differences = reply.holds ? [] : [describeAnswer(question, reply)];
+  const notReady = describeNotReady(question, session.stacks);
+  const differences = reply.holds ? [] : [describeAnswer(question, reply, notReady)];
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
   const asked = question.services.map(({ fullName }) => fullName);
@@ -219,26 +221,31 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     covers: [],
     observation:
       doubt === undefined
-        ? { compared: 1, differences, detail: describeReply(reply) }
-        : { unproven: describeDoubt(reply, doubt) },
+        ? { compared: 1, differences, detail: describeReply(reply, notReady) }
+        : { unproven: describeDoubt(reply, doubt, notReady) },
   });
 }
 
-function describeReply({ holds, found, missing }: Reply): string {
-  if (missing === 'service') return `a service is not ready: ${found}`;
+/** If the question asks several services, the error that follows names the one that is not ready. */
+function describeNotReady({ services: [service, ...others] }: Question, stacks: Session['stacks']): string {
+  return `${service && others.length === 0 ? `service ${nameOf(service, stacks)}` : 'a service'} is not ready`;
+}
+
+function describeReply({ holds, found, missing }: Reply, notReady: string): string {
+  if (missing === 'service') return `${notReady}: ${found}`;
   return holds || missing !== undefined ? found : `got ${found}`;
 }
 
 /** The log of a service that did not start is long, so the probable cause comes before it. */
-const describeDoubt = ({ found, missing }: Reply, doubt: string): string =>
+const describeDoubt = ({ found, missing }: Reply, doubt: string, notReady: string): string =>
   missing === 'service'
-    ? `a service is not ready; ${doubt.replace(/\.$/, '')}. The error was: ${found}`
+    ? `${notReady}; ${doubt.replace(/\.$/, '')}. The error was: ${found}`
     : `${found}; ${doubt}`;
 
 /** Why a service does not run is the whole reason, whatever it was asked. */
-function describeAnswer({ claim }: Question, reply: Reply): string {
-  if (reply.missing === 'service') return describeReply(reply);
-  return `failed expectation: ${claim}; ${describeReply(reply)}`;
+function describeAnswer({ claim }: Question, reply: Reply, notReady: string): string {
+  if (reply.missing === 'service') return describeReply(reply, notReady);
+  return `failed expectation: ${claim}; ${describeReply(reply, notReady)}`;
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({

@@ -17,7 +17,7 @@ export function storesHaveData(restored: RestoredStacks): Check[] {
     return checkOf(target.name, async () =>
       uncounted === undefined
         ? judge(restored, target, counted)
-        : { unproven: `the restored data could not be counted: ${uncounted}` },
+        : { unproven: `the data that was restored to "${target.name}" could not be counted: ${uncounted}` },
     );
   });
   const ofRunbook = countedServices(restored)

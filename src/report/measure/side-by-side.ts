@@ -52,8 +52,8 @@ export function warnOfUnequalLoad(drills: readonly Pick<Report, 'name' | 'sideBy
   const most = rest.at(-1);
   if (!least || !most || most.others - least.others <= SAME) return null;
   return (
-    `Recovery times are not comparable: during its recovery, the drill "${most.name}" ` +
-    `shared its machine with more drills than "${least.name}". ` +
+    'Recovery times are not comparable: drills that run in parallel slow each other down, ' +
+    `and this affected the drill "${most.name}" more than the drill "${least.name}". ` +
     'For comparable times, run the drills with --jobs 1.'
   );
 }

@@ -289,7 +289,7 @@ describe('a drill', needs('etcd'), () => {
       '100 keys',
       '51 entries',
       '1 queues',
-      expect.stringContaining('the restored data could not be counted') as string,
+      expect.stringMatching(/^the data that was restored to "[\w-]+" could not be counted/) as string,
     ]);
   });
 

@@ -51,7 +51,7 @@ test('is named with the first result under its new name, and has to meet as much
     ]),
   );
   expect([...listCircumstances(entries.filter(isEnd), entries).values()].flat()).toEqual([
-    { drill: 'store', text: 'was called shop before' },
+    { drill: 'store', text: 'was renamed: the old name of this drill is "shop"' },
     { drill: 'store', text: 'no longer made these checks: files match' },
   ]);
 });

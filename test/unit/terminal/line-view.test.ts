@@ -26,7 +26,7 @@ function show(events: readonly JournalEvent[]): string[] {
 test('prints title, phases and finished steps with their durations, in order, without parts of steps', () => {
   const lines = show(recoveredSample());
   expect(lines.slice(0, 5)).toEqual([
-    'total-loss: total loss: the ledger comes back from the off-site backup',
+    'total-loss: starting the drill "total loss: the ledger comes back from the off-site backup"',
     'total-loss: plan',
     'total-loss: provision',
     'total-loss:   start the lab 4.3 s',
@@ -106,8 +106,8 @@ test('a long step says every half minute that it goes on, and how long it took l
     view.onTick([tracker]);
   }
   expect(lines).toEqual([
-    'd:   restore db: 30.0 s so far, last time 50.0 s',
-    'd:   restore db: 1 min so far, last time 50.0 s',
+    'd:   the step "restore db" is still running (30.0 s so far, last time 50.0 s)',
+    'd:   the step "restore db" is still running (1 min so far, last time 50.0 s)',
   ]);
   expect(tracker.describeProgress()).toBe('about 35 %, last time 3 min 20 s');
 });

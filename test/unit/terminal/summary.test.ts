@@ -570,7 +570,7 @@ test('counts further problems in a sentence of their own', () => {
 });
 
 test.for([
-  [['uploads'], 'compared with production (except uploads)'],
+  [['uploads'], `compared with production (except uploads); production's manifest does not list "uploads"`],
   [
     ['db', 'uploads'],
     `the contents of "db", "uploads" were not compared with production, because production's manifest does not list them`,

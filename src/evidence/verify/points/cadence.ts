@@ -148,7 +148,9 @@ function checkDrill(
   // What is due and missing has failed above.
   if (counted.length === 0)
     findings.see(
-      `${where}: no recovery is recorded yet; one is required every ${rule.every}${isFirstPeriod ? ', but that much time has not passed yet' : ''}`,
+      isFirstPeriod
+        ? `${where}: not overdue yet. It has to recover every ${rule.every}, and the first ${rule.every} are not over`
+        : `${where}: no recovery is recorded yet; one is required every ${rule.every}`,
     );
   else {
     const recovered = counted.filter(({ verdict }) => verdict === 'recovered').length;

@@ -15,7 +15,9 @@ export function checkCoverage(run: StoredRun, drills: readonly RenderedDrill[], 
   }
   for (const object of covered) open.delete(object);
   if (covered.size + open.size === 0)
-    return findings.cannotShow('no drill with a result lists what it covers');
+    return findings.cannotShow(
+      'it is not known which data was checked, because the drills of the run were inconclusive or did not record it',
+    );
   findings.see(`${covered.size} kinds of objects compared`);
   const facts = run.statement && factsOf(run);
   const uncovered = [...open].filter(([object]) => {

@@ -80,18 +80,26 @@ function asPartial(row: DataRow, { of, restored, all }: PartFact, checks: readon
 
 /** As `describeBasis`, but "except" would mislead if it covered every row. The comparison has then only found data that was not restored. */
 export function describeComparedData(basis: Basis, rows: readonly DataRow[], { checks }: Report): string {
-  const names = rows.map(({ name }) => name);
-  if (names.length === 0 || !names.every((name) => basis.except?.includes(name))) return describeBasis(basis);
-  if (basis.comparedWith !== 'production') return describeBasis({ ...basis, comparedWith: 'nothing' });
-  // Whatever the manifest lists has a check. An unproven one gives its own reason.
+  const skipped = rows.map(({ name }) => name).filter((name) => basis.except?.includes(name));
+  if (skipped.length === 0) return describeBasis(basis);
+  const isAll = skipped.length === rows.length;
+  if (basis.comparedWith !== 'production')
+    return describeBasis(isAll ? { ...basis, comparedWith: 'nothing' } : basis);
+  // Whatever the manifest lists has a check, but all databases share one. An unproven check gives its own reason.
   const isExplained = checks.some(
-    ({ kind, result, subject = '' }) =>
-      kind === 'matches-production' && (result === 'unproven' || names.includes(subject)),
+    ({ kind, result, excluded, subject = '' }) =>
+      kind === 'matches-production' &&
+      (result === 'unproven' ||
+        (subject === 'databases' && excluded.length > 0) ||
+        skipped.some((name) => `${subject}/`.startsWith(`${name}/`))),
   );
+  const names = skipped.map((name) => `"${name}"`).join(', ');
+  if (!isAll)
+    return describeBasis(basis) + (isExplained ? '' : `; production's manifest does not list ${names}`);
   const reason = isExplained
     ? ''
-    : `, because production's manifest does not list ${names.length === 1 ? 'it' : 'them'}`;
-  return `the contents of ${names.map((name) => `"${name}"`).join(', ')} were not compared with production${reason}`;
+    : `, because production's manifest does not list ${skipped.length === 1 ? 'it' : 'them'}`;
+  return `the contents of ${names} were not compared with production${reason}`;
 }
 
 /** The count of a failed check says most, then one that is too low, then one that has an expected count. */

@@ -151,7 +151,7 @@ function describeAge(report: Report): Fact {
 }
 
 const OF_OLDEST =
-  'some of the data, such as a dump, was saved before the newest backup was made. The data age is that of this older data';
+  'part of the data is older than the backup date above, for example an old dump in a new snapshot. The data age is that of the oldest part';
 
 const HOUR = 3600;
 

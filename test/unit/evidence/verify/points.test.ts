@@ -87,7 +87,7 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   const inFirstPeriod = { now: Date.parse('2026-11-24T03:00:00Z') };
   expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
     problems: [],
-    seen: [`${required}, but that much time has not passed yet`],
+    seen: ['drill quorum-loss: not overdue yet. It has to recover every 26h, and the first 26h are not over'],
   });
   const now = NOW + 86_400_000;
   expect(await pointOf(8, reports.path, await pin(reports, { now }))).toMatchObject({

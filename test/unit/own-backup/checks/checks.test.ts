@@ -51,10 +51,10 @@ test('blames no backup for what a service does that runs another image than the 
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
   const source = 'substitute image: PostgreSQL 17';
   expect(await findFaults({ answers, image: { origin: 'archive', source } })).toEqual([
-    'a service is not ready: FATAL: incompatible (db)',
+    'service db is not ready: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'a service is not ready; it ran a substitute image, because postgres:15-alpine could not be pulled, and that may be the cause. Make the real image available, and run the drill again. The error was: FATAL: incompatible (db)',
+    'service db is not ready; it ran a substitute image, because postgres:15-alpine could not be pulled, and that may be the cause. Make the real image available, and run the drill again. The error was: FATAL: incompatible (db)',
   ]);
 });
 
@@ -111,8 +111,8 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   ],
   [
     'a service that does not run',
-    { answers: [{ holds: false, found: 'KeyError: SHOP_KEY (web)', missing: 'service' }] },
-    'a service is not ready: KeyError: SHOP_KEY (web)',
+    { answers: [{ holds: false, found: 'KeyError: SHOP_KEY (db)', missing: 'service' }] },
+    'service db is not ready: KeyError: SHOP_KEY (db)',
   ],
   [
     'no expectation',
