@@ -75,7 +75,7 @@ export function compareMounted(baseline: Objects, now: Objects) {
     compared: Object.keys(before).length,
     differences: differencesBetween('mounted file', before, after).map((line) =>
       // Two digests mean nothing to a reader; the reason why there is none does.
-      line.replace(/: was "[0-9a-f]{64}", is "[0-9a-f]{64}"$/, ': its bytes differ'),
+      line.replace(/: was "[0-9a-f]{64}", is "[0-9a-f]{64}"$/, ': its content has changed'),
     ),
     excluded: unread.map(([name, reason]) => ({ what: `${name} (${String(reason)})`, count: 1 })),
     aspects: aspectsOf(before, after),

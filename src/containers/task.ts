@@ -125,13 +125,15 @@ const NOTICE_LIMIT = seconds(1);
 /** Returns whether the container has ended; false when the engine does not answer. */
 const hasEnded = ({ node, id, service }: ServiceTask): Promise<boolean> =>
   waitUntil(
-    `the end of the container of ${service}`,
+    `the status of the container of ${service}`,
     async () => {
       const runs = await node.engine.containers.inspect(id).then(
         ({ State }) => State.Running,
         (error: unknown) => !isNotFound(error),
       );
-      return runs ? { notYet: 'it is running' } : { done: true };
+      return runs
+        ? { notYet: 'a command in it did not succeed, so the drill checks whether it has exited' }
+        : { done: true };
     },
     { limit: NOTICE_LIMIT },
   ).catch(() => false);

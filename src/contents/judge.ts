@@ -21,7 +21,7 @@ export function observeChanges(
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
     return notChecked(
-      'its rows or files were not counted in any earlier backup, so there is nothing to compare with yet',
+      'swarm-drill has no row or file counts from an earlier backup of it, so there is nothing to compare with yet',
     );
   const comparable = countComparable(compared, changes);
   if (comparable === 0)

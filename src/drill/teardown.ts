@@ -28,7 +28,7 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
     tolerate(step(name, () => runtime.leftovers(drill.name), { harness: true }));
   await tolerate(step('collect logs', () => collectLogs(run), { harness: true }));
   errors.push(...(await ofSpare.close(BUDGET)).map(reasonOf));
-  const before = await countLeftovers('count what is there');
+  const before = await countLeftovers('count the Docker objects before the cleanup');
   if (options.keep) {
     const shellCommand = (await tolerate(runtime.shellCommand(drill.name))) ?? 'see swarm-drill doctor';
     const counts = countEach(before);
@@ -48,7 +48,7 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
     return;
   }
   errors.push(...(await step('empty the lab', () => scope.close(BUDGET))).map(reasonOf));
-  const after = await countLeftovers('count what is left');
+  const after = await countLeftovers('count the Docker objects after the cleanup');
   if (!after) {
     // As after any other failure of the lab: what was not counted is not known to be gone.
     const reason = `what is left can't be counted: ${errors.at(-1)}`;

@@ -31,6 +31,7 @@ const NAMES: Readonly<Partial<Record<CheckKind, string>>> = {
   'folders-in-use': 'the backup has the folders that are in use',
   'services-run': 'services run',
   'application-answers': 'the application answers',
+  'files-survive': 'no file with secrets is only on this machine',
   'vault-isolated': 'vault isolated from the swarm',
 };
 

@@ -1,5 +1,6 @@
 // Progress as lines: one for each phase, and one when a step gets long. `--verbose` adds each step and each wait.
 import type { JournalEvent } from '../drill/events.ts';
+import { HASHED_VALUE, HIDDEN } from '../drill/shown-text.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { isSwitchedOn } from '../support/switched-on.ts';
@@ -30,7 +31,7 @@ export class LineView {
   readonly #nextLines = new WeakMap<object, number>();
 
   constructor(print: (line: string) => void, colours = createPalette(), audience = EVERYBODY) {
-    this.print = (line) => print(audience.show(line));
+    this.print = (line) => print(audience.show(line).replaceAll(HASHED_VALUE, HIDDEN));
     this.audience = audience;
     this.colours = colours;
   }

@@ -1,6 +1,6 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
-import { HASHED_VALUE } from '../drill/shown-text.ts';
+import { HASHED_VALUE, HIDDEN } from '../drill/shown-text.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import type { CheckResult } from '../model/check.ts';
 import { countStatus, isRequiredButUnproven } from '../report/check-status.ts';
@@ -102,9 +102,6 @@ function formatRealRestore({ verdict, stored }: Report, colours: Palette): strin
 
 const ONLY_IN_LAB =
   'the restore worked in the lab, but `swarm-drill restore` would refuse to restore this backup on a new machine. The reason is at the end of this summary.';
-
-/** Stands for the digest that reports have in place of a text of the drill file. */
-const HIDDEN = '<hidden>';
 
 function explainMasks(text: string, audience: Audience): string[] {
   const masked =

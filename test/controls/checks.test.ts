@@ -210,7 +210,7 @@ const groups: readonly (readonly Control[])[] = [
     {
       check: 'mounted files match',
       broken: 'the signing key has another value',
-      sees: [/signing_key in ledger_web: its bytes differ/],
+      sees: [/signing_key in ledger_web: its content has changed/],
       also: ['inventory matches'],
       async harm(restored) {
         const manager = await restored.swarm.manager();

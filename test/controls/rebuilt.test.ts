@@ -146,11 +146,11 @@ export default drill('${name}', {
   },
   verify: ({ restored, baseline }) => [
     ...restored.checks(baseline),
-    ...prefixed('not rebuilt: ', ofProject(restored, baseline)),
+    ...prefixed('containers only: ', ofProject(restored, baseline)),
     damage(restored),
-    ...prefixed('damaged, not rebuilt: ', ofProject(restored, baseline)),
-    ...prefixed('damaged: ', restored.checks(baseline)),
-    ...prefixed('damaged, with loses: ', restored.checks(baseline, { loses: ['published ports', 'mtime'] })),
+    ...prefixed('after deliberate damage, containers only: ', ofProject(restored, baseline)),
+    ...prefixed('after deliberate damage: ', restored.checks(baseline)),
+    ...prefixed('after deliberate damage, ignoring ports and mtime: ', restored.checks(baseline, { loses: ['published ports', 'mtime'] })),
   ],
 });
 `;
@@ -187,7 +187,7 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
   });
 
   test('passes every comparison after a good restore', () => {
-    const good = report.checks.filter((check) => !/^damaged|^other data/.test(check.name));
+    const good = report.checks.filter((check) => !/^after deliberate damage|^other data/.test(check.name));
     expect(good.filter(({ result }) => result !== 'pass')).toEqual([]);
   });
 
@@ -206,26 +206,32 @@ describe.for(Object.keys(CASES) as Name[])('%s', (name) => {
 
   if (name === 'compose-runbook')
     test('compares the containers also with `isRebuilt: false`', () => {
-      expect(differencesOf('damaged, not rebuilt: inventory matches')).toContain('.Env: ');
+      expect(differencesOf('after deliberate damage, containers only: inventory matches')).toContain(
+        '.Env: ',
+      );
     });
 
-  test.for(['damaged: ', 'damaged, with loses: '])('%sfinds each fault', (prefix) => {
-    const faults = {
-      'db: roles and grants match': /shop.* no longer accepts the password/,
-      './uploads: files match': /tulip\.jpg is missing/,
-      'web:/etc/apt: files match': /unexpected file or directory: "new"/,
-      './site: files match': /^css\/main\.css: /,
-      './motd.txt: files match': /^the mounted file: /,
-      'sessions: keys match': /1 key is missing, and 1 key has a different value than before the backup/,
-      ...(deploy && {
-        'inventory matches': /^(?=.*\.Env: )(?=.*\.Networks: )/s,
-        'mounted files match': /password in web: its bytes differ/,
-      }),
-    };
-    for (const [check, fault] of Object.entries(faults)) expect(differencesOf(prefix + check)).toMatch(fault);
-    const missesPort = differencesOf(`${prefix}inventory matches`).includes(
-      '8080:8080/tcp of web is missing',
-    );
-    expect(missesPort).toBe(deploy !== undefined && !prefix.includes('loses'));
-  });
+  test.for(['after deliberate damage: ', 'after deliberate damage, ignoring ports and mtime: '])(
+    '%sfinds each fault',
+    (prefix) => {
+      const faults = {
+        'db: roles and grants match': /shop.* no longer accepts the password/,
+        './uploads: files match': /tulip\.jpg is missing/,
+        'web:/etc/apt: files match': /unexpected file or directory: "new"/,
+        './site: files match': /^css\/main\.css: /,
+        './motd.txt: files match': /^the mounted file: /,
+        'sessions: keys match': /1 key is missing, and 1 key has a different value than before the backup/,
+        ...(deploy && {
+          'inventory matches': /^(?=.*\.Env: )(?=.*\.Networks: )/s,
+          'mounted files match': /password in web: its content has changed/,
+        }),
+      };
+      for (const [check, fault] of Object.entries(faults))
+        expect(differencesOf(prefix + check)).toMatch(fault);
+      const missesPort = differencesOf(`${prefix}inventory matches`).includes(
+        '8080:8080/tcp of web is missing',
+      );
+      expect(missesPort).toBe(deploy !== undefined && !prefix.includes('ignoring'));
+    },
+  );
 });

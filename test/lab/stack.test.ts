@@ -111,7 +111,7 @@ test('sees that a service has another secret', async () => {
   await app.swarm.converged();
   const found = await failures();
   expect(found['mounted files match']).toEqual([
-    'mounted file: /run/secrets/db_password in web: its bytes differ',
+    'mounted file: /run/secrets/db_password in web: its content has changed',
   ]);
   expect(found['inventory matches']).toBeDefined();
 });

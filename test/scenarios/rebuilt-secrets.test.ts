@@ -32,7 +32,7 @@ test('creates secrets from what inspect returns: the name, and a placeholder for
   expect(failedChecks(report)).toContain('mounted files match');
   expect(failedChecks(report)).not.toContain('inventory matches');
   expect(differencesOf(report, 'mounted files match')).toEqual([
-    'mounted file: /run/secrets/notes_key in notes_pad: its bytes differ',
+    'mounted file: /run/secrets/notes_key in notes_pad: its content has changed',
   ]);
   expect(report.verdict).toBe('not-recovered');
 });

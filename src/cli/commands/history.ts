@@ -36,7 +36,9 @@ Examples:
   swarm-drill history --save-baseline    what \`run --fail-on-regression\` and \`status --fail-on regression\` compare with`;
 
 export const historySubcommand = new Command('history')
-  .description('list earlier runs, or the results of one drill; save a baseline to compare with')
+  .description(
+    'list earlier runs, or the results of one drill; save their times as a baseline for later runs',
+  )
   .argument('[drill]', 'name of a drill')
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)
   .addOption(ledgerBranchOption())

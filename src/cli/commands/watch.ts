@@ -13,7 +13,7 @@ After a change, only the changed part runs again: a check or an expectation take
 Only \`swarm-drill run\` adds to the history.`;
 
 export const watchSubcommand = new Command('watch')
-  .description('run a drill, and again whenever you save it, its compose files or its runbook')
+  .description('run a drill, and rerun it whenever its drill file, compose files or runbook change')
   .argument('<drill>', 'name of a drill, see `swarm-drill list`, or path of its file')
   .addOption(engineOption())
   .addOption(engineVersionOption())

@@ -82,7 +82,8 @@ export class Findings {
     this.#seen.push(...part.#seen.map((line) => `${place}/${line}`));
     this.#notShown.push(
       ...part.#notShown.map(
-        (line) => `this run combines earlier runs, which are checked too. For the one in ${place}/: ${line}`,
+        (line) =>
+          `this is a merged run, and its directory ${place}/ holds one of the original runs. About that run: ${line}`,
       ),
     );
     this.fail(...part.#problems.map((problem) => ({ ...problem, where: `${place}/${problem.where}` })));

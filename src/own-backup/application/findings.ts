@@ -134,4 +134,4 @@ function observe(judged: Judged, accept: (thing: string) => string): Observation
 
 /** Why a check of the application's files does not apply. */
 export const NO_FILES =
-  'there is no directory of application files to check (a volume that only a database service mounts counts as part of the database)';
+  'found no application files to check. Restored directories that a database service uses are treated as database data, and are skipped';

@@ -6,8 +6,7 @@ import type { FileWithCopy } from '../copies/find-copies.ts';
 
 export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>): Check => ({
   kind: 'files-survive',
-  // The ledger identifies the findings of this check by this name, as released in 0.2.0.
-  name: 'no file with secrets is only on this machine',
+  name: 'each file with secrets has a copy',
   required: true,
   doesNotProve: 'that git is pushed, or that the backup and its password are on another machine',
   covers: [],

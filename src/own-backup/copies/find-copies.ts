@@ -102,7 +102,8 @@ async function lookAtNamed(
   { drill, targets, base, options }: CopySearch,
 ): Promise<Copy> {
   const where = 'at the location that the drill file lists under `copies`';
-  if (typeof named === 'string') return { is: 'stated', where: `also kept ${where}` };
+  if (typeof named === 'string')
+    return { is: 'stated', where: 'declared under `copies` in the drill file as kept elsewhere' };
   if (!('backup' in named)) return compare(file, await readValue('copies', named, base), where);
   const from = named.from ?? storesIn(drill, targets, true)[0];
   if (!from) throw usage('the drill has no backup source in `from`', 'Add `from`.');

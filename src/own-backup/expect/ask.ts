@@ -65,7 +65,9 @@ export const askAll = (
   Promise.all(
     questions.map(async (question) => {
       const began = monotonic();
-      const reply = await step(question.name, () => askUntilClear(swarm, question, limit, patience, waiting));
+      const reply = await step(`try the expectation "${question.name}"`, () =>
+        askUntilClear(swarm, question, limit, patience, waiting),
+      );
       return { question, reply, seconds: monotonic() - began };
     }),
   );

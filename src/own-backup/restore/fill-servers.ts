@@ -121,7 +121,10 @@ async function countLoaded(session: Session, { name, service }: LoadTarget) {
   const counted = { amounts: {}, flaws: {} };
   const store = dataStoreOf(service)?.name ?? service.image;
   if (!isCountable(service))
-    return { counted, uncounted: `swarm-drill has no built-in way to count the data of ${store}` };
+    return {
+      counted,
+      uncounted: `swarm-drill does not know how to count records in this kind of service (${store})`,
+    };
   return step(`count what ${name} has`, () => countWhenReady(session, service)).then(
     (found) => ({ counted: found }),
     // It may want an account that nobody here knows.

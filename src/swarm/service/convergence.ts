@@ -45,7 +45,7 @@ export function describeMissing(progress: ServiceProgress, isThere: (task: TaskI
   const done = finished.length > 0 || isJob(service) ? `, ${finished.length} finished` : '';
   const states = [
     ...(waiting ? [isRunning(waiting) && isThere(waiting) ? 'just started' : stateOf(waiting)] : []),
-    ...(last ? [`${waiting ? 'after ' : ''}${stateOf(last)}`] : []),
+    ...(last ? [`${waiting ? 'and another task ended as ' : ''}${stateOf(last)}`] : []),
   ];
   return {
     /** E.g. `shop_web runs 0 of 1 tasks (pending: no suitable node …)`. */

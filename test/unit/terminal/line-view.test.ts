@@ -62,6 +62,15 @@ test('prints why a step failed', () => {
   ]);
 });
 
+test('hides a command of the drill file in the same way as the summary', () => {
+  const name = 'web: cat …0123456789abcdef';
+  const lines = show([
+    { t: 1, event: 'step', id: 1, parent: null, name, harness: false, at: '' },
+    { t: 2.5, event: 'step-end', id: 1, error: null },
+  ]);
+  expect(lines).toEqual(['total-loss:   web: cat <hidden> 1.5 s']);
+});
+
 test('prints a wait once, after two seconds', () => {
   const lines: string[] = [];
   const view = new LineView((line) => lines.push(line)).withSteps();

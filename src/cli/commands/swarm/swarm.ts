@@ -151,7 +151,7 @@ for (const option of [...toBackUp, jsonOption('the result')]) backupCommand.addO
 for (const option of [...toRestore, jsonOption('the result')]) restoreCommand.addOption(option);
 
 export const swarmSubcommand = new Command('swarm')
-  .description("back up and restore a swarm's state: one manager, one encrypted file")
+  .description("back up a swarm's state from one of its managers to an encrypted file, or restore it")
   .addCommand(backupCommand)
   .addCommand(restoreCommand)
   .addCommand(bundleCommand);

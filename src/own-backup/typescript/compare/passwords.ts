@@ -10,7 +10,7 @@ export type Passwords = Readonly<Record<string, TestedPassword>>;
 
 interface TestedPassword {
   readonly digest: string;
-  /** Whether the account accepts each configured password, by its origin: `DB_PASSWORD of shop_web`. */
+  /** Whether the account accepts each configured password, by its origin: `DB_PASSWORD of service shop_web`. */
   readonly accepts: Readonly<Record<string, boolean>>;
 }
 
@@ -54,7 +54,7 @@ async function readConfigured({ node, service, inspection }: StackContainer): Pr
   }
   return [...found]
     .filter(([, value]) => value !== '' && value.length <= LONGEST_PASSWORD)
-    .map(([name, value]) => [`${name} of ${service.fullName}`, value]);
+    .map(([name, value]) => [`${name} of service ${service.fullName}`, value]);
 }
 
 /** Longer values are keys and certificates, which are slow to hash. */
@@ -89,7 +89,7 @@ export function comparePasswords(before: Passwords, now: Passwords): PasswordCom
     else untested.push(account);
     if (rejected.length > 0)
       differences.push(
-        `the database account ${account} no longer accepts the password that the services are configured with (that password is in ${rejected.join(' and in ')})`,
+        `the database account ${account} no longer accepts the password that the services are configured with (that password is set in: ${rejected.join('; ')})`,
       );
   }
   return { compared, differences, untested };

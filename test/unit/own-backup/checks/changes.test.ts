@@ -95,7 +95,7 @@ test('the first backup has nothing to be compared with', async () => {
     result: 'unproven',
     required: false,
     detail:
-      'its rows or files were not counted in any earlier backup, so there is nothing to compare with yet',
+      'swarm-drill has no row or file counts from an earlier backup of it, so there is nothing to compare with yet',
   });
 });
 
@@ -244,7 +244,9 @@ test('a drill that now names the folder in a tar has lost nothing: all files wer
   await compare({ ...inFolder, entries }, { path: '/uploads.tar.gz' });
   const named = '/uploads.tar.gz/uploads';
   expect(await compare(nightOf(2, 40), { path: named })).toMatchObject({
-    detail: expect.stringContaining('its rows or files were not counted in any earlier backup') as string,
+    detail: expect.stringContaining(
+      'swarm-drill has no row or file counts from an earlier backup of it',
+    ) as string,
   });
   expect(await compare(nightOf(3, 1), { path: named })).toMatchObject({ result: 'fail' });
 });
