@@ -37,8 +37,8 @@ export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
 export function describeProgress(fact: PartFact): string {
   const [never, estimate] = [listNever(fact), describeEstimate(fact)];
   return [
-    `each run restores only a part of the restore target "${fact.of}" (${formatSize(fact.all.bytes)})`,
-    `The last restore and those of the ${RECENT_DAYS} days before it covered ${formatShare(shareOf(fact))} of the data`,
+    `each run restores only a part of the restore target "${fact.of}" (${formatSize(fact.all.bytes)} in total)`,
+    `In the ${RECENT_DAYS} days up to the last restore, the runs together restored ${formatShare(shareOf(fact))} of the data`,
     never.length === 0
       ? 'Each file has been restored at least once'
       : `Not restored by any run yet: ${never.join(', ')}`,

@@ -49,7 +49,7 @@ export class LineView {
     const { bold, red } = this.colours;
     if (event.event === 'plan')
       this.print(
-        bold(`${name}: starting the drill "${event.title}"`) +
+        bold(`${name}: started, with the title "${event.title}"`) +
           (drill.last ? ` (last time ${formatSeconds(drill.last.total)})` : ''),
       );
     if (!this.#isVerbose) return this.#showPhase(drill, event);

@@ -57,7 +57,7 @@ function conclude({ exitCode, points, undecided }: Verification): string[] {
   const failed = points.flatMap(({ point, outcome }) => (outcome === 'failed' ? point : []));
   if (exitCode === 1)
     return [
-      `what to do: Get an explanation for each problem under ${namePoints(failed)} before you rely on this evidence.`,
+      `what to do: Ask whoever keeps these reports to explain each problem under ${namePoints(failed)} before you rely on this evidence.`,
       `failed: ${count(points.flatMap(({ problems }) => problems).length, 'problem')}`,
     ];
   const names = namePoints(undecided);

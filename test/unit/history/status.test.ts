@@ -192,7 +192,7 @@ test('is 1 for a drill that a rule names and that never ran', async () => {
   expect(status.problems).toMatchObject([
     {
       drill: 'quorum-loss',
-      text: 'overdue: it has never recovered, but evidence.yml requires a successful run every 7 d. Run the drill, and check its schedule',
+      text: 'overdue: no recovery of it is recorded, but evidence.yml requires a successful run every 7 d. Run the drill, and check its schedule',
     },
   ]);
 });

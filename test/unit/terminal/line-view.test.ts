@@ -26,7 +26,7 @@ function show(events: readonly JournalEvent[]): string[] {
 test('prints title, phases and finished steps with their durations, in order, without parts of steps', () => {
   const lines = show(recoveredSample());
   expect(lines.slice(0, 5)).toEqual([
-    'total-loss: starting the drill "total loss: the ledger comes back from the off-site backup"',
+    'total-loss: started, with the title "total loss: the ledger comes back from the off-site backup"',
     'total-loss: plan',
     'total-loss: provision',
     'total-loss:   start the lab 4.3 s',

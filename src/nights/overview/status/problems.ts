@@ -54,7 +54,7 @@ function describeOverdue({ ageSeconds, requiredSeconds, isUsual, last }: DrillSt
   if (isUsual)
     return `overdue: no run since ${last?.at.slice(0, 10)}. Its earlier runs were regular, so a run is expected every ${formatAge(requiredSeconds ?? 0)}. Check the cron or CI job that starts it. If it should now run less often, set \`frequency\` in evidence.yml`;
   const actual =
-    ageSeconds === null ? 'it has never recovered' : `it last recovered ${formatAge(ageSeconds)} ago`;
+    ageSeconds === null ? 'no recovery of it is recorded' : `it last recovered ${formatAge(ageSeconds)} ago`;
   return `overdue: ${actual}, but evidence.yml requires a successful run every ${formatAge(requiredSeconds ?? 0)}. Run the drill, and check its schedule`;
 }
 

@@ -33,7 +33,9 @@ test('finds a night that was deleted, also if only the latest run is verified', 
   });
   const printed = renderVerification(verification);
   expect(printed).toContain(`hidden runs (1): ${RED}`);
-  expect(printed).toMatch(/^what to do: Get an explanation for each problem under points? 7\b/m);
+  expect(printed).toMatch(
+    /^what to do: Ask whoever keeps these reports to explain each problem under points? 7\b/m,
+  );
   expect(printed).toContain(
     `2026-11-24T02-15-07Z: recovered, started ${LATER}, key ${reports.key.id.slice(0, 16)}`,
   );
