@@ -27,7 +27,7 @@ const opening = (version) => `#!/usr/bin/env node
 import('node:module').then(({ createRequire }) => {
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 9)) {
-  console.error('swarm-drill: expected Node.js 20.9 or newer, got ' + process.versions.node);
+  console.error('swarm-drill: this build for production hosts needs Node.js 20.9 or newer, but this machine has ' + process.versions.node);
   process.exit(2);
 }
 const require = createRequire(process.argv[1]), module = { exports: {} };`;

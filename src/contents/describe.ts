@@ -107,7 +107,7 @@ export function describeChange(
     return `${name} (${of}): the repository went from ${before} backups to ${now}${reason}`;
   if (kind === 'flaws' && isSentence(name)) return `${named}${reason}`;
   const own = kind === 'tables' ? words : undefined;
-  const isTopLevel = THINGS[kind] === folder && name === '.';
+  const isTopLevel = (kind === 'folders' || kind === 'bytes') && name === '.';
   const thing = isTopLevel
     ? `${of} (not counting its subdirectories)`
     : `${own ? `${own.part} ${name}` : THINGS[kind](name)} (${of})`;

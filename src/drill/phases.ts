@@ -114,7 +114,7 @@ const restoreCommandOf = (drill: string, at: string | undefined): string =>
 export async function provision(run: RunContext<Plan>) {
   const { drill, runtime, journal, scope } = run;
   enterPhase(run, 'provision');
-  const site = await step('open the site', () =>
+  const site = await step('create the network of the nodes', () =>
     runtime.openSite(drill.name, scope, drill.plan.engineVersion ?? run.options.engineVersion),
   );
   run.site = site;

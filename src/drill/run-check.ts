@@ -1,6 +1,12 @@
 // Runs one check and turns what it saw into a result. An exception never becomes a pass, and neither does comparing nothing.
 import { advised } from '../model/advised-text.ts';
-import { type Check, type CheckResult, type Observation, summariseDifferences } from '../model/check.ts';
+import {
+  type Check,
+  CHECK_STEP,
+  type CheckResult,
+  type Observation,
+  summariseDifferences,
+} from '../model/check.ts';
 import { DataFact } from '../model/data.ts';
 import { monotonic } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
@@ -25,7 +31,7 @@ export const observeOwn: typeof observe = (check, isLast) =>
 /** @param isLast whether nothing comes after it that needs the swarm */
 export async function runCheck(check: Check, isLast = false, ask = observe): Promise<CheckResult> {
   const began = monotonic();
-  const observation = await step(`check: ${check.name}`, () =>
+  const observation = await step(`${CHECK_STEP}${check.name}`, () =>
     ask(check, isLast).catch((error: unknown) => failOnAssertion(check, error)),
   ).then(
     (returned) => withAdvice(check, readObservation(returned)),

@@ -38,9 +38,6 @@ const DIGITS = 16;
 /** Matches what `shown` puts in place of a value. */
 export const HASHED_VALUE = new RegExp(String.raw`…[\da-f]{${DIGITS}}`, 'g');
 
-/** What the terminal prints instead of such a digest. */
-export const HIDDEN = '<hidden>';
-
 /** Returns the text. Digits of its digest stand for what is left out: a change of it shows, and two expectations differ. */
 export function shown(kind: keyof typeof SHOWN, text: string): string {
   const [start = ''] = SHOWN[kind].exec(text) ?? [];

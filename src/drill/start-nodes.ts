@@ -18,7 +18,7 @@ export async function provisionNodes(run: RunContext): Promise<Swarm> {
   const { journal, runtime } = run;
   const { name, plan } = run.drill;
   enterPhase(run, 'provision');
-  const site = (run.site ??= await step('open the site', () =>
+  const site = (run.site ??= await step('create the network of the nodes', () =>
     runtime.openSite(name, run.scope, plan.engineVersion ?? run.options.engineVersion),
   ));
   const swarm = await startNodes(runtime, site, plan);

@@ -66,6 +66,10 @@ async function recordForecast(
   found: unknown,
 ): Promise<void> {
   if (!drill.plan.isRestorable || !forecastRestore) return;
-  const forecast = await step('plan a real restore', () => forecastRestore(drill, found), { harness: true });
+  const forecast = await step(
+    'check whether a real restore could use this backup',
+    () => forecastRestore(drill, found),
+    { harness: true },
+  );
   journal.write({ event: 'restore-forecast', ...forecast });
 }

@@ -47,7 +47,9 @@ export async function tearDown(run: RunContext, ofSpare: Scope): Promise<void> {
     });
     return;
   }
-  errors.push(...(await step('empty the lab', () => scope.close(BUDGET))).map(reasonOf));
+  errors.push(
+    ...(await step('remove the Docker objects of this drill', () => scope.close(BUDGET))).map(reasonOf),
+  );
   const after = await countLeftovers('count the Docker objects after the cleanup');
   if (!after) {
     // As after any other failure of the lab: what was not counted is not known to be gone.

@@ -142,3 +142,6 @@ export function summariseDifferences({
   if (first === undefined) return total;
   return mismatched === 1 ? first : `${total}, for example: ${first}`;
 }
+
+/** Each check runs as a step, whose name is this and the name of the check. */
+export const CHECK_STEP = 'check: ';

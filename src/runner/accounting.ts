@@ -35,6 +35,7 @@ function describe(backups: readonly AccountedBackup[], excuses: string): string[
   );
   const others = open.filter((one) => !projects.includes(one));
   const bytes = others.reduce((sum, one) => sum + one.bytes, 0);
+  const names = backups.flatMap(({ name, items }) => (items.some((one) => others.includes(one)) ? name : []));
   return [
     ...projects.map(
       ({ path }) =>
@@ -43,7 +44,7 @@ function describe(backups: readonly AccountedBackup[], excuses: string): string[
     ...(others.length === 0
       ? []
       : [
-          `note: the backup also contains data that no drill restores (${formatRoughly(bytes)}). The report lists it`,
+          `note: the backup also contains data that no drill restores: ${formatRoughly(bytes)} in ${names.join(', ')}. The report lists it`,
         ]),
   ];
 }

@@ -161,6 +161,8 @@ function describeNamed(check: CheckResult, all: readonly CheckResult[]): string 
   const { kind, name, detail } = check;
   const noun = kind === 'expectation' ? 'expectation' : 'check';
   // A name such as "files match" would otherwise read as the result.
+  if (kind === 'expectation' && statusOf(check) === 'unproven')
+    return `the drill cannot judge the expectation "${name}"${formatPosition(check, all)}. Reason: ${detail}`;
   const result = { fail: ' failed', unproven: ' is unproven', pass: '', 'not checked': '' }[statusOf(check)];
   return `${noun} "${name}"${result}: ${detail}${formatPosition(check, all)}`;
 }

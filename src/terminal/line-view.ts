@@ -1,13 +1,16 @@
 // Progress as lines: one for each phase, and one when a step gets long. `--verbose` adds each step and each wait.
 import type { JournalEvent } from '../drill/events.ts';
-import { HASHED_VALUE, HIDDEN } from '../drill/shown-text.ts';
+import { CHECK_STEP } from '../model/check.ts';
+import { type CheckStatus, statusOf } from '../report/check-status.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { isSwitchedOn } from '../support/switched-on.ts';
+import { isOnlyWarning } from './check-lines.ts';
 import { createPalette, type Palette } from './palette.ts';
 import { createPhaseLines } from './phase-lines.ts';
 import type { ProgressTracker } from './progress-tracker.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
+import { REDACTED, REDACTED_NOTE, withoutDigests } from './redacted.ts';
 
 /** As `--verbose`. */
 export const VERBOSE = 'SWARM_DRILL_VERBOSE';
@@ -16,6 +19,13 @@ export const VERBOSE = 'SWARM_DRILL_VERBOSE';
 const LONG_WAIT_SECONDS = 2;
 /** A step says so often that it goes on; after ten times, a fourth as often. */
 const LONG_STEP_SECONDS = 30;
+
+const RESULTS: Readonly<Record<CheckStatus, string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  unproven: 'unproven',
+  'not checked': 'not checked',
+};
 
 export class LineView {
   /** Prints a line that belongs to no drill, too. */
@@ -31,7 +41,14 @@ export class LineView {
   readonly #nextLines = new WeakMap<object, number>();
 
   constructor(print: (line: string) => void, colours = createPalette(), audience = EVERYBODY) {
-    this.print = (line) => print(audience.show(line).replaceAll(HASHED_VALUE, HIDDEN));
+    let isExplained = false;
+    this.print = (line) => {
+      const shown = withoutDigests(audience.show(line));
+      print(shown);
+      if (isExplained || !shown.includes(REDACTED)) return;
+      isExplained = true;
+      print(REDACTED_NOTE);
+    };
     this.audience = audience;
     this.colours = colours;
   }
@@ -54,11 +71,18 @@ export class LineView {
       );
     if (!this.#isVerbose) return this.#showPhase(drill, event);
     if (event.event === 'phase') this.print(`${name}: ${phaseLabel(event.phase)}`);
+    if (event.event === 'check') {
+      const { check } = event;
+      const result = isOnlyWarning(check) ? 'warning' : RESULTS[statusOf(check)];
+      this.print(`${name}:   check "${check.name}": ${result} (${formatSeconds(check.seconds)})`);
+    }
     if (event.event !== 'step-end' || step?.parent !== null) return;
+    // A check gets its line when its result is known, which is after its step.
+    if (event.error === null && step.name.startsWith(CHECK_STEP)) return;
     const time = formatSeconds(event.t - step.start);
     this.print(
       event.error === null
-        ? `${name}:   ${step.name} ${time}`
+        ? `${name}:   ${step.name} (${time})`
         : red(
             `${name}:   the step "${step.name}" failed after ${time}: ${this.audience.show(event.error, name)}`,
           ),

@@ -1,12 +1,12 @@
 // Progress on a terminal: the same lines as elsewhere, and below them a block with what runs now, which is redrawn.
 import { createRequire } from 'node:module';
 import type * as Library from 'log-update';
-import { HASHED_VALUE, HIDDEN } from '../drill/shown-text.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { LineView } from './line-view.ts';
 import type { Palette } from './palette.ts';
 import type { ProgressTracker } from './progress-tracker.ts';
+import { withoutDigests } from './redacted.ts';
 import { cutAtWord, widthOf, wrapWords } from './wrap-words.ts';
 import { audienceOf } from './audience.ts';
 
@@ -68,7 +68,7 @@ export function describeRunning(
     const { name, phase } = drill;
     if (!phase) return [];
     const row = (whole: string, start: number): string => {
-      const text = cutAtWord(whole.replaceAll(HASHED_VALUE, HIDDEN), columns - TIME_WIDTH - 1);
+      const text = cutAtWord(withoutDigests(whole), columns - TIME_WIDTH - 1);
       return `${text}${' '.repeat(Math.max(1, timeColumn - widthOf(text)))}${formatSeconds(drill.now() - start)}`;
     };
     const progress = drill.describeProgress();

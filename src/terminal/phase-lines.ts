@@ -14,6 +14,9 @@ type Labels = Readonly<Partial<Record<Phase, string>>>;
 /** A drill of a stored backup makes no backup, and destroys nothing. */
 const OF_STORED: Labels = { backup: 'find backup', disaster: 'lab is empty' };
 
+const NO_ANSWER =
+  'the drill did not get the expected answers from the application (see the summary at the end)';
+
 /** Returns what turns each event of one drill into lines, without the drill's name. */
 export function createPhaseLines({ green, red }: Palette): (event: JournalEvent) => string[] {
   let current: { readonly phase: Phase; readonly start: number; hasFailed: boolean } | undefined;
@@ -38,8 +41,10 @@ export function createPhaseLines({ green, red }: Palette): (event: JournalEvent)
     if (event.event === 'check' && event.check.result === 'fail')
       return fail(`check "${event.check.name}" failed: ${event.check.detail}`);
     if (event.event !== 'phase' && event.event !== 'end') return [];
-    if (current?.phase === 'first-response' && !hasAnswered) current.hasFailed = true;
-    const lines = endPhase(event.t);
+    // A drill without expectations asks nothing, so this phase takes no time.
+    const hasAsked = current?.phase === 'first-response' && event.t - current.start >= SHORTEST_SECONDS;
+    const reason = hasAsked && !hasAnswered && !current?.hasFailed ? fail(NO_ANSWER) : [];
+    const lines = [...reason, ...endPhase(event.t)];
     current = event.event === 'phase' ? { phase: event.phase, start: event.t, hasFailed: false } : undefined;
     return lines;
   };

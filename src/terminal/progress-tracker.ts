@@ -1,5 +1,6 @@
 // The state of a running drill, built from its journal: its phase, its steps, and what they wait for.
 import type { JournalEvent, Phase } from '../drill/events.ts';
+import { EMPTY_SERVICES_STEP, EMPTY_VOLUMES_STEP } from '../model/empty-volumes-step.ts';
 import { monotonic, formatSeconds } from '../support/clock.ts';
 import type { LastTimes } from './last-times.ts';
 
@@ -12,6 +13,15 @@ interface TrackedStep {
   isAbandoned?: boolean;
   wait?: { readonly because: string; readonly since: number };
 }
+
+/** What is shown for any wait within these steps. The real reasons, which the journal has, would read like a failure of the restore. */
+const EXTRA_TESTS: ReadonlyMap<string, string> = new Map([
+  [EMPTY_VOLUMES_STEP, 'an extra test, which finds expectations that pass even on empty volumes'],
+  [
+    EMPTY_SERVICES_STEP,
+    'the services to restart on empty volumes, to see whether a problem also occurs without the restored data',
+  ],
+]);
 
 export class ProgressTracker {
   /** Of the drill. */
@@ -49,7 +59,10 @@ export class ProgressTracker {
       return step;
     } else if (event.event === 'wait') {
       const step = this.#steps.get(event.step ?? -1);
-      if (step) step.wait = { because: event.because, since: event.t };
+      const [because = event.because] = this.runningSteps().flatMap(
+        ({ name }) => EXTRA_TESTS.get(name) ?? [],
+      );
+      if (step) step.wait = { because, since: event.t };
     }
     return undefined;
   }

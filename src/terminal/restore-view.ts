@@ -14,6 +14,7 @@ import { colourOfCheck, colourOfTone } from './check-colour.ts';
 import { followSteps } from './command-outcome.ts';
 import type { LastTimes } from './last-times.ts';
 import { createPalette } from './palette.ts';
+import { withoutDigests } from './redacted.ts';
 import { wrapWords } from './wrap-words.ts';
 import type { Drill } from '../drill/plan.ts';
 
@@ -22,7 +23,7 @@ const audience = () => audienceOf({ isTTY: true });
 
 /** Commands are never wrapped. */
 const print = (text: string): void =>
-  console.log(wrapWords(audience().show(asReachedHere(text)), process.stdout.columns));
+  console.log(wrapWords(withoutDigests(audience().show(asReachedHere(text))), process.stdout.columns));
 
 export function printPlan({ job, sections }: Plan): void {
   const { bold, green, yellow, red } = createPalette(process.stdout);

@@ -1,6 +1,5 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
-import { HASHED_VALUE, HIDDEN } from '../drill/shown-text.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import type { CheckResult } from '../model/check.ts';
 import { countStatus, isRequiredButUnproven } from '../report/check-status.ts';
@@ -17,6 +16,7 @@ import { asReachedHere } from '../support/project.ts';
 import { formatChecks, isOnlyWarning } from './check-lines.ts';
 import { formatRestoreProblems } from './forecast-view.ts';
 import type { Palette } from './palette.ts';
+import { REDACTED, REDACTED_NOTE, withoutDigests } from './redacted.ts';
 import { type Audience, EVERYBODY } from './audience.ts';
 import { buildProduction } from '../report/view/drill/production-view.ts';
 import type { Basis } from '../drill/verdict/basis.ts';
@@ -55,7 +55,7 @@ export function formatSummary(
 export function formatDrill(report: Report, colours: Palette, audience: Audience = EVERYBODY): string[] {
   const { name, verdict } = report;
   const result = formatResult(report, colours);
-  const shown = result.map((line) => audience.show(line, name).replaceAll(HASHED_VALUE, HIDDEN));
+  const shown = result.map((line) => withoutDigests(audience.show(line, name)));
   const forecast = report.stored?.restoreForecast;
   const removed = adviseOnRemovedNodes(report);
   const advice = asReachedHere(adviseOn(report));
@@ -115,11 +115,7 @@ function explainMasks(text: string, audience: Audience): string[] {
           '  note: some `accept` commands below identify a hidden path by a short hash after an @ sign. Run them as they are shown.',
         ]
       : []),
-    ...(text.includes(HIDDEN)
-      ? [
-          `  note: ${HIDDEN} replaces text from your drill file, which is not printed because it may contain a password.`,
-        ]
-      : []),
+    ...(text.includes(REDACTED) ? [`  ${REDACTED_NOTE}`] : []),
   ];
 }
 
@@ -192,14 +188,17 @@ function formatFacts(report: Report): string[] {
       ...caveats.map((caveat) => `    ${caveat}`),
     ]),
     ...(rows.length > 0 ? ['  data:'] : []),
-    ...rows.slice(0, MOST_ROWS).map(({ name, restored, size, expectedWithUnit, expectedFrom, newest }) => {
-      const notes = [
-        size,
-        expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
-        newest && `newest data from ${newest}`,
-      ];
-      return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
-    }),
+    ...rows
+      .slice(0, MOST_ROWS)
+      .map(({ name, restored, size, expectedWithUnit, expectedFrom, newest, reason }) => {
+        const notes = [
+          reason && `(${reason})`,
+          size,
+          expectedWithUnit && `${expectedWithUnit} ${expectedFrom}`,
+          newest && `newest data from ${newest}`,
+        ];
+        return `    ${name.padEnd(widthOf('name'))}  ${restored.padStart(widthOf('restored'))}  ${notes.filter(Boolean).join('; ')}`.trimEnd();
+      }),
     ...(rows.length > MOST_ROWS ? [`    and ${rows.length - MOST_ROWS} more`] : []),
   ];
 }

@@ -83,7 +83,8 @@ test('refuses an older Node.js in words', async () => {
   const { exitCode, stderr } = await run(process.execPath, [preload, bundle.file, '--version']);
   expect({ exitCode, stderr }).toEqual({
     exitCode: 2,
-    stderr: 'swarm-drill: expected Node.js 20.9 or newer, got 20.8.1',
+    stderr:
+      'swarm-drill: this build for production hosts needs Node.js 20.9 or newer, but this machine has 20.8.1',
   });
 });
 

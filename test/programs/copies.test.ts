@@ -14,7 +14,7 @@ import { MAIN } from '../support/program.ts';
 import { initRestic } from '../support/restic.ts';
 
 const ENV = 'TZ=UTC\nAPP_KEY=tulip-of-the-rows\n';
-const LOST = '../.env has secrets that a restore needs, but no usable copy of it was found';
+const LOST = '../.env has secrets that a restore needs, but no current copy of it was found';
 const web = { image: 'notes:1', env_file: '.env', volumes: ['pages:/data'] };
 
 let home: string;
@@ -83,9 +83,9 @@ test.for([
   await write('notes/.env', text);
   expect(await check()).toMatch(
     result === 'not checked'
-      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env is needed for a restore, but no usable copy of it was found/
+      ? /^not checked: no secrets were found .*\n(?:seen: .*\n)*seen: \.\.\/\.env is needed for a restore, but no current copy of it was found/
       : new RegExp(
-          `^${result}: .*\\.env has secrets that a restore needs, but no usable copy of it was found`,
+          `^${result}: .*\\.env has secrets that a restore needs, but no current copy of it was found`,
         ),
   );
 });
@@ -116,7 +116,7 @@ describe('the backup', () => {
       const said = await check();
       expect(said).toContain(`../.env is in the backup as /${path}`);
       expect(said).toContain(
-        'seen: ../stack.yml is needed for a restore, but no usable copy of it was found',
+        'seen: ../stack.yml is needed for a restore, but no current copy of it was found',
       );
     },
   );

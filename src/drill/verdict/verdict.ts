@@ -231,15 +231,19 @@ function recoveredReason(facts: VerdictFacts): string {
   const allowed = rtoSeconds === null ? '' : ` of ${plain(rtoSeconds, format)} allowed`;
   const time = rtaSeconds === null ? 'recovered' : `recovered in ${format(rtaSeconds)}${allowed}`;
   const when = lostBeforeBackup === 0 ? ', all from after the backup began' : '';
+  const passed = `${count(checks.filter((check) => check.result === 'pass').length, 'check')} passed`;
   const writes =
     lostWrites === null
-      ? `${count(checks.filter((check) => check.result === 'pass').length, 'check')} passed`
+      ? passed
       : lostWrites === 0
         ? 'no acknowledged write lost'
         : `${lostWrites === acknowledgedWrites ? 'all ' : ''}${count(lostWrites, 'acknowledged write')} lost${when}`;
   // Those writes are made to be lost: they show that the data came from the backup.
-  if (basis && lostWrites && lostBeforeBackup === 0)
-    return `${time}; every write from before the backup was restored; ${describeBasis(basis)}`;
+  if (basis && lostWrites && lostBeforeBackup === 0) {
+    // A stored backup is older than every write of the drill, so the writes say nothing about it.
+    const result = basis.subjects ? passed : 'every write from before the backup was restored';
+    return `${time}; ${result}; ${describeBasis(basis)}`;
+  }
   return `${time}; ${writes}${basis ? `; ${describeBasis(basis)}` : ''}`;
 }
 

@@ -47,5 +47,5 @@ export function describeOutcome(
   const isOverdue = suppressedUntil && suppressedUntil < new Date(now).toISOString().slice(0, 10);
   return exception
     ? `${isOverdue ? 'overdue since' : 'open, due'} ${suppressedUntil ?? 'at no stated time'}${before}${because}`
-    : 'open, and nobody has explained it';
+    : 'open, and no cause has been recorded';
 }

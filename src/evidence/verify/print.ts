@@ -19,7 +19,10 @@ export function renderVerification(verification: Verification): string {
     `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
       'Did not recover:',
-      red.map(({ run, drill, reason, outcome }) => `  ${run}/${drill}: ${reason}\n      ${outcome}`),
+      red.map(
+        ({ run, drill, reason, outcome }) =>
+          `  ${run}/${drill}\n      error message, as recorded then: ${reason}\n      state: ${outcome}`,
+      ),
     ),
     ...renderList(
       'What to know about these results:',

@@ -80,11 +80,13 @@ export class Findings {
   /** Adds what was found in a part of the run, with its place in front. */
   include(place: string, part: Findings): void {
     this.#seen.push(...part.#seen.map((line) => `${place}/${line}`));
+    // What holds for the whole run is not repeated for its parts.
     this.#notShown.push(
-      ...part.#notShown.map(
-        (line) =>
-          `this is a merged run, and its directory ${place}/ holds one of the original runs. About that run: ${line}`,
-      ),
+      ...part.#notShown
+        .filter((line) => !this.#notShown.includes(line))
+        .map(
+          (line) => `this merged run contains a copy of another run, in ${place}/. About that copy: ${line}`,
+        ),
     );
     this.fail(...part.#problems.map((problem) => ({ ...problem, where: `${place}/${problem.where}` })));
   }

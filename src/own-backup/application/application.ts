@@ -21,6 +21,7 @@ export interface RestoredApplication extends Started {
   readonly rto: Seconds | undefined;
   /** Undefined if only databases came back. */
   readonly findFolders: (() => Promise<readonly Folder[]>) | undefined;
+  readonly findSkipped?: () => Promise<readonly SkippedFolder[]>;
   /** SQLite files that were restored as dumps. */
   readonly databaseFiles: readonly DatabaseFile[];
   /** Folders of which the drill says that they are empty in production, too: `data/media`. */
@@ -50,6 +51,12 @@ export interface Folder {
   readonly copiedAt: Date;
   /** Set if only a part of it is there: all that the store lists. */
   readonly listed?: Iterable<StoredFile> | undefined;
+}
+
+/** A restored volume or directory that counts as the data of a database server. */
+export interface SkippedFolder {
+  readonly name: string;
+  readonly service: string;
 }
 
 export interface DatabaseFile {

@@ -5,7 +5,7 @@ import { DrillError, reasonOf } from '../../support/errors.ts';
 import { once } from '../../support/once.ts';
 import { currentSignal, reportFact, step } from '../../support/trace.ts';
 import type { RestoredApplication } from './application.ts';
-import { excusing, type Judged, type Past, readPast, type Remembering } from './findings.ts';
+import { excusing, type Judged, NO_FILES, type Past, readPast, type Remembering } from './findings.ts';
 import { judgeFolders, thingOf } from './folders-in-use.ts';
 import { checkFiles } from './judge-files.ts';
 import { checkDatabases } from './new-databases.ts';
@@ -20,7 +20,9 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   if (!application.findFolders) return [];
   const observe = async (subject: string, judge: (past: Past) => Promise<Judged>): Promise<Observation> => {
     const past = await readPast(subject, memory);
-    return judge(past).then(past.conclude, notMade);
+    return judge(past)
+      .then((judged) => explainNoFiles(judged, application))
+      .then(past.conclude, notMade);
   };
   const all = onceAsStep('read the restored files and rows', async () => {
     const survey = surveyFolders(application);
@@ -80,6 +82,16 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
     },
   };
   return [files, rows, folders];
+}
+
+/** If the summary lists restored files, "no files" needs a reason. */
+async function explainNoFiles(judged: Judged, { findSkipped }: RestoredApplication): Promise<Judged> {
+  if (judged.detail !== NO_FILES) return judged;
+  const reasons = ((await findSkipped?.()) ?? []).map(
+    ({ name, service }) =>
+      `"${name}" counts as database data, because the database service "${service}" mounts it`,
+  );
+  return { ...judged, detail: [NO_FILES, ...reasons].join('; ') };
 }
 
 /** Returns the folders that have all of production's files. That excuses absent files, but not broken ones: only a sample is hashed. */

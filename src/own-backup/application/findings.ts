@@ -133,5 +133,4 @@ function observe(judged: Judged, accept: (thing: string) => string): Observation
 }
 
 /** Why a check of the application's files does not apply. */
-export const NO_FILES =
-  'found no application files to check. Restored directories that a database service uses are treated as database data, and are skipped';
+export const NO_FILES = 'there are no application files to check';

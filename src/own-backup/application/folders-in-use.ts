@@ -32,7 +32,7 @@ function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest))
     return 'this check needs the original modification times of the files, which the restore did not keep';
   return compared === 0
-    ? 'the restored files have too few recent modification dates to tell which directories production still writes to'
+    ? 'this check looks for directories that got new files every day and then stopped, but it found no directory that got files that often'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

@@ -11,7 +11,7 @@ import { isWithin } from '../places/project.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import type { Node } from '../../swarm/node/node.ts';
-import type { Folder } from './application.ts';
+import type { Folder, SkippedFolder } from './application.ts';
 
 /** A volume or a path of a node, in the container of a service. */
 interface Mount {
@@ -22,11 +22,17 @@ interface Mount {
   readonly target: string;
 }
 
+export interface FoundFolders {
+  readonly folders: readonly Folder[];
+  /** Restored too, but left to the checks of a database. */
+  readonly skipped: readonly SkippedFolder[];
+}
+
 /** Returns those that entries of `restore` have filled. */
 export async function findRestoredFolders(
   session: Session,
   stored: readonly StoredTarget[],
-): Promise<Folder[]> {
+): Promise<FoundFolders> {
   const { swarm, stacks } = session;
   const [stack] = stacks;
   const folders = stored.flatMap(({ target, item, part, mounted }) => {
@@ -49,7 +55,7 @@ const isDatabaseAlone = (path: string): boolean =>
   embeddedDatabaseAt(path) !== undefined && posix.dirname(path).split('/').length > 2;
 
 /** Returns those that the services mount: nobody knows which of them a runbook has filled. */
-export async function findMountedFolders(session: Session, copiedAt: Date): Promise<Folder[]> {
+export async function findMountedFolders(session: Session, copiedAt: Date): Promise<FoundFolders> {
   const mounts = await listMounts(session);
   const folders = [...groupBy(mounts, ({ source }) => source)].map(async ([source, users]) => {
     const [{ node, service, target }] = users as [Mount];
@@ -85,7 +91,7 @@ export async function listMounts(session: Session): Promise<Mount[]> {
 }
 
 /** A server fills its files with zeros before it needs them, and says itself whether it can use them. */
-function withoutServers(folders: readonly Omit<Folder, 'except'>[], mounts: readonly Mount[]): Folder[] {
+function withoutServers(folders: readonly Omit<Folder, 'except'>[], mounts: readonly Mount[]): FoundFolders {
   const ofServers = [...groupBy(mounts, ({ source }) => source)]
     .filter(
       ([, users]) =>
@@ -99,12 +105,18 @@ function withoutServers(folders: readonly Omit<Folder, 'except'>[], mounts: read
       folders.findIndex((one) => one.volume.name === volume.name) === index,
   );
   const others = [...ofServers, ...own.map(({ volume }) => volume.name)];
-  return own.map((folder) => {
+  const skipped = folders.flatMap(({ name, volume }) => {
+    const users = mounts.filter(({ source }) => source === volume.name && ofServers.includes(source));
+    const user = users.find(({ service }) => databaseOf(service) !== undefined) ?? users[0];
+    return user ? { name, service: user.service.name } : [];
+  });
+  const withExceptions = own.map((folder) => {
     const { name: source } = folder.volume;
     const inner = others.filter((other) => other !== source && isWithin(other, source));
     const except = [...inner.map((other) => posix.relative(source, other)), ...mountedOver(source, mounts)];
     return { ...folder, except };
   });
+  return { folders: withExceptions, skipped };
 }
 
 /** Returns the paths in a volume where a service mounts something else: the engine makes an empty folder there. */

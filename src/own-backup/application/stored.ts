@@ -10,7 +10,7 @@ import { findMountedFolders, findRestoredFolders } from './folders.ts';
 
 type OfStored = Pick<
   RestoredApplication,
-  'session' | 'isByRunbook' | 'backupAt' | 'findFolders' | 'databaseFiles' | 'whatMayLack'
+  'session' | 'isByRunbook' | 'backupAt' | 'findFolders' | 'findSkipped' | 'databaseFiles' | 'whatMayLack'
 >;
 
 export function describeStored(
@@ -19,16 +19,18 @@ export function describeStored(
   { isByRunbook }: Pick<OfStored, 'isByRunbook'>,
 ): OfStored {
   const times = stored.length === 0 ? [Date.now()] : stored.map(({ item }) => Number(item.changedAt));
-  const findFolders = () =>
+  const find = once(() =>
     isByRunbook
       ? findMountedFolders(session, new Date(Math.min(...times)))
-      : findRestoredFolders(session, stored);
+      : findRestoredFolders(session, stored),
+  );
+  const hasFolders = isByRunbook || stored.some(({ target }) => target.kind === 'files');
   return {
     session,
     isByRunbook,
     backupAt: new Date(Math.max(...times)),
-    findFolders:
-      isByRunbook || stored.some(({ target }) => target.kind === 'files') ? once(findFolders) : undefined,
+    findFolders: hasFolders ? async () => (await find()).folders : undefined,
+    findSkipped: async () => (await find()).skipped,
     databaseFiles: stored.flatMap((one) => databaseFileOf(session, one) ?? []),
     whatMayLack: (service) => whatMayLack(session, stored, service),
   };

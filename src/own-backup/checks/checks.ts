@@ -97,7 +97,7 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
         ? { unproven }
         : {
             compared: tables,
-            differences: rows > 0 ? [] : [`${name}: the dump has ${count(tables, 'table')} and no row`],
+            differences: rows > 0 ? [] : [`${name}: the dump has ${count(tables, 'table')}, but no rows`],
             detail: `${rows > 0 ? '' : 'it loaded, but contains no data: '}${count(tables, 'table')} with ${count(rows, 'row')}`,
           },
   });
@@ -197,8 +197,10 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     servicesOf(session)
       .filter(({ fullName }) => question.services.some((one) => one.fullName === fullName))
       .find(({ image }) => isSubstituted(image, session.swarm.lab.images));
-  const notReady = describeNotReady(question, session.stacks);
-  const differences = reply.holds ? [] : [describeAnswer(question, reply, notReady)];
+  const detail = describeReply(question, reply, session.stacks);
+  // Why a service does not run is the whole reason, whatever it was asked.
+  const difference =
+    reply.missing === 'service' ? detail : `failed expectation: ${question.claim}; ${detail}`;
   const { missingEntries = [] } = session;
   const mayLack = !reply.holds && mayExplain(missingEntries, question, targets);
   const asked = question.services.map(({ fullName }) => fullName);
@@ -209,7 +211,10 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     reply.unasked,
     change && `probable cause: ${change.reason}. ${USE_COMPOSE}`,
     replaced &&
-      `it ran a substitute image, because ${replaced.image} could not be pulled, and that may be the cause. Make the real image available, and run the drill again`,
+      advised(
+        `the cause may be the backup, or the substitute image that the service ran because ${replaced.image} could not be pulled`,
+        `Make the image ${replaced.image} available on this machine, and run the drill again. If the error remains, the substitute image was not the cause`,
+      ),
     mayLack && describeMissing(missingEntries),
     !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
   ].filter((one) => typeof one === 'string');
@@ -221,8 +226,8 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     covers: [],
     observation:
       doubt === undefined
-        ? { compared: 1, differences, detail: describeReply(reply, notReady) }
-        : { unproven: describeDoubt(reply, doubt, notReady) },
+        ? { compared: 1, differences: reply.holds ? [] : [difference], detail }
+        : { unproven: `${reply.missing === 'service' ? detail : reply.found}; ${doubt}` },
   });
 }
 
@@ -231,21 +236,13 @@ function describeNotReady({ services: [service, ...others] }: Question, stacks: 
   return `${service && others.length === 0 ? `service ${nameOf(service, stacks)}` : 'a service'} is not ready`;
 }
 
-function describeReply({ holds, found, missing }: Reply, notReady: string): string {
-  if (missing === 'service') return `${notReady}: ${found}`;
+function describeReply(
+  question: Question,
+  { holds, found, missing }: Reply,
+  stacks: Session['stacks'],
+): string {
+  if (missing === 'service') return `${describeNotReady(question, stacks)}: ${found}`;
   return holds || missing !== undefined ? found : `got ${found}`;
-}
-
-/** The log of a service that did not start is long, so the probable cause comes before it. */
-const describeDoubt = ({ found, missing }: Reply, doubt: string, notReady: string): string =>
-  missing === 'service'
-    ? `${notReady}; ${doubt.replace(/\.$/, '')}. The error was: ${found}`
-    : `${found}; ${doubt}`;
-
-/** Why a service does not run is the whole reason, whatever it was asked. */
-function describeAnswer({ claim }: Question, reply: Reply, notReady: string): string {
-  if (reply.missing === 'service') return describeReply(reply, notReady);
-  return `failed expectation: ${claim}; ${describeReply(reply, notReady)}`;
 }
 
 const nothingExpected = (restored: RestoredStacks): Check => ({

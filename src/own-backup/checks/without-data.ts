@@ -11,7 +11,7 @@ import type { ServiceFacts } from '../compose/facts.ts';
 import { nameOf } from '../compose/names.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { servicesOf } from '../deploy/session.ts';
-import { type Answered, askAll, sinceStart, type Waiting } from '../expect/ask.ts';
+import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { adviseExpectation } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
 import { keepProof, readProof } from './kept-proof.ts';
@@ -24,12 +24,6 @@ const PATIENCE = {
   failure: seconds(30),
   silence: minutes(3),
   crashes: minutes(1),
-};
-
-/** The last result would read like a failure of the restore. */
-const ON_EMPTY_VOLUMES: Waiting = {
-  what: 'the extra test on empty volumes',
-  explain: () => 'the expectations are meant to fail there, which shows that they need the data',
 };
 
 /** Returns none if there is no expectation or one is not met: the drill already has its result then. */
@@ -166,13 +160,7 @@ async function askWithoutData(emptied: RestoredStacks, longest: number): Promise
       ...one,
       ask: () => (one.askWithoutData ?? one.ask)(),
     }));
-    const empty = await askAll(
-      emptied.session.swarm,
-      asked,
-      limit,
-      sinceStart(PATIENCE, since),
-      ON_EMPTY_VOLUMES,
-    );
+    const empty = await askAll(emptied.session.swarm, asked, limit, sinceStart(PATIENCE, since));
     return empty.filter(({ reply }) => reply.holds).map(({ question }) => question.name);
   });
 }

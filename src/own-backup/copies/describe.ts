@@ -10,7 +10,7 @@ const SHOWN_VARIABLES = 10;
 export function describeCopy({ name, hasSecrets, copy }: FileWithCopy): string {
   if (copy.is === 'missing') {
     const reason = copy.reason === undefined ? ' in git or the backup' : `: ${copy.reason}`;
-    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no usable copy of it was found${reason}`;
+    return `${name} ${hasSecrets ? 'has secrets that a restore needs' : 'is needed for a restore'}, but no current copy of it was found${reason}`;
   }
   if (copy.is === 'stated') return `${name} is ${copy.where}, but the drill cannot verify that copy`;
   if (copy.is !== 'other') return `${name} is ${copy.where}`;

@@ -39,14 +39,6 @@ export function sinceStart(patience: Patience, startedAt: number): Patience {
   };
 }
 
-/** What the progress lines say while a question is repeated. */
-export interface Waiting {
-  readonly what: string;
-  readonly explain: (lastResult: string) => string;
-}
-
-const FOR_EXPECTED: Waiting = { what: 'the expected result', explain: (lastResult) => lastResult };
-
 const FAILURES: ReadonlySet<string> = new Set(['command-failed', 'page-failed']);
 
 const REFUSAL = /denied|authentication|no password|does not exist|unknown command|NOAUTH|WRONGPASS/i;
@@ -55,18 +47,12 @@ const REFUSAL = /denied|authentication|no password|does not exist|unknown comman
 export type Answered = Awaited<ReturnType<typeof askAll>>[number];
 
 /** Asks all at once. @throws DrillError `usage` for a question that can't be asked; errors that say nothing about the stack */
-export const askAll = (
-  swarm: Swarm,
-  questions: readonly Question[],
-  limit: Seconds,
-  patience = WITH_DATA,
-  waiting = FOR_EXPECTED,
-) =>
+export const askAll = (swarm: Swarm, questions: readonly Question[], limit: Seconds, patience = WITH_DATA) =>
   Promise.all(
     questions.map(async (question) => {
       const began = monotonic();
       const reply = await step(`try the expectation "${question.name}"`, () =>
-        askUntilClear(swarm, question, limit, patience, waiting),
+        askUntilClear(swarm, question, limit, patience),
       );
       return { question, reply, seconds: monotonic() - began };
     }),
@@ -77,7 +63,6 @@ async function askUntilClear(
   question: Question,
   limit: Seconds,
   { patience, silence, failure = silence, crashes }: Patience,
-  waiting: Waiting,
 ): Promise<Reply> {
   const { services } = question;
   const noAnswer = (error: unknown, missing: NonNullable<Reply['missing']>): Reply => ({
@@ -116,14 +101,14 @@ async function askUntilClear(
     if (wrong?.found !== found) wrong = { found, since: now };
     if (now - wrong.since >= longest) return { done: reply };
     const result = isSilent ? reply.found : `the last result was ${reply.found}`;
-    return { notYet: waiting.explain(crash?.found ?? result) };
+    return { notYet: crash?.found ?? result };
   };
   let missing: Reply['missing'] = 'service';
   try {
     // First, since a service that can't start says why; a question would only find that nothing answers.
     if (services.length > 0) await awaitRunning(swarm, services, { limit, patience: crashes });
     missing = 'answer';
-    const reply = await waitUntil(waiting.what, ask, { limit });
+    const reply = await waitUntil('the expected result', ask, { limit });
     if (reply instanceof DrillError) throw reply;
     return reply.isServerError ? await withOwnError(swarm, question, reply) : reply;
   } catch (error) {

@@ -109,8 +109,13 @@ function toFinding(difference: Difference, mount: ComparedMount): Finding {
   const inFull = describe(difference, inMount(mount.name, path), mount);
   noteGaps(inFull, text);
   noteInFull(inFull);
-  return { ...identify(difference, mount.name), text };
+  const isUndefined =
+    cause === 'directory' && pattern === '' && !mount.isDeclared && mount.entries.length === 0;
+  return { ...identify(difference, mount.name), text, ...(isUndefined && { advice: DEFINE_IT }) };
 }
+
+const DEFINE_IT =
+  'Add it to the compose files, and add a target for it under `restore` in the drill file. If this data is not needed, run the suggested `accept` command';
 
 function describe(
   { cause, pattern, files, bytes }: Difference,

@@ -117,7 +117,7 @@ interface RestoreOptions {
 }
 
 export const startOthers = (session: Session, limit: Seconds): Promise<void> =>
-  step('let the other services start', () => deploymentOf(session).release(limit));
+  step('start the remaining services', () => deploymentOf(session).release(limit));
 
 /**
  * 1. Restores tonight's parts.

@@ -44,18 +44,10 @@ const SAME = 0.1;
  * Returns why the recovery times of these drills are not comparable; null if they are, or if there is nothing to compare.
  * @param drills those whose recovery time was measured
  */
-export function warnOfUnequalLoad(drills: readonly Pick<Report, 'name' | 'sideBySide'>[]): string | null {
-  const known = drills.flatMap(({ name, sideBySide }) =>
-    typeof sideBySide?.duringRecovery === 'number' ? { name, others: sideBySide.duringRecovery } : [],
-  );
-  const [least, ...rest] = known.toSorted((a, b) => a.others - b.others);
-  const most = rest.at(-1);
-  if (!least || !most || most.others - least.others <= SAME) return null;
-  return (
-    'Recovery times are not comparable: drills that run in parallel slow each other down, ' +
-    `and this affected the drill "${most.name}" more than the drill "${least.name}". ` +
-    'For comparable times, run the drills with --jobs 1.'
-  );
+export function warnOfUnequalLoad(drills: readonly Pick<Report, 'sideBySide'>[]): string | null {
+  const others = drills.flatMap(({ sideBySide }) => sideBySide?.duringRecovery ?? []);
+  if (Math.max(...others) - Math.min(...others) <= SAME) return null;
+  return 'Recovery times are not comparable, because drills that run in parallel slow each other down by different amounts. For comparable times, run the drills with --jobs 1.';
 }
 
 /** Returns e.g. `no other drill`, `1 other drill` or `0.6 other drills on average`. */

@@ -52,7 +52,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'baseline-rows': FIX_JOB,
   'baseline-files': FIX_JOB,
   'matches-production':
-    'Production had this data when the backup was made. Check that the backup job saves it, and does not exclude it. If the backup has it, check that the compose files define its volume, and that the drill file has a target for it under `restore`. If the data is excluded on purpose, run the suggested `accept` command.',
+    'Production had this data when the backup was made, so look for it in the backup. If the backup lacks it, make the backup job save it. If the backup has it, check that the compose files define its volume, and that the drill file has a target for it under `restore`. If the data is excluded on purpose, run the suggested `accept` command.',
   'has-all':
     'If production still has the data, fix the backup job. If the data was deleted on purpose, run the suggested `accept` command.',
   'files-arrived': NOTHING_RESTORED,

@@ -43,9 +43,10 @@ export function describeMissing(progress: ServiceProgress, isThere: (task: TaskI
     ...Mounts.flatMap(({ Source, Target }) => [Source, Target]),
   ]);
   const done = finished.length > 0 || isJob(service) ? `, ${finished.length} finished` : '';
+  const other = last?.Status.State === 'failed' ? 'and another task ' : 'and another task ended as ';
   const states = [
     ...(waiting ? [isRunning(waiting) && isThere(waiting) ? 'just started' : stateOf(waiting)] : []),
-    ...(last ? [`${waiting ? 'and another task ended as ' : ''}${stateOf(last)}`] : []),
+    ...(last ? [`${waiting ? other : ''}${stateOf(last)}`] : []),
   ];
   return {
     /** E.g. `shop_web runs 0 of 1 tasks (pending: no suitable node …)`. */

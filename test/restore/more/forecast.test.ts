@@ -159,7 +159,10 @@ docker network create --subnet 10.88.0.0/16 neighbour`);
 
   test('is made before the recovery time starts', () => {
     expect(reports['project']?.steps).toContainEqual(
-      expect.objectContaining({ name: 'plan a real restore', phase: 'backup' }),
+      expect.objectContaining({
+        name: 'check whether a real restore could use this backup',
+        phase: 'backup',
+      }),
     );
   });
 

@@ -73,7 +73,7 @@ until ${condition}; do kill -0 $!; sleep 0.02; done; ${then}; wait $! || code=$?
     const override = '/srv/shop/compose.override.yml';
     await machine.root.ok(`echo '${JSON.stringify({ services: { db: { entrypoint } } })}' >${override}`);
     const ended = await meanwhile(
-      `${SERVER_RUNS} && [ "$(grep -cE ' restore .* [0-9.]+ m?s$' /tmp/said)" = 3 ]`,
+      `${SERVER_RUNS} && [ "$(grep -cE ' restore .* [(][0-9.]+ m?s[)]$' /tmp/said)" = 3 ]`,
       then,
     );
     await machine.root.ok(`rm ${override}`);

@@ -86,7 +86,7 @@ test('is 1 if nights stop that nobody asked for in evidence.yml', async () => {
   const later = await statusOf(nights, {}, '2026-11-30T05:00:00.000Z');
   expect(later.exitCode).toBe(1);
   expect(later.problems.at(-1)?.text).toMatch(
-    /^overdue: no run since 2026-11-29\. .* a run is expected every 26 h\./,
+    /^overdue: no run since 2026-11-29\. .* a run at least every 26 h\./,
   );
 });
 
@@ -226,7 +226,7 @@ test('is 2 for a damaged line, and still finds what the others say', async () =>
   const { status } = buildStatus(await readHistory(reports.path), { now: MONDAY, rules: {} });
   expect(status).toMatchObject({ exitCode: 2, drills: [{ state: 'recovered' }] });
   expect(status.problems.map(({ text: words }) => words)).toEqual([
-    'the ledger was changed or damaged in line 2, so results may be missing here, and a drill may seem never to have run. Check it with `node src/cli/start.mjs verify <reports directory>`',
+    'the ledger was changed or damaged in line 2, so results may be missing here. A drill that has run and recovered may therefore be shown as "never ran" or "overdue". Check the ledger with `node src/cli/start.mjs verify <reports directory>`',
   ]);
 });
 

@@ -43,10 +43,10 @@ const drills = (...numbers: (number | null)[]) =>
 
 test('warns when recovery times were measured with different numbers of others', () => {
   expect(warnOfUnequalLoad(drills(1, 0, 0.6))).toBe(
-    'Recovery times are not comparable: drills that run in parallel slow each other down, and this affected the drill "drill-0" more than the drill "drill-1". For comparable times, run the drills with --jobs 1.',
+    'Recovery times are not comparable, because drills that run in parallel slow each other down by different amounts. For comparable times, run the drills with --jobs 1.',
   );
-  expect(warnOfUnequalLoad(drills(1, 0.6))).toContain('"drill-0" more than the drill "drill-1"');
-  expect(warnOfUnequalLoad(drills(0.98, 0.02))).toContain('"drill-0" more than the drill "drill-1"');
+  expect(warnOfUnequalLoad(drills(1, 0.6))).toContain('not comparable');
+  expect(warnOfUnequalLoad(drills(0.98, 0.02))).toContain('not comparable');
 });
 
 test.each([

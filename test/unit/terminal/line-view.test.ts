@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import { EMPTY_SERVICES_STEP, EMPTY_VOLUMES_STEP } from '../../../src/model/empty-volumes-step.ts';
 import { asText, notRecoveredSample, recoveredSample } from '../../support/report/samples.ts';
 import { LineView } from '../../../src/terminal/line-view.ts';
 import { tailJournal } from '../../../src/terminal/progress.ts';
@@ -29,8 +30,8 @@ test('prints title, phases and finished steps with their durations, in order, wi
     'total-loss: started, with the title "total loss: the ledger comes back from the off-site backup"',
     'total-loss: plan',
     'total-loss: provision',
-    'total-loss:   start the lab 4.3 s',
-    'total-loss:   start 5 nodes 9.6 s',
+    'total-loss:   start the lab (4.3 s)',
+    'total-loss:   start 5 nodes (9.6 s)',
   ]);
   expect(lines.join('\n')).not.toContain('start m1');
   expect(lines.at(-1)).toMatch(/^total-loss: {3}/);
@@ -68,7 +69,41 @@ test('hides a command of the drill file in the same way as the summary', () => {
     { t: 1, event: 'step', id: 1, parent: null, name, harness: false, at: '' },
     { t: 2.5, event: 'step-end', id: 1, error: null },
   ]);
-  expect(lines).toEqual(['total-loss:   web: cat <hidden> 1.5 s']);
+  expect(lines).toEqual([
+    'total-loss:   web: cat <redacted> (1.5 s)',
+    expect.stringContaining('note: <redacted> replaces'),
+  ]);
+});
+
+test('prints the result of each check, and no second line for its step', () => {
+  const lines = show(notRecoveredSample());
+  expect(lines).toContainEqual(expect.stringMatching(/ {3}check "rows match[^"]*": failed \(\d/));
+  expect(lines).toContainEqual(expect.stringMatching(/ {3}check "[^"]*": passed \(\d/));
+  expect(lines.filter((line) => line.includes('check: '))).toEqual([]);
+});
+
+test.for([
+  [3, ['d:   the drill did not get the expected answers', 'd: service answers failed']],
+  [0.001, []],
+] as const)('says why "service answers" failed after %s s, unless nothing was asked', ([t, expected]) => {
+  const lines: string[] = [];
+  const view = new LineView((line) => lines.push(line));
+  const tracker = new ProgressTracker('d');
+  view.onEvent(tracker, { t: 0, event: 'phase', phase: 'first-response', at: '' });
+  view.onEvent(tracker, { t, event: 'phase', phase: 'verify', at: '' });
+  expect(lines).toEqual(expected.map((start) => expect.stringContaining(start) as string));
+});
+
+test.for([
+  [EMPTY_VOLUMES_STEP, true],
+  [EMPTY_SERVICES_STEP, true],
+  ['restore db', false],
+] as const)('says whether a wait in the step "%s" is on empty volumes', ([name, isOnEmpty]) => {
+  const tracker = new ProgressTracker('d');
+  tracker.apply({ t: 0, event: 'step', id: 1, parent: null, name, harness: false, at: '' });
+  tracker.apply({ t: 0, event: 'step', id: 2, parent: 1, name: 'start db', harness: false, at: '' });
+  tracker.apply({ t: 1, event: 'wait', step: 2, because: 'the services' });
+  expect(tracker.runningSteps()[1]?.wait?.because.includes('on empty volumes')).toBe(isOnEmpty);
 });
 
 test('prints a wait once, after two seconds', () => {

@@ -240,14 +240,14 @@ test('gives a problem that may not be the fault of the backup its remedy once, n
   }
 });
 
-test('explains <hidden> below a green verdict, too', () => {
+test('explains <redacted> below a green verdict, too', () => {
   const report = { ...buildReport(recoveredSample()), reason: 'cat …0123456789abcdef passed' };
-  expect(formatDrill(report, PLAIN)[1]).toContain('note: <hidden> replaces');
+  expect(formatDrill(report, PLAIN)[1]).toContain('note: <redacted> replaces');
 });
 
 test.for([
   ['chown: invalid user: …', /^ {2}note: "…" in this summary replaces text .* --in-full/],
-  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: <hidden> replaces text/],
+  ['expectation "web: cat …0123456789abcdef" failed', /^ {2}note: <redacted> replaces text/],
   ['the dump is empty', /^ {2}backup: /],
 ] as const)('explains only the masks that the verdict has, right below it: %s', ([reason, next]) => {
   const report = { ...buildReport(recoveredSample()), verdict: 'not-recovered', reason } as const;
@@ -351,7 +351,7 @@ test('gives the position of an expectation whose text is hidden', () => {
     },
   ];
   expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN)).toContain(
-    '    - expectation "web: cat <hidden>: succeeds" failed: no (entry 2 under `expect` in the drill file)',
+    '    - expectation "web: cat <redacted>: succeeds" failed: no (entry 2 under `expect` in the drill file)',
   );
 });
 

@@ -149,15 +149,18 @@ function checkDrill(
   if (counted.length === 0)
     findings.see(
       isFirstPeriod
-        ? `${where}: not overdue yet. It has to recover every ${rule.every}, and the first ${rule.every} are not over`
+        ? `${where}: not overdue yet. A recovery is required every ${rule.every}, and less than ${rule.every} have passed since that requirement first applied`
         : `${where}: no recovery is recorded yet; one is required every ${rule.every}`,
     );
   else {
     const recovered = counted.filter(({ verdict }) => verdict === 'recovered').length;
     const closed = counted.length - recovered;
-    const more = closed > 0 ? ` and ${count(closed, 'closed finding')}` : '';
+    const more =
+      closed > 0
+        ? ` and ${count(closed, 'failed run')} that ${closed === 1 ? 'was' : 'were'} later marked as fixed`
+        : '';
     findings.see(
-      `${where}: ${count(recovered, 'recovery', 'recoveries')}${more}, required every ${rule.every}`,
+      `${where}: ${count(recovered, 'recovery', 'recoveries')}${more}; a recovery is required every ${rule.every}`,
     );
   }
 }

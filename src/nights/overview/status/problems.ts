@@ -28,7 +28,7 @@ export const NO_RUNS_HINT = 'Run a drill first, or pass the reports directory wi
 
 export const describeDamage = ({ damaged }: History): string =>
   asReachedHere(
-    `the ledger was changed or damaged in line ${[...damaged].sort((a, b) => a - b).join(', ')}, so results may be missing here, and a drill may seem never to have run. Check it with \`swarm-drill verify <reports directory>\``,
+    `the ledger was changed or damaged in line ${[...damaged].sort((a, b) => a - b).join(', ')}, so results may be missing here. A drill that has run and recovered may therefore be shown as "never ran" or "overdue". Check the ledger with \`swarm-drill verify <reports directory>\``,
   );
 
 export function describeDrillProblems(status: DrillStatus): Problem[] {
@@ -52,7 +52,7 @@ function describeLastRun({ state, reason, last, unreported }: DrillStatus): stri
 
 function describeOverdue({ ageSeconds, requiredSeconds, isUsual, last }: DrillStatus): string {
   if (isUsual)
-    return `overdue: no run since ${last?.at.slice(0, 10)}. Its earlier runs were regular, so a run is expected every ${formatAge(requiredSeconds ?? 0)}. Check the cron or CI job that starts it. If it should now run less often, set \`frequency\` in evidence.yml`;
+    return `overdue: no run since ${last?.at.slice(0, 10)}. No frequency is configured, so swarm-drill has inferred one from the earlier runs: a run at least every ${formatAge(requiredSeconds ?? 0)}. Check the cron or CI job that starts the drill. If it should now run less often, set \`frequency\` in evidence.yml`;
   const actual =
     ageSeconds === null ? 'no recovery of it is recorded' : `it last recovered ${formatAge(ageSeconds)} ago`;
   return `overdue: ${actual}, but evidence.yml requires a successful run every ${formatAge(requiredSeconds ?? 0)}. Run the drill, and check its schedule`;

@@ -1,4 +1,5 @@
 // Looks at the services and their pages: once with the restored data and, if that leaves a doubt, once on empty volumes.
+import { EMPTY_SERVICES_STEP } from '../../../model/empty-volumes-step.ts';
 import { noteInFull } from '../../../support/redaction/in-full.ts';
 import { step } from '../../../support/trace.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
@@ -91,7 +92,7 @@ export async function lookWithoutData(
   services: readonly ServiceFacts[],
 ): Promise<Looked | undefined> {
   if (!startEmpty) return undefined;
-  return step('look at the same on empty volumes', async () => {
+  return step(EMPTY_SERVICES_STEP, async () => {
     const looking = {
       ...(await startEmpty()),
       answered: new Set<string>(),

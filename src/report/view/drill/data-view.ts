@@ -25,6 +25,8 @@ export interface DataRow {
   readonly newestIn: string;
   readonly trend: Trend | null;
   readonly hasFailed: boolean;
+  /** Why it was not restored. The page has that in a section of its own. */
+  readonly reason?: string;
 }
 
 interface Trend {
@@ -37,6 +39,8 @@ const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> 
   production: 'in production',
   'previous backup': 'in the previous backup',
 };
+
+const UNCOUNTED = 'read from the backup, contents not counted';
 
 /** Failed rows first. What was read and not counted has only its size. */
 export function listData(report: Report): DataRow[] {
@@ -54,13 +58,17 @@ export function listData(report: Report): DataRow[] {
     const [name = ''] = artifact.name.split(': ');
     return counted.some((row) => row.name === name)
       ? []
-      : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: 'read from the backup' }];
+      : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: UNCOUNTED }];
   });
   const restored = [...counted, ...new Map(uncounted.map((row) => [row.name, row])).values()];
   // Without these rows, the table of a drill that skips a volume would look complete.
   const skipped = openGapsOf(report)
     .filter(({ subject }) => !restored.some(({ name }) => name === subject))
-    .map(({ subject }) => ({ ...emptyRow(subject, report), restored: 'not restored' }));
+    .map(({ subject, detail }) => ({
+      ...emptyRow(subject, report),
+      restored: 'not restored',
+      reason: detail,
+    }));
   const rows = [...restored, ...skipped].map((row) => {
     const part = stored?.parts?.find(({ of }) => of === row.name);
     return part ? asPartial(row, part, checks) : row;

@@ -118,11 +118,18 @@ function describeRecovery(report: Report): Fact {
     value: formatTime(rtaSeconds),
     caveats:
       rtaSeconds === null
-        ? []
+        ? explainUnmeasured(report)
         : (report.stored?.parts ?? []).flatMap((part) => describePartial(part, report)),
     ...againstObjective(report, 'RTO'),
   };
 }
+
+const explainUnmeasured = ({ verdict, marks }: Report): string[] =>
+  verdict === 'recovered' || marks.disaster === null
+    ? []
+    : [
+        'a recovery ends when the application gives the expected answers, and this drill did not reach that point',
+      ];
 
 /** The estimate is for all files, including those that this run has copied. */
 function describePartial({ of, estimate }: PartFact, { checks }: Report): string[] {

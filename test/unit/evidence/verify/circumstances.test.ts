@@ -229,7 +229,7 @@ test('what did not recover comes first, with what became of it', async () => {
   const red = await reports.addRun({ drills: [notRecoveredSample()] });
   const outcomes = async () =>
     (await verifyEvidence(reports.path, await pin(reports))).red.map(({ outcome }) => outcome);
-  expect(await outcomes()).toEqual(['open, and nobody has explained it']);
+  expect(await outcomes()).toEqual(['open, and no cause has been recorded']);
   const key = createKeyPair();
   await addAttestation(reports, red.directory, {
     role: 'exception',

@@ -87,7 +87,9 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   const inFirstPeriod = { now: Date.parse('2026-11-24T03:00:00Z') };
   expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
     problems: [],
-    seen: ['drill quorum-loss: not overdue yet. It has to recover every 26h, and the first 26h are not over'],
+    seen: [
+      'drill quorum-loss: not overdue yet. A recovery is required every 26h, and less than 26h have passed since that requirement first applied',
+    ],
   });
   const now = NOW + 86_400_000;
   expect(await pointOf(8, reports.path, await pin(reports, { now }))).toMatchObject({
@@ -156,7 +158,7 @@ test('point 8: a merged run counts when its drills ran, not when it was merged',
   );
   const { problems, seen } = await pointOf(8, reports.path, await pin(reports));
   expect(problems).toEqual([]);
-  expect(seen).toEqual(['tag nightly: total-loss: 2 recoveries, required every 26h']);
+  expect(seen).toEqual(['tag nightly: total-loss: 2 recoveries; a recovery is required every 26h']);
   const later = await pin(reports, { now: NOW + 86_400_000 });
   expect((await pointOf(8, reports.path, later)).problems).toMatchObject([
     { what: expect.stringContaining('between 2026-11-24T02:16:51.450Z and') as string },

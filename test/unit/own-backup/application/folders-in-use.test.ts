@@ -57,7 +57,7 @@ test.each([
 
 test('does not check a folder that only ever got a file a week', async () => {
   expect(await judge(daily('media', 400, 60, 7))).toMatch(
-    /^open: the restored files have too few recent modification dates/,
+    /^open: this check looks for directories that got new files every day/,
   );
 });
 

@@ -54,7 +54,7 @@ test('blames no backup for what a service does that runs another image than the 
     'service db is not ready: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'service db is not ready; it ran a substitute image, because postgres:15-alpine could not be pulled, and that may be the cause. Make the real image available, and run the drill again. The error was: FATAL: incompatible (db)',
+    'service db is not ready: FATAL: incompatible (db); the cause may be the backup, or the substitute image that the service ran because postgres:15-alpine could not be pulled. What to do: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains, the substitute image was not the cause',
   ]);
 });
 
@@ -97,7 +97,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'a dump of the schema alone',
     { db: { tables: 3, rows: 0, counted: { amounts: {}, flaws: {} }, warnings: [] } },
-    'db: the dump has 3 tables and no row',
+    'db: the dump has 3 tables, but no rows',
   ],
   [
     'a wrong answer',

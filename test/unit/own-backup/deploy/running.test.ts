@@ -35,7 +35,7 @@ function swarmWith(why: string, logs: readonly string[], code = 'wait-timeout') 
   return { swarm: swarm as unknown as Swarm, looks: () => looks };
 }
 
-const CRASH = 'shop_web runs 0 of 1 tasks (ready, and another task ended as failed: task: non-zero exit (1))';
+const CRASH = 'shop_web runs 0 of 1 tasks (ready, and another task failed: task: non-zero exit (1))';
 
 describe('a service that does not run', () => {
   test('gives its last line, when it has ended with the same one for long enough', async () => {
@@ -73,7 +73,7 @@ describe('a service that does not run', () => {
 
   test('says so when its health check ends it', async () => {
     const { swarm } = swarmWith(
-      'shop_web runs 0 of 1 tasks (ready, and another task ended as failed: dockerexec: unhealthy container)',
+      'shop_web runs 0 of 1 tasks (ready, and another task failed: dockerexec: unhealthy container)',
       ['waiting for smtp.example'],
     );
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(

@@ -133,15 +133,15 @@ test.for<[Parameters<typeof ask>[0], string]>([
   [{ sql: 'select 1', in: 'db' }, 'the result of `select 1` in the service db should have a value'],
   [
     { http: ':8080/', contains: 'secret' },
-    'the response to GET :8080/ should have status 200, and contain the text <hidden>',
+    'the response to GET :8080/ should have status 200, and contain the text <redacted>',
   ],
   [{ tcp: ':8080' }, 'the address :8080 should accept connections'],
   [{ command: 'true', in: 'web' }, 'the command `true` in the service web should succeed'],
   [
     { command: 'count --password secret', in: 'web', equals: 3 },
-    'the output of the command `count <hidden>` in the service web should be equal to 3',
+    'the output of the command `count <redacted>` in the service web should be equal to 3',
   ],
   [{ count: '*', in: 'keys' }, 'the number of keys in the service keys should be at least 1'],
 ])('states %j as a sentence that repeats no secret', ([expectation, claim]) => {
-  expect(ask(expectation).claim.replaceAll(/…[\da-f]{16}/g, '<hidden>')).toBe(claim);
+  expect(ask(expectation).claim.replaceAll(/…[\da-f]{16}/g, '<redacted>')).toBe(claim);
 });

@@ -88,7 +88,7 @@ test.for<[string, number, State[], string | undefined]>([
       },
       { ...RUNNING, Timestamp: new Date(Date.now() - 500).toISOString() },
     ],
-    'web runs 0 of 1 tasks (just started, and another task ended as failed: task: non-zero exit (7))',
+    'web runs 0 of 1 tasks (just started, and another task failed: task: non-zero exit (7))',
   ],
   [
     'no error of a slot that runs now',

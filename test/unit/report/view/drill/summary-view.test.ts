@@ -32,7 +32,7 @@ test('names the backup without its credentials, both objectives, and each databa
     'Recovery time 12.0 s objective (RTO) 4 h: met',
     'Data age 26 min objective (RPO) 26 h: met',
     'db 20,120 rows 3 tables 20,090 in the previous backup 2026-12-20 02:31 UTC orders.at',
-    'uploads 2.9 kB read from the backup',
+    'uploads 2.9 kB read from the backup, contents not counted',
     'volume cache: no expectation looks at it',
   ])
     expect(text).toContain(expected);
