@@ -104,6 +104,12 @@ describe(
       expect(reports.borg).toMatchObject({ verdict: 'recovered' });
     });
 
+    test('the checks of files name the mount that they skip, and its database service', () => {
+      expect(reports.borg.checks.find(({ kind }) => kind === 'files-whole')?.detail).toContain(
+        '"uploads" counts as database data, because the database service "db" mounts it',
+      );
+    });
+
     test('a complete backup recovers, and the expectations that need no data are named', async () => {
       expect(reports.companion).toMatchObject({ verdict: 'recovered' });
       const check = reports.companion.checks.find(

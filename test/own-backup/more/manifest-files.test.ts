@@ -102,7 +102,7 @@ test(
       ],
       shop_plugins: [
         expect.stringMatching(
-          /^the volume shop_plugins is not restored, .* do not define it\. Production had /,
+          /^the volume shop_plugins is not restored, .* do not define it\. Production had .*What to do: Add it to the compose files/,
         ),
       ],
     });

@@ -507,7 +507,7 @@ test.for([
       restoreForecast: { refusals: [], requirements: [], warnings: [], gaps },
     };
     const text = formatDrill({ ...report, verdict, stored } as unknown as Report, PLAIN).join('\n');
-    expect(text).toMatch(/radio +not restored/);
+    expect(text).toMatch(/radio +not restored +\(it has no restore target\)/);
     expect(text.includes('a real restore would skip:')).toBe(isRepeated);
   },
 );

@@ -49,6 +49,18 @@ describe('a drill is', () => {
       'recovered in 31.2 s of 90 s allowed; 20 acknowledged writes lost, all from after the backup began',
     ],
     [
+      'recovered with every earlier write, if it made the backup itself',
+      { basis: { comparedWith: 'fixtures', isPartial: false } },
+      'recovered',
+      'every write from before the backup was restored',
+    ],
+    [
+      'recovered without a claim about writes, if the backup was stored before it',
+      { basis: { comparedWith: 'nothing', isPartial: false, subjects: [] } },
+      'recovered',
+      'allowed; 1 check passed; not compared',
+    ],
+    [
       'recovered with objectives met exactly',
       { actual: { ...actual, rtaSeconds: 90, rpaSeconds: 30, lostWrites: 0 } },
       'recovered',

@@ -47,6 +47,13 @@ test('a volume that the drill does not restore has a row, too', () => {
   expect(firstScreen({ ...report, stored })).toContain('media not restored');
 });
 
+test('a failed drill says why its recovery time was not measured', () => {
+  const report = buildReport(notRecoveredSample());
+  const reason = 'this drill did not reach that point';
+  expect(firstScreen(report)).not.toContain(reason);
+  expect(firstScreen({ ...report, actual: { ...report.actual, rtaSeconds: null } })).toContain(reason);
+});
+
 test('a red page has the command that accepts the loss', () => {
   expect(firstScreen(buildReport(countedSample(9)))).toMatch(
     /db failed 9 rows .* Failures table orders .* If that is intended, run npx swarm-drill accept shop orders/,
