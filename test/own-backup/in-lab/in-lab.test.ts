@@ -40,7 +40,7 @@ describe(
       await shop.write('srv/volumes/shop_uploads/_data/2026/photo.jpg', 'photo');
       await shop.write('srv/dumps/shop-1.sql', dumpOfShop());
       await shop.write('srv/roles/shop-1.sql', dumpOfShop({ reader: 'reporting' }));
-      await shop.backUp();
+      await shop.backUp({ at: new Date() });
       const env = { BORG_REPO: join(shop.path, 'borg'), BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes' };
       for (const args of [
         ['init', '--encryption=none'],
