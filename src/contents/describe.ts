@@ -2,7 +2,7 @@
 import { AMOUNTS, type Change, type ChangeFact, type Contents, type Numbers } from '../model/contents.ts';
 import { count, singularOf } from '../support/count.ts';
 import type { Compared } from './compared.ts';
-import { displayName } from './display-name.ts';
+import { displayName } from '../model/display-name.ts';
 import { OLDER_BACKUPS } from './retention.ts';
 import { FEW } from './series.ts';
 

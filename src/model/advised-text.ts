@@ -17,6 +17,17 @@ export function splitAdvice(whole: string): AdvisedText {
   return at < 0 ? { text: whole } : { text: whole.slice(0, at), advice: whole.slice(at + SEPARATOR.length) };
 }
 
+const CAUSE = '. Possible cause: ';
+
+/** As with advice, views may show the cause on a line of its own. */
+export const withCause = (finding: string, cause: string): string =>
+  `${finding.replace(/\.$/, '')}${CAUSE}${cause}`;
+
+export function splitCause(whole: string): { readonly text: string; readonly cause?: string } {
+  const at = whole.lastIndexOf(CAUSE);
+  return at < 0 ? { text: whole } : { text: whole.slice(0, at), cause: whole.slice(at + CAUSE.length) };
+}
+
 /** Returns one text: all findings, then each of their advices once. */
 export function joinAdvised(findings: readonly string[]): string {
   const parts = findings.map(splitAdvice);

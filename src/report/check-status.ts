@@ -55,7 +55,7 @@ export interface NotChecked {
 export const listNotChecked = (checks: readonly CheckResult[]): NotChecked[] =>
   checks.filter(({ notChecked }) => notChecked).map(({ name, detail }) => ({ check: name, reason: detail }));
 
-/** Returns one line per check and reason, with the drills that share it: `files that rows refer to exist: no uploads (shop, wiki)`. */
+/** Returns one line per check and reason, with the drills that share it: `files referenced in the database exist: no uploads (shop, wiki)`. */
 export function describeNotChecked(
   drills: readonly { readonly name: string; readonly notChecked?: readonly NotChecked[] | undefined }[],
 ): string[] {

@@ -1,6 +1,6 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
-import { linesOfAdvice, splitAdvice } from '../model/advised-text.ts';
+import { advised, linesOfAdvice, splitAdvice, splitCause } from '../model/advised-text.ts';
 import { type CheckResult, summariseDifferences } from '../model/check.ts';
 import { isNotApplicable, isRequiredButUnproven, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
@@ -36,7 +36,7 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
   const optional = unproven.filter((check) => !required.includes(check));
   const isBlocked = checks.some((check) => check.result === 'fail' || isRequiredButUnproven(check));
   const formatUnproven = (some: readonly CheckResult[]): string[] =>
-    formatItems(some.map((check) => ({ text: describeUnproven(check, checks) })));
+    formatItems(some.map((check) => listUnproven(check, checks)));
   const listed = [...formatDoubts(report), ...formatUnproven(required)];
   return [
     ...formatList(red('failed'), formatFailures(report)),
@@ -152,6 +152,21 @@ function limitProblems(problems: readonly Problem[]): Problem[] {
   ];
 }
 
+/** The name of an expectation, the log of a service and a cause are too much for one line. */
+function listUnproven(check: CheckResult, all: readonly CheckResult[]): Item {
+  if (check.kind !== 'expectation' || check.notChecked) return { text: describeUnproven(check, all) };
+  const { text: finding, advice } = splitAdvice(check.detail);
+  const { text, cause } = splitCause(finding);
+  const heading = `the drill cannot judge this expectation${formatPosition(check, all)}: "${check.name}"`;
+  return {
+    text: advice === undefined ? heading : advised(heading, advice),
+    details: [
+      `what happened: ${shortenChecksums(text)}`,
+      ...(cause === undefined ? [] : [`possible cause: ${cause}`]),
+    ],
+  };
+}
+
 const describeUnproven = (check: CheckResult, all: readonly CheckResult[]): string =>
   isNamedByUser(check)
     ? describeNamed(check, all)
@@ -161,8 +176,6 @@ function describeNamed(check: CheckResult, all: readonly CheckResult[]): string 
   const { kind, name, detail } = check;
   const noun = kind === 'expectation' ? 'expectation' : 'check';
   // A name such as "files match" would otherwise read as the result.
-  if (kind === 'expectation' && statusOf(check) === 'unproven')
-    return `the drill cannot judge the expectation "${name}"${formatPosition(check, all)}. Reason: ${detail}`;
   const result = { fail: ' failed', unproven: ' is unproven', pass: '', 'not checked': '' }[statusOf(check)];
   return `${noun} "${name}"${result}: ${detail}${formatPosition(check, all)}`;
 }

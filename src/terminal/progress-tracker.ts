@@ -16,10 +16,13 @@ interface TrackedStep {
 
 /** What is shown for any wait within these steps. The real reasons, which the journal has, would read like a failure of the restore. */
 const EXTRA_TESTS: ReadonlyMap<string, string> = new Map([
-  [EMPTY_VOLUMES_STEP, 'an extra test, which finds expectations that pass even on empty volumes'],
+  [
+    EMPTY_VOLUMES_STEP,
+    'an extra test: do the expectations also pass on empty volumes, without the restored data?',
+  ],
   [
     EMPTY_SERVICES_STEP,
-    'the services to restart on empty volumes, to see whether a problem also occurs without the restored data',
+    'an extra test: does the failing service also fail on empty volumes, without the restored data?',
   ],
 ]);
 

@@ -228,7 +228,9 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const withFixtures = rows.filter(({ expectedFrom }) => expectedFrom.includes('fixtures'));
   const names = withFixtures.map(({ name }) => name).join(', ');
   const fixtures =
-    names === '' ? '' : `compared with the fixtures that the drill created in its seed phase (${names}); `;
+    names === ''
+      ? ''
+      : `this drill restored an existing backup, and expects it to have the same data as the drill's own fixtures (compared: ${names}); `;
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),

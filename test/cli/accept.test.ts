@@ -84,7 +84,9 @@ test('accepts that a backup was removed, and what is missing from the one that i
     'the newest backup is older than snapshot 5e6f7a8b of 2026-12-22 02:00 UTC, which came back before';
   const { exitCode, stdout } = await accept(name, 'order_items', '--because', 'it was broken');
   expect(exitCode).toBe(0);
-  expect(stdout).toContain(`accepted: ${name} (db)`);
+  expect(stdout).toContain(
+    `accepted: an earlier drill restored snapshot 5e6f7a8b of 2026-12-22 02:00 UTC, but now only older backups are found (db)`,
+  );
   const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
   expect(written).toMatchObject({ changes: [{ name, takenAt: removed.takenAt }, { name: 'order_items' }] });
 });

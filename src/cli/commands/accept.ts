@@ -34,7 +34,10 @@ export const acceptSubcommand = new Command('accept')
     'accept a finding: the data was deleted on purpose, production has the same problem, or the problem occurs only in the lab',
   )
   .argument('<drill>', 'name of the drill that reported the finding')
-  .argument('<thing...>', 'table, directory, definition, column or service, as shown in the report')
+  .argument(
+    '<thing...>',
+    'table, directory, definition, column or service, as in the `accept` command that the report suggests',
+  )
   .requiredOption('--because <reason>', 'the reason; it is recorded in the signed plans of later runs')
   .option('--by <name>', 'who accepts the finding (default: your git user.name)')
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)

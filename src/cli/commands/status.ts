@@ -163,7 +163,9 @@ const toRow = (drill: DrillStatus): string[] => [
   drill.ageSeconds === null
     ? 'never'
     : `${formatAge(drill.ageSeconds)} ago${drill.overdue ? ', overdue' : ''}`,
-  drill.requiredSeconds === null ? 'not set' : `every ${formatAge(drill.requiredSeconds)}`,
+  drill.requiredSeconds === null
+    ? 'not set'
+    : `every ${formatAge(drill.requiredSeconds)}${drill.isUsual ? ' (inferred)' : ''}`,
   formatTime(drill.rtaSeconds),
   drill.rta ? `${formatTime(drill.rta.p95)} (${count(drill.rta.count, 'recovery', 'recoveries')})` : '',
   formatLossWindow(drill.rpaSeconds, drill.rpaIsLowerBound),

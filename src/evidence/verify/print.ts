@@ -1,4 +1,5 @@
 // Prints a verification: one line for each point, then what failed, what is unproven, and what no such check can prove.
+import { displayName } from '../../model/display-name.ts';
 import { NOTHING_STARTED } from '../../model/released-words.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
 import { count } from '../../support/count.ts';
@@ -21,7 +22,7 @@ export function renderVerification(verification: Verification): string {
       'Did not recover:',
       red.map(
         ({ run, drill, reason, outcome }) =>
-          `  ${run}/${drill}\n      error message, as recorded then: ${reason}\n      state: ${outcome}`,
+          `  ${run}/${drill}\n      reason: ${displayName(reason)}\n      state: ${outcome}`,
       ),
     ),
     ...renderList(

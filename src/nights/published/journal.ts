@@ -3,6 +3,7 @@ import type { JournalEvent } from '../../drill/events.ts';
 import { digestOfFile, recordedText, shown } from '../../drill/shown-text.ts';
 import type { CheckResult } from '../../model/check.ts';
 import { type EventOf, parseJournal, selectEvents } from '../../report/journal-reader.ts';
+import { isOfKind } from '../../model/released-words.ts';
 import { parseLoosely } from '../../support/parse-loosely.ts';
 import { harmless } from '../../support/redaction/sentence.ts';
 import { shownScript } from '../../support/redaction/shell.ts';
@@ -113,7 +114,9 @@ function cleanEvent(event: JournalEvent, found: Set<string>): JournalEvent {
 function cleanCheck(check: CheckResult, hide: (text: string) => string): CheckResult {
   const { name, result, doesNotProve, detail, differences } = check;
   const repeatsOthers =
-    result === 'unproven' || doesNotProve === OF_EXPECTATION || /^services run$|: no line fails$/.test(name);
+    result === 'unproven' ||
+    doesNotProve === OF_EXPECTATION ||
+    isOfKind(check, 'services-run', 'runbook-works');
   if (result === 'pass' || !repeatsOthers || check.comparison) return check;
   const afterName = (text: string): string =>
     text.startsWith(`${name}, got `)

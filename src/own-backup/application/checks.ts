@@ -60,7 +60,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   const rows: Check = {
     kind: 'rows-find-files',
-    name: 'files that rows refer to exist',
+    name: 'files referenced in the database exist',
     required: true,
     doesNotProve:
       'that a column has its files if fewer than five of them were restored, or if it does not have their names',
@@ -69,7 +69,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   const folders: Check = {
     kind: 'folders-in-use',
-    name: 'the backup has the directories that are in use',
+    name: 'busy directories still get new files',
     required: true,
     doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
     covers: [],

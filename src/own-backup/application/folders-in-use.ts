@@ -32,7 +32,7 @@ function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest))
     return 'this check needs the original modification times of the files, which the restore did not keep';
   return compared === 0
-    ? 'this check looks for directories that got new files every day and then stopped, but it found no directory that got files that often'
+    ? 'the drill found no busy directory (one that gets new files almost every day)'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

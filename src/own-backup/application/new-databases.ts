@@ -60,7 +60,7 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
       const text =
         twin === undefined
           ? `${created}, so none of its data is from the backup`
-          : `${name}: the dump was loaded into the database ${twin}, but the application seems to use ${database}, where it has created similar tables`;
+          : `${name}: the dump was loaded into the database ${twin}, but during the drill the application created similar tables in the database ${database}, so it seems to use ${database} instead`;
       const advice = `If the dump was made from ${database}, add \`database: ${database}\` to the restore target ${name}, so that the dump is loaded into that database. Otherwise, make the backup job dump ${database}. If ${database} needs no backup, accept this as expected`;
       return { thing: `${name}/${database}`, text, advice, is: 'doubt', number: 1 };
     });

@@ -2,7 +2,7 @@
 import { acceptCommand, readAccepted } from '../../contents/accepted.ts';
 import type { Compared } from '../../contents/compared.ts';
 import { findDeletedTogether } from '../../contents/deleted-together.ts';
-import { displayName } from '../../contents/display-name.ts';
+import { displayName } from '../../model/display-name.ts';
 import { kindsIn, listChanges, observeChanges, withFindings } from '../../contents/judge.ts';
 import type { Production } from '../../contents/production.ts';
 import { contentsFile, readContents, rememberContents, type Remembered } from '../../contents/remembered.ts';

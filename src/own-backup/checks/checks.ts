@@ -1,6 +1,6 @@
 // The checks of a drill of a stored backup: is it recent, has everything arrived, can the stack be used.
 import { isSubstituted } from '../../lab/named/stand-ins.ts';
-import { advised } from '../../model/advised-text.ts';
+import { advised, withCause } from '../../model/advised-text.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import { NEWEST_FILE } from '../../store/age.ts';
@@ -207,16 +207,13 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   // A page that is not found, or a wrong number, is about the data.
   const isBroken = !reply.holds && (reply.missing !== undefined || reply.isServerError === true);
   const change = isBroken && findBreaking(session.stacks, asked);
-  const [doubt] = [
-    reply.unasked,
-    change && `probable cause: ${change.reason}. ${USE_COMPOSE}`,
-    replaced &&
-      advised(
-        `the cause may be the backup, or the substitute image that the service ran because ${replaced.image} could not be pulled`,
-        `Make the image ${replaced.image} available on this machine, and run the drill again. If the error remains, the substitute image was not the cause`,
-      ),
-    mayLack && describeMissing(missingEntries),
-    !reply.holds && question.mayNeed && describeAbsent(question.mayNeed),
+  const seen = reply.missing === 'service' ? detail : reply.found;
+  const [unproven] = [
+    reply.unasked !== undefined && `${seen}; ${reply.unasked}`,
+    change && `${seen}; probable cause: ${change.reason}. ${USE_COMPOSE}`,
+    replaced && blameSubstitute(seen, replaced.image),
+    mayLack && `${seen}; ${describeMissing(missingEntries)}`,
+    !reply.holds && question.mayNeed && `${seen}; ${describeAbsent(question.mayNeed)}`,
   ].filter((one) => typeof one === 'string');
   return recorded({
     kind: 'expectation',
@@ -225,11 +222,17 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     doesNotProve: 'anything that the expectation does not ask',
     covers: [],
     observation:
-      doubt === undefined
+      unproven === undefined
         ? { compared: 1, differences: reply.holds ? [] : [difference], detail }
-        : { unproven: `${reply.missing === 'service' ? detail : reply.found}; ${doubt}` },
+        : { unproven },
   });
 }
+
+const blameSubstitute = (finding: string, image: string): string =>
+  advised(
+    withCause(finding, `the service ran a substitute image, because ${image} could not be pulled`),
+    `Make the image ${image} available on this machine, and run the drill again. If the error remains, check the backup`,
+  );
 
 /** If the question asks several services, the error that follows names the one that is not ready. */
 function describeNotReady({ services: [service, ...others] }: Question, stacks: Session['stacks']): string {

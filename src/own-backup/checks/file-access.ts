@@ -135,7 +135,12 @@ async function judgePlace(
       },
     ];
   const hasDatabase = targets.some((one) => one.kind === 'dump' && one.file?.volume === source);
-  return [{ text: say(writer, 'write to', facts), is: hasDatabase ? 'fault' : 'doubt' }];
+  const text = say(writer, 'write to', facts);
+  return [
+    hasDatabase
+      ? { text, is: 'fault' }
+      : { text: `${text}. The drill cannot tell whether the service needs to write there`, is: 'doubt' },
+  ];
 }
 
 function summarise(objections: readonly Objection[], compared: number): Observation {

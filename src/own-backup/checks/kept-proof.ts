@@ -61,7 +61,7 @@ async function write(drillFile: string, proof: Proof): Promise<void> {
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () =>
       console.log(
-        `wrote ${relative(process.cwd(), file)} with the results of an extra test, which finds expectations that pass even on empty volumes. Commit the file, so that later runs can skip that test`,
+        `wrote ${relative(process.cwd(), file)} with the results of the expectations on empty volumes (an extra test). Commit the file, so that later runs can skip that test`,
       ),
     () => undefined,
   );

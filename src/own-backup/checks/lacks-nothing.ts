@@ -40,7 +40,7 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 
 function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
   if (target.kind === 'empty')
-    return `nothing was restored to ${name}, because its restore target has no path in the backup (\`swarm-drill init\` found none)`;
+    return `nothing was restored to ${name}, because \`swarm-drill init\` found no data for it in the backup, and marked it as \`empty\` in the drill file`;
   return tops?.hasFiles && !tops.hasData
     ? `all files in ${name} are empty (0 bytes) after the restore`
     : `${name} is empty after the restore`;

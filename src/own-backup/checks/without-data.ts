@@ -80,7 +80,9 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
     if (others.length === 0)
-      return notChecked('all restored data belongs to database services, which other checks cover');
+      return notChecked(
+        'this check is for services other than SQL databases, and none of them has restored data',
+      );
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };

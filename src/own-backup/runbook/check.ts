@@ -7,7 +7,7 @@ import type { FollowedRunbook } from './follow-runbook.ts';
 export const runbookWorks = ({ runbook, trouble, worksAgain }: FollowedRunbook): Check => ({
   kind: 'runbook-works',
   subject: runbook.name,
-  name: `${runbook.name}: no line fails`,
+  name: `${runbook.name}: every command succeeds`,
   required: true,
   doesNotProve: 'that its lines restore the right data: the expectations check that',
   covers: [],

@@ -67,7 +67,10 @@ describe('a night after a store was damaged', needs('restic', 'borg'), () => {
       /^restic could not read the backup: load <snapshot\/(?:\w+>|…): invalid data returned \(restic repository /,
     ],
     ['borg', /integrity/i],
-    ['removed', /^the newest backup is older than snapshot \w{8} of .* UTC, which came back before \(/],
+    [
+      'removed',
+      /^an earlier drill restored snapshot \w{8} of .* UTC, but now only older backups are found \(/,
+    ],
   ] as const)('%s', ([name, reason]) => {
     const of = ({ drills }: Run) => drills.find((one) => one.name === name);
     expect(of(first), of(first)?.reason).toMatchObject({ verdict: 'recovered' });

@@ -53,7 +53,7 @@ test(
     const said = await ann.ok('cd /srv/gitea; swarm-drill restore gitea --yes');
     expect(said).toMatch(/last drill: .* ago, of this backup: recovered/);
     expect(said).toMatch(/restore \.\/gitea: begun, .* in the last drill/);
-    expect(said).toMatch(/pass +files that rows refer to exist/);
+    expect(said).toMatch(/pass +files referenced in the database exist/);
     expect(await ann.ok(records)).toBe(before);
 
     const clone = `curl -sf --retry 60 --retry-all-errors --retry-delay 1 -o /dev/null localhost:3000/owner/project-0

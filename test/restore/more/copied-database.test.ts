@@ -48,7 +48,7 @@ async function restoreTonight() {
 test('its files that rows refer to exist, and its own files are left to the server', async () => {
   const { exitCode, said } = await restoreTonight();
   expect(exitCode, said).toBe(0);
-  expect(said).toMatch(/pass +files that rows refer to exist/);
+  expect(said).toMatch(/pass +files referenced in the database exist/);
   // With the two bills.
   expect(said).toContain(`read all ${2 * PICTURES + 2} files`);
 });
@@ -82,7 +82,7 @@ async function startWith(script: string): Promise<void> {
 test('the checks wait for a slow server that no expectation asks', async () => {
   await startWith(SLOW);
   const { exitCode, said } = await restoreTonight();
-  expect(said).toMatch(/pass +files that rows refer to exist/);
+  expect(said).toMatch(/pass +files referenced in the database exist/);
   expect(said).toMatch(/pass +db: the database has rows/);
   expect(exitCode, said).toBe(0);
 });
@@ -91,7 +91,7 @@ test('the restore fails if the files of the newest rows are in no backup', async
   await machine.root.ok(`cd /mnt/production/uploads; rm ${names.slice(PICTURES / 2).join(' ')}`);
   const { exitCode, said } = await restoreTonight();
   expect(exitCode, said).toBe(1);
-  expect(said).toMatch(/fail +files that rows refer to exist/i);
+  expect(said).toMatch(/fail +files referenced in the database exist/i);
 });
 
 test('and so does the drill of a stack', async () => {

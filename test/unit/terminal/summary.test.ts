@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
-import { advised } from '../../../src/model/advised-text.ts';
+import { advised, withCause } from '../../../src/model/advised-text.ts';
 import type { Report } from '../../../src/report/schema.ts';
 import { buildReport } from '../../../src/report/build.ts';
 import { buildRun } from '../../../src/report/run.ts';
@@ -377,6 +377,27 @@ test('prints each remedy below its failures, and last those that may be a conseq
     ...['backup-recent', 'Check that the'],
     ...['dump-loaded', 'The runbook error'],
   ]);
+});
+
+test('shows what happened to an unproven expectation, its possible cause and the advice on separate lines', () => {
+  const report = buildReport(recoveredSample());
+  const detail = advised(withCause('service web is not ready', 'a substitute image'), 'Pull the image');
+  const check = {
+    ...report.checks[0],
+    kind: 'expectation',
+    name: 'web: true: succeeds',
+    result: 'unproven',
+    detail,
+  };
+  const text = formatDrill({ ...report, checks: [check] as Report['checks'] }, PLAIN).join('\n');
+  expect(text).toContain(
+    [
+      '    - the drill cannot judge this expectation: "web: true: succeeds"',
+      '      what happened: service web is not ready',
+      '      possible cause: a substitute image',
+      '      what to do: Pull the image.',
+    ].join('\n'),
+  );
 });
 
 test('does not show a volume that was not restored as 0 of 0 files', () => {

@@ -145,12 +145,13 @@ function checkDrill(
       got: vain.join(', ') || 'no result',
     });
   }
+  const source = 'tag' in rule ? `the rule for its tag "${rule.tag}"` : 'the rule for this drill';
   // What is due and missing has failed above.
   if (counted.length === 0)
     findings.see(
       isFirstPeriod
-        ? `${where}: not overdue yet. A recovery is required every ${rule.every}, and less than ${rule.every} have passed since that requirement first applied`
-        : `${where}: no recovery is recorded yet; one is required every ${rule.every}`,
+        ? `${drill}: not overdue yet; ${source} requires a recovery every ${rule.every}, and has applied to it for less than ${rule.every}`
+        : `${drill}: no recovery is recorded yet; ${source} requires one every ${rule.every}`,
     );
   else {
     const recovered = counted.filter(({ verdict }) => verdict === 'recovered').length;
@@ -160,7 +161,7 @@ function checkDrill(
         ? ` and ${count(closed, 'failed run')} that ${closed === 1 ? 'was' : 'were'} later marked as fixed`
         : '';
     findings.see(
-      `${where}: ${count(recovered, 'recovery', 'recoveries')}${more}; a recovery is required every ${rule.every}`,
+      `${drill}: ${count(recovered, 'recovery', 'recoveries')}${more}; ${source} requires one every ${rule.every}`,
     );
   }
 }

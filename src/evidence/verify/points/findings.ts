@@ -57,9 +57,9 @@ function judgeFinding(
       ? `the finding has been overdue since ${due}`
       : 'the drill failed, and nobody has marked it as fixed',
     expected: later
-      ? `\`attest --as closed-by\` that names ${later.directory}`
-      : 'a later run that recovers, and then `attest --as closed-by`',
-    got: exception ? 'an exception' : 'no attestation',
+      ? `a signed statement that it is fixed. To sign one, run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <run>\` with the later run ${later.directory}, in which the drill recovered`
+      : `a signed statement that it is fixed. To sign one, fix the cause, run the drill until it recovers, and then run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <recovered run>\``,
+    got: exception ? 'an exception' : 'no such statement',
   });
 }
 

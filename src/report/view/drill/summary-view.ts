@@ -1,7 +1,9 @@
 // The first screen of a drill, below its verdict: which backup, the times against their objectives, the data, and what needs attention.
 import { listObjectives } from '../../../drill/verdict/verdict.ts';
 import { formatRpa } from '../../../drill/writes/data-loss.ts';
+import type { CheckKind } from '../../../model/check-kinds.ts';
 import type { PartFact } from '../../../model/part.ts';
+import { isOfKind } from '../../../model/released-words.ts';
 import { formatSeconds } from '../../../support/clock.ts';
 import type { Report } from '../../schema.ts';
 import { adviseOn, adviseOnRemovedNodes } from '../advice.ts';
@@ -124,12 +126,16 @@ function describeRecovery(report: Report): Fact {
   };
 }
 
-const explainUnmeasured = ({ verdict, marks }: Report): string[] =>
-  verdict === 'recovered' || marks.disaster === null
-    ? []
-    : [
-        'a recovery ends when the application gives the expected answers, and this drill did not reach that point',
-      ];
+function explainUnmeasured({ verdict, marks, checks }: Report): string[] {
+  if (verdict === 'recovered' || marks.disaster === null) return [];
+  const hasKind = (kind: CheckKind): boolean => checks.some((check) => isOfKind(check, kind));
+  // With a manifest and no expectation, a recovery ends when the services run.
+  const reason =
+    hasKind('something-expected') && !hasKind('matches-production')
+      ? 'this drill has no expectation that says what to ask'
+      : 'this drill did not reach that point';
+  return [`a recovery ends when the application gives the expected answers, and ${reason}`];
+}
 
 /** The estimate is for all files, including those that this run has copied. */
 function describePartial({ of, estimate }: PartFact, { checks }: Report): string[] {

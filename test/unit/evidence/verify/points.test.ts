@@ -77,7 +77,7 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   const facts = 'frequency: [{ drill: quorum-loss, every: 26h }]\n';
   await reports.addRun({ facts });
   const { directory } = await reports.addRun({ facts, startedAt: '2026-11-24T02:15:07.120Z' });
-  const required = 'drill quorum-loss: no recovery is recorded yet; one is required every 26h';
+  const required = 'quorum-loss: no recovery is recorded yet; the rule for this drill requires one every 26h';
   // A single run does not show since when the rule has applied.
   expect(await pointOf(8, directory, await pin(reports))).toMatchObject({
     problems: [],
@@ -88,7 +88,7 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
     problems: [],
     seen: [
-      'drill quorum-loss: not overdue yet. A recovery is required every 26h, and less than 26h have passed since that requirement first applied',
+      'quorum-loss: not overdue yet; the rule for this drill requires a recovery every 26h, and has applied to it for less than 26h',
     ],
   });
   const now = NOW + 86_400_000;
@@ -158,7 +158,7 @@ test('point 8: a merged run counts when its drills ran, not when it was merged',
   );
   const { problems, seen } = await pointOf(8, reports.path, await pin(reports));
   expect(problems).toEqual([]);
-  expect(seen).toEqual(['tag nightly: total-loss: 2 recoveries; a recovery is required every 26h']);
+  expect(seen).toEqual(['total-loss: 2 recoveries; the rule for its tag "nightly" requires one every 26h']);
   const later = await pin(reports, { now: NOW + 86_400_000 });
   expect((await pointOf(8, reports.path, later)).problems).toMatchObject([
     { what: expect.stringContaining('between 2026-11-24T02:16:51.450Z and') as string },

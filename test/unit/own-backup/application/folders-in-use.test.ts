@@ -56,9 +56,7 @@ test.each([
 });
 
 test('does not check a folder that only ever got a file a week', async () => {
-  expect(await judge(daily('media', 400, 60, 7))).toMatch(
-    /^open: this check looks for directories that got new files every day/,
-  );
+  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: the drill found no busy directory/);
 });
 
 test('names each empty folder at the top, whatever it is called', async () => {

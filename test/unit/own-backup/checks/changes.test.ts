@@ -179,6 +179,8 @@ test('so does a damaged file of accepted changes', async () => {
 
 describe('the newest backup is older than the one that came back last', () => {
   const GONE = 'the newest backup is older than snapshot 3 of 2026-01-03 00:00 UTC, which came back before';
+  const SHOWN =
+    'an earlier drill restored snapshot 3 of 2026-01-03 00:00 UTC, but now only older backups are found';
   const older = nightOf(2, 40, () => [nightOf(1, 40)]);
   const accepted: Accepted = {
     of: 'uploads',
@@ -199,7 +201,7 @@ describe('the newest backup is older than the one that came back last', () => {
     for (const _night of [1, 2])
       expect(await compare(older)).toMatchObject({
         result: 'fail',
-        differences: [`${GONE} (uploads)`],
+        differences: [`${SHOWN} (uploads)`],
         comparison: { changes: [{ isLoss: true, accept: expect.stringContaining(GONE) as string }] },
       });
     expect(await compare(nightOf(4, 40))).toMatchObject({ result: 'pass' });
@@ -220,7 +222,7 @@ describe('the newest backup is older than the one that came back last', () => {
     expect(await compare(older)).toMatchObject({
       result: 'pass',
       comparison: {
-        changes: [{ text: `${GONE} (uploads) (accepted: it was broken)`, isLoss: false }],
+        changes: [{ text: `${SHOWN} (uploads) (accepted: it was broken)`, isLoss: false }],
       },
     });
   });

@@ -54,7 +54,7 @@ test('blames no backup for what a service does that runs another image than the 
     'service db is not ready: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'service db is not ready: FATAL: incompatible (db); the cause may be the backup, or the substitute image that the service ran because postgres:15-alpine could not be pulled. What to do: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains, the substitute image was not the cause',
+    'service db is not ready: FATAL: incompatible (db). Possible cause: the service ran a substitute image, because postgres:15-alpine could not be pulled. What to do: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains, check the backup',
   ]);
 });
 

@@ -51,7 +51,10 @@ test('a failed drill says why its recovery time was not measured', () => {
   const report = buildReport(notRecoveredSample());
   const reason = 'this drill did not reach that point';
   expect(firstScreen(report)).not.toContain(reason);
-  expect(firstScreen({ ...report, actual: { ...report.actual, rtaSeconds: null } })).toContain(reason);
+  const unmeasured = { ...report, actual: { ...report.actual, rtaSeconds: null } };
+  expect(firstScreen(unmeasured)).toContain(reason);
+  const checks = report.checks.map((check) => ({ ...check, kind: 'something-expected' as const }));
+  expect(firstScreen({ ...unmeasured, checks })).toContain('this drill has no expectation that says');
 });
 
 test('a red page has the command that accepts the loss', () => {

@@ -1,9 +1,13 @@
 // The names of flaws and definitions are stored in `*.accepted.json` and `reports/contents/`, so they can't change. Messages use clearer ones.
-import { SMALLER } from '../model/released-words.ts';
+import { SMALLER } from './released-words.ts';
 
 const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
   [new RegExp(`^${SMALLER}$`), 'files that became smaller'],
   [/^grants to (\S+) of (\S+)$/, 'the access of role $1 to $2'],
+  [
+    /^the newest backup is older than (.+ UTC), which came back before/,
+    'an earlier drill restored $1, but now only older backups are found',
+  ],
   [/^unique rule /, 'unique constraint '],
   [/^(\S+) cannot sign in as (.+?): /, 'the service $1 cannot sign in with the database account "$2": '],
   [/^nobody can sign in as (.+?): /, 'nobody can sign in with the database account "$1": '],
