@@ -78,6 +78,9 @@ function usageHint(command: Command): string {
   const flags = command.options.map((option) => option.long).filter((flag) => flag !== undefined);
   return [
     `usage: ${[...pathOf(command), command.usage()].join(' ')}`,
+    ...command.registeredArguments.flatMap((argument) =>
+      argument.required && argument.description !== '' ? `${argument.name()}: ${argument.description}` : [],
+    ),
     ...(names.length > 0 ? [`expected a command: ${names.join(', ')}`] : []),
     ...(flags.length > 0 ? [`options: ${flags.join(', ')}`] : []),
   ].join('\n');

@@ -44,7 +44,7 @@ function describe(backups: readonly AccountedBackup[], excuses: string): string[
     ...(others.length === 0
       ? []
       : [
-          `note: the backup also contains data that no drill restores: ${formatRoughly(bytes)} in ${names.join(', ')}. The report lists it`,
+          `note: the backup also contains data that no drill restores: ${formatRoughly(bytes)} in ${names.join(', ')}. The report lists the paths. If a recovery needs that data, add it to a drill`,
         ]),
   ];
 }

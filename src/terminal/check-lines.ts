@@ -2,6 +2,7 @@
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { advised, linesOfAdvice, splitAdvice, splitCause } from '../model/advised-text.ts';
 import { type CheckResult, summariseDifferences } from '../model/check.ts';
+import { displayName } from '../model/display-name.ts';
 import { isNotApplicable, isRequiredButUnproven, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
 import {
@@ -157,7 +158,7 @@ function listUnproven(check: CheckResult, all: readonly CheckResult[]): Item {
   if (check.kind !== 'expectation' || check.notChecked) return { text: describeUnproven(check, all) };
   const { text: finding, advice } = splitAdvice(check.detail);
   const { text, cause } = splitCause(finding);
-  const heading = `the drill cannot judge this expectation${formatPosition(check, all)}: "${check.name}"`;
+  const heading = `the drill cannot judge this expectation${formatPosition(check, all)}: "${displayName(check.name)}"`;
   return {
     text: advice === undefined ? heading : advised(heading, advice),
     details: [
@@ -177,7 +178,7 @@ function describeNamed(check: CheckResult, all: readonly CheckResult[]): string 
   const noun = kind === 'expectation' ? 'expectation' : 'check';
   // A name such as "files match" would otherwise read as the result.
   const result = { fail: ' failed', unproven: ' is unproven', pass: '', 'not checked': '' }[statusOf(check)];
-  return `${noun} "${name}"${result}: ${detail}${formatPosition(check, all)}`;
+  return `${noun} "${displayName(name)}"${result}: ${detail}${formatPosition(check, all)}`;
 }
 
 /** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */

@@ -1,6 +1,7 @@
 // Progress as lines: one for each phase, and one when a step gets long. `--verbose` adds each step and each wait.
 import type { JournalEvent } from '../drill/events.ts';
 import { CHECK_STEP } from '../model/check.ts';
+import { displayName } from '../model/display-name.ts';
 import { type CheckStatus, statusOf } from '../report/check-status.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
@@ -47,7 +48,8 @@ export class LineView {
       print(shown);
       if (isExplained || !shown.includes(REDACTED)) return;
       isExplained = true;
-      print(REDACTED_NOTE);
+      // A summary has the note already.
+      if (!shown.includes(REDACTED_NOTE)) print(REDACTED_NOTE);
     };
     this.audience = audience;
     this.colours = colours;
@@ -74,7 +76,9 @@ export class LineView {
     if (event.event === 'check') {
       const { check } = event;
       const result = isOnlyWarning(check) ? 'warning' : RESULTS[statusOf(check)];
-      this.print(`${name}:   check "${check.name}": ${result} (${formatSeconds(check.seconds)})`);
+      this.print(
+        `${name}:   check "${displayName(check.name)}": ${result} (${formatSeconds(check.seconds)})`,
+      );
     }
     if (event.event !== 'step-end' || step?.parent !== null) return;
     // A check gets its line when its result is known, which is after its step.

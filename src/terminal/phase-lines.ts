@@ -1,5 +1,7 @@
 // The progress of a drill without `--verbose`: a line for each phase when it ends, and for each check or step that fails.
 import type { JournalEvent, Phase } from '../drill/events.ts';
+import { splitAdvice } from '../model/advised-text.ts';
+import { displayName } from '../model/display-name.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import type { Palette } from './palette.ts';
@@ -12,7 +14,7 @@ const SHORTEST_SECONDS = 0.05;
 type Labels = Readonly<Partial<Record<Phase, string>>>;
 
 /** A drill of a stored backup makes no backup, and destroys nothing. */
-const OF_STORED: Labels = { backup: 'find backup', disaster: 'lab is empty' };
+const OF_STORED: Labels = { backup: 'find backup', disaster: 'nodes are empty' };
 
 const NO_ANSWER =
   'the drill did not get the expected answers from the application (see the summary at the end)';
@@ -39,7 +41,8 @@ export function createPhaseLines({ green, red }: Palette): (event: JournalEvent)
     if (event.event === 'mark' && event.mark === 'first-response') hasAnswered = true;
     if (event.event === 'failed') return fail(event.reason);
     if (event.event === 'check' && event.check.result === 'fail')
-      return fail(`check "${event.check.name}" failed: ${event.check.detail}`);
+      // The advice follows in the summary, with the commands that it refers to.
+      return fail(`check "${displayName(event.check.name)}" failed: ${splitAdvice(event.check.detail).text}`);
     if (event.event !== 'phase' && event.event !== 'end') return [];
     // A drill without expectations asks nothing, so this phase takes no time.
     const hasAsked = current?.phase === 'first-response' && event.t - current.start >= SHORTEST_SECONDS;

@@ -16,14 +16,8 @@ interface TrackedStep {
 
 /** What is shown for any wait within these steps. The real reasons, which the journal has, would read like a failure of the restore. */
 const EXTRA_TESTS: ReadonlyMap<string, string> = new Map([
-  [
-    EMPTY_VOLUMES_STEP,
-    'an extra test: do the expectations also pass on empty volumes, without the restored data?',
-  ],
-  [
-    EMPTY_SERVICES_STEP,
-    'an extra test: does the failing service also fail on empty volumes, without the restored data?',
-  ],
+  [EMPTY_VOLUMES_STEP, 'a second run of the expectations, this time without the restored data'],
+  [EMPTY_SERVICES_STEP, 'a second start of the failing service, this time without the restored data'],
 ]);
 
 export class ProgressTracker {

@@ -142,7 +142,7 @@ function formatReason(report: Report): string {
   if (hasOnlyRemedies(report)) return briefReason(report, (more) => `. See below for ${more}`);
   if (!isDecidedByUnproven(report)) return report.reason;
   const { length } = listBlocking(report);
-  return `no check failed, but ${count(length, 'required check is', 'required checks are')} unproven (see below)`;
+  return `${count(length, 'required check is', 'required checks are')} unproven (see below)`;
 }
 
 function formatChanges(report: Report): string[] {
@@ -167,7 +167,7 @@ function formatCounts(report: Report): string {
     { number: countStatus(checks, 'pass'), label: 'passed' },
     {
       number: failed.length,
-      label: problems > failed.length ? `failed with ${problems} problems` : 'failed',
+      label: problems > failed.length ? `failed (with ${problems} problems)` : 'failed',
     },
     { number: countStatus(checks, 'unproven'), label: 'unproven' },
     { number: warning, label: 'with only a warning' },
@@ -230,7 +230,7 @@ function formatComparisons(basis: Basis, report: Report): string[] {
   const fixtures =
     names === ''
       ? ''
-      : `this drill restored an existing backup, and expects it to have the same data as the drill's own fixtures (compared: ${names}); `;
+      : `${names} compared with the drill's fixtures, which can match only if the backup was made from those fixtures; `;
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),

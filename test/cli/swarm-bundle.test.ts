@@ -84,7 +84,7 @@ test('refuses an older Node.js in words', async () => {
   expect({ exitCode, stderr }).toEqual({
     exitCode: 2,
     stderr:
-      'swarm-drill: upgrade Node.js: this file, a small build with only the commands manifest and swarm, needs version 20.9 or newer (the npm package needs 20.19), but this machine has 20.8.1',
+      'swarm-drill: Node.js 20.8.1 is too old\nwhat to do: Upgrade Node.js. You ran the single-file build of swarm-drill, which needs at least version 20.9.',
   });
 });
 

@@ -33,7 +33,11 @@ test.each([
   ['an unknown size', ['run', '--size', 'huge'], ['Expected small, medium, large, got "huge"']],
   ['an unknown engine version', ['run', '--engine-version', '19'], ['Allowed choices are 20.10, 26.1, 28.5']],
   ['an option without its value', ['run', '--seed'], ["'--seed <text>' argument missing"]],
-  ['report without a directory', ['report'], ["missing required argument 'directory'"]],
+  [
+    'report without a directory',
+    ['report'],
+    ["missing required argument 'directory'", 'directory: directory of a run'],
+  ],
   ['report of two directories', ['report', 'a', 'b'], ['expected one directory, got 2', '--merge']],
   [
     'an exception for two runs',

@@ -24,7 +24,7 @@ test('prints twelve points and what no check can show, and exits with 0 if nothi
   expect(exitCode).toBe(0);
   expect(stdout.match(/^ ?\d+ {2}(passed|unproven|not applicable) /gm)).toHaveLength(12);
   expect(stdout).toContain(
-    ' 1  passed          runs, reviews and approvals are signed with a key that you trust (runs from before signing began need no signature)',
+    ' 1  passed          the runs, and the statements that people made about them, are signed with keys that you trust',
   );
   expect(stdout).toMatch(
     /What these checks can never prove:\n[^]* - that nobody changed reports\/index.html, /,

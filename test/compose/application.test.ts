@@ -157,7 +157,7 @@ describe('a first night', () => {
 
   test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {
     expect(outcome(reports[name])).toMatch(
-      /^not-recovered: .*3 of 3 pictures in media are filled with zero bytes/,
+      /^not-recovered: .*3 of 3 pictures in media are filled with null bytes/,
     );
     expect(findings(name)).toContain(
       'doubt: the application fails with the restored data, although it works with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',

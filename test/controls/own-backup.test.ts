@@ -292,7 +292,7 @@ type Control = readonly [
 const CONTROLS: readonly Control[] = [
   ['baseline-rows', 'job', 'the backup job excludes the rows of a table', 'fail', /orders/],
   ['baseline-files', 'job', 'the backup job does not know a new, empty volume', 'fail', /uploads/],
-  ['files-whole', 'damaged', 'the pictures have only zeros', 'fail', /are filled with zero bytes/],
+  ['files-whole', 'damaged', 'the pictures have only zeros', 'fail', /are filled with null bytes/],
   ['rows-find-files', 'damaged', 'the files are a month older than their rows', 'fail', /photos\.path/],
   [
     'folders-in-use',

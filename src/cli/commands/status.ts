@@ -82,7 +82,9 @@ export const statusSubcommand = new Command('status')
       ...built.status.problems,
       ...regressions
         .filter(({ outcome }) => outcome === 'slower')
-        .map(({ drill, detail }) => wrong(drill, `slower than before: ${detail}`)),
+        .map(({ drill, detail }) =>
+          wrong(drill, `slower than before (p95 of the recent runs): ${detail}. ${SLOWER_HINT}`),
+        ),
     ];
     const status: Status = { ...built.status, problems, exitCode: exitCodeOf(problems) };
     if (options.metrics) {
@@ -115,6 +117,9 @@ async function findRegressions(
   return compareRecoveries(reports, drills, await readBaseline(baseline), last);
 }
 
+const SLOWER_HINT =
+  'Find the slow phase in the reports. If the slowdown is expected, run `swarm-drill history --save-baseline`';
+
 const HEADLINES = {
   0: 'status: ok. All drills recovered, and none is overdue',
   1: 'status: failed (see the problems above)',
@@ -128,7 +133,8 @@ async function printStatus(
   const { formatTable } = await import('../../terminal/table.ts');
   if (drills.length > 0) console.log(formatTable([HEAD, ...drills.map(toRow)]));
   for (const { drill, state, parts = [] } of drills)
-    for (const part of state === 'retired' ? [] : parts) console.log(`${drill}: ${describeProgress(part)}`);
+    for (const part of state === 'retired' ? [] : parts)
+      console.log(`${drill}: note (does not affect the status): ${describeProgress(part)}`);
   for (const { drill, text } of problems) console.log(drill === undefined ? text : `${drill}: ${text}`);
   for (const { drill, openFinding } of drills)
     if (openFinding)

@@ -219,7 +219,7 @@ async function pullOrReplace(name: ImageName, source: ImageSource): Promise<Imag
     if (standIn === undefined) throw error;
     const { recipe, software, declares } = standIn;
     progress(
-      `no registry answers for ${name.local}: ${software} from Debian packages is used as a substitute`,
+      `cannot pull the image ${name.local}, because no registry can be reached. The drill uses a substitute image with ${software} from Debian packages`,
     );
     const fact = {
       ...(await builtFact(recipe)),

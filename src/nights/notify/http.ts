@@ -131,7 +131,8 @@ function askedWait(headers: Headers, said: string): Seconds | undefined {
   return /rate limit/i.test(said) ? seconds(60) : undefined;
 }
 
-const CHECK_ADDRESS = 'Check the address of this notification target, and that this machine can reach it.';
+const CHECK_ADDRESS =
+  'Check the URL of this target in your notification file (--notify), and that this machine can reach it.';
 
 /** Returns the code of the system's error: its message contains the address, which may be part of the secret. */
 function connectionReason(error: unknown, limit: Seconds): string {

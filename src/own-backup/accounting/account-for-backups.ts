@@ -109,5 +109,7 @@ function holdsFor({ source, tags }: Claim, point: RecoveryPoint): boolean {
 
 function describe({ name, host, tags = [] }: RecoveryPoint, store: string, claims: readonly Claim[]): string {
   const tagged = hasTags(claims) && tags.length > 0 ? ` with ${tags.join(', ')}` : '';
-  return name === store ? store : `${name}${host === undefined ? '' : ` of ${host}`}${tagged} (${store})`;
+  return name === store
+    ? store
+    : `${name}${host === undefined ? '' : ` of host ${host}`}${tagged} (${store})`;
 }

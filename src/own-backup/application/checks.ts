@@ -69,7 +69,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   const folders: Check = {
     kind: 'folders-in-use',
-    name: 'busy directories still get new files',
+    name: 'the backup has recent files',
     required: true,
     doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
     covers: [],
@@ -89,7 +89,7 @@ async function explainNoFiles(judged: Judged, { findSkipped }: RestoredApplicati
   if (judged.detail !== NO_FILES) return judged;
   const reasons = ((await findSkipped?.()) ?? []).map(
     ({ name, service }) =>
-      `"${name}" counts as database data, because the database service "${service}" mounts it`,
+      `the files in "${name}" are assumed to belong to the database "${service}", which mounts them`,
   );
   return { ...judged, detail: [NO_FILES, ...reasons].join('; ') };
 }

@@ -177,8 +177,8 @@ function describeBroken(
   const isOne = broken === 1;
   const wrong =
     zeros === broken
-      ? `${isOne ? 'is' : 'are'} filled with zero bytes`
-      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} of them filled with zero bytes` : ''}`;
+      ? `${isOne ? 'is' : 'are'} filled with null bytes`
+      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} of them filled with null bytes` : ''}`;
   return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in ${folder}${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
 }
 

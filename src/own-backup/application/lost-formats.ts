@@ -1,4 +1,5 @@
 // Finds files whose format an earlier drill recognised, and this one does not: ransomware leaves such files.
+import { advised } from '../../model/advised-text.ts';
 import { count } from '../../support/count.ts';
 import { describeShare } from './describe-share.ts';
 import type { Finding, Past, Usual } from './findings.ts';
@@ -116,6 +117,9 @@ function nextBaseline({ isPart, read }: SampledFolder, before: Baseline, lost: r
   return { ...estimate(read.sample), tracked, lost: [], replaced: 0 };
 }
 
+const UNREADABLE_HINT =
+  'If the application encrypts these files, ignore this warning. Otherwise, open some of them in production and in the backup. If only those in production open, fix the backup job.';
+
 /** Names each kind of which most files lack the format of their extension. That alone is no fault: some applications encrypt uploads. */
 export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): Finding[] =>
   Object.entries(sample.named)
@@ -128,5 +132,8 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
       thing: keyOf(name),
       is: 'remark',
       number: unrecognised,
-      text: `${describeShare(unrecognised, all, `${sample.weight > 1 ? 'sampled ' : ''}${kind}`)} in ${name} ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
+      text: advised(
+        `${describeShare(unrecognised, all, `${sample.weight > 1 ? 'sampled ' : ''}${kind}`)} in ${name} ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
+        UNREADABLE_HINT,
+      ),
     }));

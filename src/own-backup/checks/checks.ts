@@ -89,7 +89,7 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
   const check = recorded({
     kind: 'dump-loaded',
     subject: name,
-    name: `${name}: the dump is loaded`,
+    name: `${name}: the dump loads and has rows`,
     doesNotProve: 'that the dump has all that production had: it is not compared with it',
     covers: ['database rows', 'database roles'],
     observation:
@@ -98,7 +98,7 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
         : {
             compared: tables,
             differences: rows > 0 ? [] : [`${name}: the dump has ${count(tables, 'table')}, but no rows`],
-            detail: `${rows > 0 ? '' : 'it loaded, but contains no data: '}${count(tables, 'table')} with ${count(rows, 'row')}`,
+            detail: `${rows > 0 ? '' : 'the dump has '}${count(tables, 'table')} with ${count(rows, 'row')}`,
           },
   });
   return [mayBeEmpty(check, restored, name)];

@@ -61,7 +61,7 @@ async function write(drillFile: string, proof: Proof): Promise<void> {
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () =>
       console.log(
-        `wrote ${relative(process.cwd(), file)} with the results of the expectations on empty volumes (an extra test). Commit the file, so that later runs can skip that test`,
+        `note: the drill also ran your expectations without the restored data, to find any that prove nothing about the backup. The results are in ${relative(process.cwd(), file)}. Commit that file, so that later runs can skip this extra test`,
       ),
     () => undefined,
   );

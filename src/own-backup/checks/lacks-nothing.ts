@@ -40,7 +40,7 @@ function topsIn({ data, found }: RestoredStacks, target: Target): Tops | undefin
 
 function describeEmpty(name: string, target: Target, tops: Tops | undefined): string {
   if (target.kind === 'empty')
-    return `nothing was restored to ${name}, because \`swarm-drill init\` found no data for it in the backup, and marked it as \`empty\` in the drill file`;
+    return `nothing was restored to ${name}, because \`swarm-drill init\` found no data for it in the backup. You have not yet confirmed that it should be empty`;
   return tops?.hasFiles && !tops.hasData
     ? `all files in ${name} are empty (0 bytes) after the restore`
     : `${name} is empty after the restore`;

@@ -70,7 +70,7 @@ export function needsData(
 /** Names services whose data came back, and which may ignore it: no expectation has asked them. */
 const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered[]): Check => ({
   kind: 'services-asked',
-  name: 'every service with restored data was queried',
+  name: 'services other than SQL databases were queried',
   required: false,
   doesNotProve: 'that they can use all of it',
   covers: [],
@@ -80,9 +80,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
     if (others.length === 0)
-      return notChecked(
-        'this check is for services other than SQL databases, and none of them has restored data',
-      );
+      return notChecked('not needed, because the drill restores no data for such a service');
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };

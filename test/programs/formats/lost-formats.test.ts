@@ -98,6 +98,8 @@ test.for(['#.gif', '#.gif.locked'])(
     await add(named(pattern), random);
     await add(['README.txt'], String);
     for (const said of [await night(), await night()])
-      expect(said).toMatch(/^open: 40 of 40 pictures in uploads have no recognisable format/);
+      expect(said).toMatch(
+        /^open: 40 of 40 pictures in uploads have no recognisable format.* What to do: If the application encrypts/,
+      );
   },
 );

@@ -59,7 +59,7 @@ describe('a recovery', () => {
     expect(await outcomeOf(measured(53.1))).toMatchObject({
       outcome: 'slower',
       detail:
-        'recovery time 53.1 s, limit 53.0 s (95 % of 20 recoveries took at most 49.0 s, half of them 40.0 s)',
+        "recovery time 53.1 s, limit 53.0 s (the limit is the baseline's p95 of 49.0 s, plus a margin for noise)",
     });
   });
 
@@ -68,7 +68,9 @@ describe('a recovery', () => {
     expect(await outcomeOf(now, { packSeconds: 2 })).toMatchObject({
       outcome: 'as before',
       limit: 106,
-      detail: expect.stringContaining('the machine was 2.00 times as slow as in those runs') as string,
+      detail: expect.stringContaining(
+        'the machine was 2.00 times as slow as when the baseline was measured',
+      ) as string,
     });
     expect(await outcomeOf(measured(107, { packSeconds: 4 }), { packSeconds: 2 })).toMatchObject({
       outcome: 'slower',

@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { JournalEvent } from '../../../src/drill/events.ts';
+import { advised } from '../../../src/model/advised-text.ts';
 import { EMPTY_SERVICES_STEP, EMPTY_VOLUMES_STEP } from '../../../src/model/empty-volumes-step.ts';
 import { asText, notRecoveredSample, recoveredSample } from '../../support/report/samples.ts';
 import { LineView } from '../../../src/terminal/line-view.ts';
 import { tailJournal } from '../../../src/terminal/progress.ts';
 import { ProgressTracker } from '../../../src/terminal/progress-tracker.ts';
+import { REDACTED, REDACTED_NOTE } from '../../../src/terminal/redacted.ts';
 
 let directory: string;
 beforeEach(async () => {
@@ -49,6 +51,23 @@ test('without --verbose, prints an aligned line for each phase, and a failed che
   const at = lines.findIndex((line) => /check "rows match[^"]*" failed: /.test(line));
   expect(lines[at + 1]).toMatch(/verify +failed/);
   expect(lines).toHaveLength(phases.length + 2);
+});
+
+test('leaves the advice of a failed check to the summary', () => {
+  const lines: string[] = [];
+  const view = new LineView((line) => lines.push(line));
+  const tracker = new ProgressTracker('d');
+  const detail = advised('3 rows differ', 'Run the suggested command.');
+  for (const event of notRecoveredSample())
+    view.onEvent(tracker, event.event === 'check' ? { ...event, check: { ...event.check, detail } } : event);
+  expect(lines).toContainEqual(expect.stringMatching(/ failed: 3 rows differ$/));
+});
+
+test('does not repeat the note on redacted text after a summary that has it', () => {
+  const lines: string[] = [];
+  const summary = `web: cat ${REDACTED}\n${REDACTED_NOTE}`;
+  new LineView((line) => lines.push(line)).print(summary);
+  expect(lines).toEqual([summary]);
 });
 
 test('prints why a step failed', () => {
@@ -98,12 +117,12 @@ test.for([
   [EMPTY_VOLUMES_STEP, true],
   [EMPTY_SERVICES_STEP, true],
   ['restore db', false],
-] as const)('says whether a wait in the step "%s" is on empty volumes', ([name, isOnEmpty]) => {
+] as const)('says whether a wait in the step "%s" is without the restored data', ([name, isOnEmpty]) => {
   const tracker = new ProgressTracker('d');
   tracker.apply({ t: 0, event: 'step', id: 1, parent: null, name, harness: false, at: '' });
   tracker.apply({ t: 0, event: 'step', id: 2, parent: 1, name: 'start db', harness: false, at: '' });
   tracker.apply({ t: 1, event: 'wait', step: 2, because: 'the services' });
-  expect(tracker.runningSteps()[1]?.wait?.because.includes('on empty volumes')).toBe(isOnEmpty);
+  expect(tracker.runningSteps()[1]?.wait?.because.includes('without the restored data')).toBe(isOnEmpty);
 });
 
 test('prints a wait once, after two seconds', () => {

@@ -151,7 +151,7 @@ test('prints the message of an unproven required check once, without the name of
       : event,
   );
   const report = buildReport(events);
-  expect(formatDrill(report, PLAIN)[0]).toMatch(/: no check failed, but 1 required check is unproven/);
+  expect(formatDrill(report, PLAIN)[0]).toMatch(/: 1 required check is unproven/);
   expect(listsOf(report).slice(0, 3)).toEqual([
     '  unproven (neither passed nor failed):',
     '    - no dump',
@@ -170,7 +170,7 @@ test("prints a failure's own advice below it, in place of the usual advice, and 
   const reason = `${differences[0]} (and 2 more problems)`;
   const lines = formatDrill({ ...report, reason, checks } as Report, PLAIN);
   expect(lines[0]).toBe('not-recovered: shop: a is missing. See below for 2 more problems');
-  expect(lines).toContain('  checks: 1 failed with 3 problems');
+  expect(lines).toContain('  checks: 1 failed (with 3 problems)');
   expect(lines.slice(lines.indexOf('  failed:') + 1)).toEqual([
     '    - a is missing',
     '    - c is missing',
@@ -198,7 +198,7 @@ test('counts the problems of a check like the first line does, also those that t
   const found = { kind: 'files-whole', result: 'fail', differences: ['a is damaged'], mismatched: 70 };
   const checks = [{ ...report.checks[0], ...found }];
   expect(formatDrill({ ...report, checks } as Report, PLAIN)).toContain(
-    '  checks: 1 failed with 70 problems',
+    '  checks: 1 failed (with 70 problems)',
   );
 });
 
@@ -351,7 +351,7 @@ test('gives the position of an expectation whose text is hidden', () => {
     },
   ];
   expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN)).toContain(
-    '    - expectation "web: cat <redacted>: succeeds" failed: no (entry 2 under `expect` in the drill file)',
+    '    - expectation "web: cat <redacted> must succeed" failed: no (entry 2 under `expect` in the drill file)',
   );
 });
 
@@ -392,7 +392,7 @@ test('shows what happened to an unproven expectation, its possible cause and the
   const text = formatDrill({ ...report, checks: [check] as Report['checks'] }, PLAIN).join('\n');
   expect(text).toContain(
     [
-      '    - the drill cannot judge this expectation: "web: true: succeeds"',
+      '    - the drill cannot judge this expectation: "web: true must succeed"',
       '      what happened: service web is not ready',
       '      possible cause: a substitute image',
       '      what to do: Pull the image.',

@@ -43,7 +43,7 @@ interface Options {
 
 export const exportSubcommand = new Command('export')
   .description(
-    'export the evidence of a run or a period as OSCAL, CycloneDX or a printable page, or collect all CI runs in one directory',
+    'export evidence for auditors, as a printable page or for compliance tools (OSCAL, CycloneDX); can also collect all CI runs in one directory',
   )
   .argument(
     '<directory...>',

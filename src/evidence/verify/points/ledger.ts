@@ -43,7 +43,9 @@ export function checkLedger(reports: Scene, findings: Findings): void {
   const unpushed = ledger.entries.filter(isFromArtifact);
   for (const { directory } of unpushed)
     findings.see(`${directory}: its end was not pushed, and is taken from its statement`);
-  findings.see(`its ${ledger.entries.length - unpushed.length} entries form an unbroken chain`);
+  findings.see(
+    `its ${ledger.entries.length - unpushed.length} entries form an unbroken chain (a run can have several entries)`,
+  );
 }
 
 function checkHead(reports: Scene, ledger: Ledger, findings: Findings): void {

@@ -61,7 +61,7 @@ function checkRole(
   const id = shortId(bundle.keyId);
   if (!people)
     return findings.cannotShow(
-      `${file}: it is not known whether ${person.name} (key ${id}) is authorised to ${ACTS[role]}. To check that, get the project's evidence.yml, which lists the reviewers and approvers, from a source that you trust, and pass it with \`--people <file>\``,
+      `${file}: it is not known whether ${person.name} (key ${id}) is authorised to ${ACTS[role]}. The project's evidence.yml lists who is authorised. Get a trusted copy of it, and pass it with \`--people <file>\``,
     );
   const needed = role === 'reviewer' ? 'reviewer' : 'approver';
   const members = people[`${needed}s`] ?? [];

@@ -62,7 +62,7 @@ function judge(metric: Metric, value: number, now: Measured, baseline: Measured 
   const limit = limitOf(before, slowdown);
   const text =
     `${NAMES[metric]} ${formatSeconds(value)}, limit ${formatSeconds(limit)} ` +
-    `(95 % of ${before.count} recoveries took at most ${formatSeconds(before.p95)}, half of them ${formatSeconds(before.median)}${describeSpeed(slowdown)})`;
+    `(the limit is the baseline's p95 of ${formatSeconds(before.p95)}, plus a margin for noise${describeSpeed(slowdown)})`;
   if (value <= limit) return { outcome: 'as before', limit, detail: text };
   const more = (now.others ?? 0) - (baseline.others ?? 0);
   if (more > SAME_LOAD)
@@ -82,5 +82,5 @@ const limitOf = ({ median, p95 }: Percentile, slowdown: number): number =>
 
 const describeSpeed = (slowdown: number): string =>
   slowdown > 1
-    ? `; the machine was ${slowdown.toFixed(2)} times as slow as in those runs, according to its baseline timing`
+    ? `; the machine was ${slowdown.toFixed(2)} times as slow as when the baseline was measured`
     : '';

@@ -47,7 +47,7 @@ test('says which share it has read, and names zeros', async () => {
     'pass: read 50 of 1,000 files, with 5 % of 1.0 GB: the newest, and the rest in rotation',
   );
   expect(await night(50, 50, { all: 1000, zeros: 50 })).toMatch(
-    /^fail: 50 of 50 pictures in uploads that were read are filled with zero bytes/,
+    /^fail: 50 of 50 pictures in uploads that were read are filled with null bytes/,
   );
 });
 
