@@ -41,7 +41,7 @@ export function describeProgress(fact: PartFact): string {
     `In the ${RECENT_DAYS} days up to the last restore, the runs together restored ${formatShare(shareOf(fact))} of the data`,
     never.length === 0
       ? 'Each file has been restored at least once'
-      : `No run has ever restored ${never.join(', ')}`,
+      : `Left for later runs: ${never.join(', ')}`,
     describeTooLarge(fact),
     estimate && `A full restore would take ${estimate}`,
   ]

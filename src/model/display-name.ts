@@ -18,7 +18,7 @@ const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
     ': missing from the backup of $1, but it had $2 in the backup of $3',
   ],
   [/^line (\d+): (`.+`) ended with (\d+)/, 'line $1 of the runbook: $2 exited with code $3'],
-  [/ \(and (\d+) more\)$/, '. Other problems in the report of that run: $1'],
+  [/ \(and (\d+) more\)$/, '. Further problems found: $1'],
 ];
 
 export const displayName = (stored: string): string =>

@@ -143,7 +143,7 @@ describe('messages', () => {
     expect(all).toContain(
       'notify: webhook: not delivered: gave up after 3 attempts: no connection (ECONNREFUSED)',
     );
-    expect(all).toContain('what to do: Check the URL of this target in your notification file');
+    expect(all).toContain('what to do: Check the URL of this notification target');
     expect(all).toContain('notify (message "run started"): ping: not delivered: ');
     expect(all).toContain('notify: slack: not delivered: the environment variable SLACK_WEBHOOK is not set');
     expect((await ledger()).map(({ event }) => event)).toEqual(['start', 'end']);

@@ -37,7 +37,7 @@ Examples:
 
 export const historySubcommand = new Command('history')
   .description(
-    'list earlier runs, or the results of one drill; can also save the recovery times, so that later runs detect a slowdown',
+    'list earlier runs, or the results of one drill; can also save the recovery times, so that later runs can detect a slowdown',
   )
   .argument('[drill]', 'name of a drill')
   .option('--reports <directory>', 'directory of the reports', DEFAULT_REPORTS)

@@ -118,7 +118,7 @@ async function findRegressions(
 }
 
 const SLOWER_HINT =
-  'Find the slow phase in the reports. If the slowdown is expected, run `swarm-drill history --save-baseline`';
+  'Find the slow phase in the reports. If the slowdown is expected, save a new baseline for all drills with `swarm-drill history --save-baseline`, using the same --reports and --baseline';
 
 const HEADLINES = {
   0: 'status: ok. All drills recovered, and none is overdue',

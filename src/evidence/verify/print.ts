@@ -80,13 +80,13 @@ const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
-  1: 'the runs, and the statements that people made about them, are signed with keys that you trust',
+  1: 'runs and people’s statements about them are signed with keys that you trust (runs older than the first signed run are exempt)',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'the files of each run are complete and unchanged, and none was added',
   5: 'the reports match the journal files of the drills',
   6: 'the verdicts match the results of the checks',
-  7: 'the ledger (the list of runs) is intact, and each run in it is present or was removed on purpose',
+  7: 'the ledger (the list of runs) is intact, and no run in it has disappeared without a record',
   8: 'the drills ran as often as required',
   9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',

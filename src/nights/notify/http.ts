@@ -132,7 +132,7 @@ function askedWait(headers: Headers, said: string): Seconds | undefined {
 }
 
 const CHECK_ADDRESS =
-  'Check the URL of this target in your notification file (--notify), and that this machine can reach it.';
+  'Check the URL of this notification target, and that this machine can reach it. The targets are listed under `notify`, in evidence.yml or in the file that you passed with --notify.';
 
 /** Returns the code of the system's error: its message contains the address, which may be part of the secret. */
 function connectionReason(error: unknown, limit: Seconds): string {

@@ -69,7 +69,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   const folders: Check = {
     kind: 'folders-in-use',
-    name: 'the backup has recent files',
+    name: 'no directory in the backup has stopped getting new files',
     required: true,
     doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
     covers: [],

@@ -89,7 +89,7 @@ function dumpIsLoaded([name, entry]: Named, restored: RestoredStacks): Check[] {
   const check = recorded({
     kind: 'dump-loaded',
     subject: name,
-    name: `${name}: the dump loads and has rows`,
+    name: `${name}: the dump restores the data`,
     doesNotProve: 'that the dump has all that production had: it is not compared with it',
     covers: ['database rows', 'database roles'],
     observation:

@@ -6,7 +6,7 @@ import type { FileWithCopy } from '../copies/find-copies.ts';
 
 export const filesSurvive = (findCopies: () => Promise<readonly FileWithCopy[]>): Check => ({
   kind: 'files-survive',
-  name: 'secret files are backed up',
+  name: 'secret files are backed up or kept elsewhere',
   required: true,
   doesNotProve: 'that git is pushed, or that the backup and its password are on another machine',
   covers: [],

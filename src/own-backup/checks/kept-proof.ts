@@ -61,7 +61,7 @@ async function write(drillFile: string, proof: Proof): Promise<void> {
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () =>
       console.log(
-        `note: the drill also ran your expectations without the restored data, to find any that prove nothing about the backup. The results are in ${relative(process.cwd(), file)}. Commit that file, so that later runs can skip this extra test`,
+        `note: as an extra test, your expectations were also run without the restored data, to find any that prove nothing about the backup. The results are saved in ${relative(process.cwd(), file)}. Commit that file, so that later runs can skip this test`,
       ),
     () => undefined,
   );

@@ -80,7 +80,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
     if (others.length === 0)
-      return notChecked('not needed, because the drill restores no data for such a service');
+      return notChecked('not needed, because the drill restores no files or dumps for such a service');
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };

@@ -177,7 +177,7 @@ describe("last night's backup, after the loss of a part", needs('restic'), () =>
       expect.arrayContaining([
         'db: rows match',
         'uploads: files match',
-        'db: the dump loads and has rows',
+        'db: the dump restores the data',
         'uploads: every file in the backup was restored',
       ]),
     );
