@@ -37,8 +37,8 @@ export const describeTooLarge = ({ tooLarge }: PartFact): string | undefined =>
 export function describeProgress(fact: PartFact): string {
   const [never, estimate] = [listNever(fact), describeEstimate(fact)];
   return [
-    `each run restores only a part of the restore target "${fact.of}" (${formatSize(fact.all.bytes)} in total)`,
-    `In the ${RECENT_DAYS} days up to the last restore, the runs together restored ${formatShare(shareOf(fact))} of the data`,
+    `the restore target "${fact.of}" has ${formatSize(fact.all.bytes)}, and each run restores only a part of it`,
+    `In the ${RECENT_DAYS} days up to the last run, the runs together restored ${formatShare(shareOf(fact))} of the data`,
     never.length === 0
       ? 'Each file has been restored at least once'
       : `Left for later runs: ${never.join(', ')}`,

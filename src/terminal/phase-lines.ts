@@ -2,15 +2,17 @@
 import type { JournalEvent, Phase } from '../drill/events.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import { displayName } from '../model/display-name.ts';
+import { isRequiredButUnproven } from '../report/check-status.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import type { Palette } from './palette.ts';
 
-/** Of `service answers`, `failed` and `59 min 59 s`. */
-const WIDTHS = { phase: 15, result: 6, time: 11 };
+/** Of `service answers`, and of `failed` with `59 min 59 s`. */
+const WIDTHS = { phase: 15, resultAndTime: 17 };
 /** A phase that did nothing gets no line. */
 const SHORTEST_SECONDS = 0.05;
 
+type Result = 'ok' | 'unproven' | 'failed';
 type Labels = Readonly<Partial<Record<Phase, string>>>;
 
 /** A drill of a stored backup makes no backup, and destroys nothing. */
@@ -20,19 +22,19 @@ const NO_ANSWER =
   'the drill did not get the expected answers from the application (see the summary at the end)';
 
 /** Returns what turns each event of one drill into lines, without the drill's name. */
-export function createPhaseLines({ green, red }: Palette): (event: JournalEvent) => string[] {
-  let current: { readonly phase: Phase; readonly start: number; hasFailed: boolean } | undefined;
+export function createPhaseLines({ green, red, yellow }: Palette): (event: JournalEvent) => string[] {
+  let current: { readonly phase: Phase; readonly start: number; result: Result } | undefined;
   let labels: Labels = {};
   const endPhase = (end: number): string[] => {
-    if (!current || (!current.hasFailed && end - current.start < SHORTEST_SECONDS)) return [];
-    const { phase, start, hasFailed } = current;
-    const result = (hasFailed ? red : green)((hasFailed ? 'failed' : 'ok').padEnd(WIDTHS.result));
+    if (!current || (current.result === 'ok' && end - current.start < SHORTEST_SECONDS)) return [];
+    const { phase, start, result } = current;
+    const paint = { ok: green, unproven: yellow, failed: red }[result];
     return [
-      `${(labels[phase] ?? phaseLabel(phase)).padEnd(WIDTHS.phase)} ${result} ${formatSeconds(end - start).padStart(WIDTHS.time)}`,
+      `${(labels[phase] ?? phaseLabel(phase)).padEnd(WIDTHS.phase)} ${paint(result)} ${formatSeconds(end - start).padStart(WIDTHS.resultAndTime - result.length)}`,
     ];
   };
   const fail = (text: string): string[] => {
-    if (current) current.hasFailed = true;
+    if (current) current.result = 'failed';
     return [red(`  ${text}`)];
   };
   let hasAnswered = false;
@@ -43,12 +45,14 @@ export function createPhaseLines({ green, red }: Palette): (event: JournalEvent)
     if (event.event === 'check' && event.check.result === 'fail')
       // The advice follows in the summary, with the commands that it refers to.
       return fail(`check "${displayName(event.check.name)}" failed: ${splitAdvice(event.check.detail).text}`);
+    if (event.event === 'check' && isRequiredButUnproven(event.check) && current?.result === 'ok')
+      current.result = 'unproven';
     if (event.event !== 'phase' && event.event !== 'end') return [];
     // A drill without expectations asks nothing, so this phase takes no time.
     const hasAsked = current?.phase === 'first-response' && event.t - current.start >= SHORTEST_SECONDS;
-    const reason = hasAsked && !hasAnswered && !current?.hasFailed ? fail(NO_ANSWER) : [];
+    const reason = hasAsked && !hasAnswered && current?.result !== 'failed' ? fail(NO_ANSWER) : [];
     const lines = [...reason, ...endPhase(event.t)];
-    current = event.event === 'phase' ? { phase: event.phase, start: event.t, hasFailed: false } : undefined;
+    current = event.event === 'phase' ? { phase: event.phase, start: event.t, result: 'ok' } : undefined;
     return lines;
   };
 }

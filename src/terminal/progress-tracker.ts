@@ -17,7 +17,10 @@ interface TrackedStep {
 /** What is shown for any wait within these steps. The real reasons, which the journal has, would read like a failure of the restore. */
 const EXTRA_TESTS: ReadonlyMap<string, string> = new Map([
   [EMPTY_VOLUMES_STEP, 'a second run of the expectations, this time without the restored data'],
-  [EMPTY_SERVICES_STEP, 'a second start of the failing service, this time without the restored data'],
+  [
+    EMPTY_SERVICES_STEP,
+    'the failing service to start without the restored data, to find out whether the backup is the cause',
+  ],
 ]);
 
 export class ProgressTracker {

@@ -222,21 +222,22 @@ function formatBasis(report: Report, colours: Palette): string[] {
   ];
 }
 
+const NOT_FROM_FIXTURES =
+  'note: if this backup was not made from the fixtures, differences are expected. In that case, correct the code of the drill, not the backup job.';
+
 /** A TypeScript drill of a stored backup may also compare with fixtures, which the basis does not mention. */
 function formatComparisons(basis: Basis, report: Report): string[] {
   const rows = basis.subjects ? listData(report) : [];
   const withFixtures = rows.filter(({ expectedFrom }) => expectedFrom.includes('fixtures'));
   const names = withFixtures.map(({ name }) => name).join(', ');
-  const fixtures =
-    names === ''
-      ? ''
-      : `${names} compared with the drill's fixtures, which can match only if the backup was made from those fixtures; `;
+  const fixtures = names === '' ? '' : `compared with the drill's fixtures (${names}); `;
   const kind = basis.comparedWith === 'production' ? 'matches-production' : 'has-all';
   const reasons = report.checks.filter(
     (check) => check.kind === kind && check.notChecked && basis.except?.includes(check.subject ?? ''),
   );
   return [
     `  restored data: ${fixtures}${describeComparedData(basis, rows, report)}`,
+    ...(names !== '' && report.verdict === 'not-recovered' ? [`    ${NOT_FROM_FIXTURES}`] : []),
     ...reasons.map(({ subject, detail }) => `    ${subject}: ${detail}`),
   ];
 }

@@ -24,7 +24,7 @@ test('prints twelve points and what no check can show, and exits with 0 if nothi
   expect(exitCode).toBe(0);
   expect(stdout.match(/^ ?\d+ {2}(passed|unproven|not applicable) /gm)).toHaveLength(12);
   expect(stdout).toContain(
-    ' 1  passed          runs and people’s statements about them are signed with keys that you trust (runs older than the first signed run are exempt)',
+    ' 1  passed          all runs, reviews and other statements are signed with a key that you trust (except runs that are older than the first signed run)',
   );
   expect(stdout).toMatch(
     /What these checks can never prove:\n[^]* - that nobody changed reports\/index.html, /,

@@ -323,7 +323,7 @@ describe('what 3110a09c stored:', () => {
 test('status says how much of a backup in parts the drills of 1b8b5ce4 have restored', async () => {
   project = await openReleasedProject('1b8b5ce4');
   expect((await project.run('status')).stdout).toContain(
-    '"library" (21.0 kB in total). In the 30 days up to the last restore, the runs together restored 52.3 % of the data',
+    '"library" has 21.0 kB, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 52.3 % of the data',
   );
 });
 

@@ -83,7 +83,10 @@ export const statusSubcommand = new Command('status')
       ...regressions
         .filter(({ outcome }) => outcome === 'slower')
         .map(({ drill, detail }) =>
-          wrong(drill, `slower than before (p95 of the recent runs): ${detail}. ${SLOWER_HINT}`),
+          wrong(
+            drill,
+            `slower than before. The p95 of the recent runs is over the limit: ${detail}. ${SLOWER_HINT}`,
+          ),
         ),
     ];
     const status: Status = { ...built.status, problems, exitCode: exitCodeOf(problems) };
@@ -120,6 +123,9 @@ async function findRegressions(
 const SLOWER_HINT =
   'Find the slow phase in the reports. If the slowdown is expected, save a new baseline for all drills with `swarm-drill history --save-baseline`, using the same --reports and --baseline';
 
+const NOT_RECOVERED_HINT =
+  'For each drill that did not recover, follow the advice in the report of its run: <run>/index.html in the reports directory.';
+
 const HEADLINES = {
   0: 'status: ok. All drills recovered, and none is overdue',
   1: 'status: failed (see the problems above)',
@@ -144,6 +150,8 @@ async function printStatus(
   for (const { drill, outcome, detail } of regressions)
     if (outcome === 'unproven') console.log(`${drill}: not compared with the baseline: ${detail}`);
   if (drills.length === 0) console.log(`what to do: ${NO_RUNS_HINT}`);
+  if (drills.some(({ state }) => state === 'not-recovered' || state === 'inconclusive'))
+    console.log(`what to do: ${NOT_RECOVERED_HINT}`);
   const hasNoReport = drills.some(
     ({ last, unreported }) => unreported !== null && last?.directory === lastRun?.directory,
   );

@@ -19,7 +19,7 @@ export function renderVerification(verification: Verification): string {
   return [
     `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
-      'Did not recover:',
+      'Did not recover (a name in parentheses after a reason is a service or a restore target):',
       red.map(
         ({ run, drill, reason, outcome }) =>
           `  ${run}/${drill}\n      reason: ${displayName(reason)}\n      state: ${outcome}`,
@@ -80,7 +80,7 @@ const LEGEND =
   'The evidence was checked on these points. "Unproven" means that the evidence is not enough to decide.';
 
 const CLAIMS: Readonly<Record<PointNumber, string>> = {
-  1: 'runs and people’s statements about them are signed with keys that you trust (runs older than the first signed run are exempt)',
+  1: 'all runs, reviews and other statements are signed with a key that you trust (except runs that are older than the first signed run)',
   2: 'each run has time-stamps from an authority that you trust (--tsa-chain)',
   3: 'each run was time-stamped before its first step and after its last step',
   4: 'the files of each run are complete and unchanged, and none was added',
@@ -91,7 +91,7 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',
   11: 'each run was reviewed by someone other than the person who ran it, and each person who signed was authorised',
-  12: 'the restored backup files match your copies of them (--artifact)',
+  12: 'the archives and dumps that you pass with --artifact are those that the drills restored',
 };
 
 /** Names each run with its date and its key, the newest first. */

@@ -69,7 +69,7 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   };
   const folders: Check = {
     kind: 'folders-in-use',
-    name: 'no directory in the backup has stopped getting new files',
+    name: 'recent files are in the backup',
     required: true,
     doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
     covers: [],
@@ -89,7 +89,7 @@ async function explainNoFiles(judged: Judged, { findSkipped }: RestoredApplicati
   if (judged.detail !== NO_FILES) return judged;
   const reasons = ((await findSkipped?.()) ?? []).map(
     ({ name, service }) =>
-      `the files in "${name}" are assumed to belong to the database "${service}", which mounts them`,
+      `"${name}" was skipped, because the database service "${service}" mounts it, so the drill treats it as the storage of that database`,
   );
   return { ...judged, detail: [NO_FILES, ...reasons].join('; ') };
 }
@@ -167,7 +167,7 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
   };
   const answer: Check = {
     kind: 'application-answers',
-    name: 'the application answers',
+    name: 'the application answers HTTP requests',
     required: true,
     doesNotProve: 'that the pages show the data, or anything behind a sign-in: use `expect` to test that',
     covers: [],

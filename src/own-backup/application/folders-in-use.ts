@@ -32,7 +32,7 @@ function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest))
     return 'this check needs the original modification times of the files, which the restore did not keep';
   return compared === 0
-    ? 'no directory gets new files almost every day, so the drill cannot tell whether recent files are missing'
+    ? 'this check needs a directory that normally gets new files almost every day, and the backup has none'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

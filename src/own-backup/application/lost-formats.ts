@@ -118,7 +118,7 @@ function nextBaseline({ isPart, read }: SampledFolder, before: Baseline, lost: r
 }
 
 const UNREADABLE_HINT =
-  'If the application encrypts these files, ignore this warning. Otherwise, open some of them in production and in the backup. If only those in production open, fix the backup job. If none open, restore them from an older backup.';
+  'If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.';
 
 /** Names each kind of which most files lack the format of their extension. That alone is no fault: some applications encrypt uploads. */
 export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): Finding[] =>

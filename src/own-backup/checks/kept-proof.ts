@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { parseImageName } from '../../lab/named/name.ts';
 import { besideDrill } from '../../support/beside-drill.ts';
 import { utcNow } from '../../support/clock.ts';
+import { count } from '../../support/count.ts';
 import { readText } from '../../support/read-text.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
@@ -56,12 +57,17 @@ export async function keepProof(
   if (services) await write(drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
 }
 
+const describeProof = ({ holds }: Proof): string =>
+  holds.length === 0
+    ? 'All of them failed there, as they should'
+    : `They should fail there, but ${count(holds.length, 'expectation')} passed, and therefore cannot detect missing data`;
+
 async function write(drillFile: string, proof: Proof): Promise<void> {
   const file = fileOf(drillFile);
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () =>
       console.log(
-        `note: as an extra test, your expectations were also run without the restored data, to find any that prove nothing about the backup. The results are saved in ${relative(process.cwd(), file)}. Commit that file, so that later runs can skip this test`,
+        `note: as an extra test, your expectations were also run on empty volumes. ${describeProof(proof)}. Commit ${relative(process.cwd(), file)}, so that later runs can skip this test`,
       ),
     () => undefined,
   );

@@ -70,7 +70,7 @@ export function needsData(
 /** Names services whose data came back, and which may ignore it: no expectation has asked them. */
 const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered[]): Check => ({
   kind: 'services-asked',
-  name: 'services other than SQL databases were queried',
+  name: 'each non-SQL service with restored data has an expectation',
   required: false,
   doesNotProve: 'that they can use all of it',
   covers: [],
@@ -80,7 +80,7 @@ const servicesAsked = (restored: RestoredStacks, proofs: () => readonly Answered
     // A database that speaks SQL has counted its rows when they came back.
     const others = servicesWithData(restored).filter((service) => !runsSql(service));
     if (others.length === 0)
-      return notChecked('not needed, because the drill restores no files or dumps for such a service');
+      return notChecked('does not apply, because all the restored files and dumps belong to SQL databases');
     const silent = others.filter(({ fullName }) => !asked.includes(fullName));
     if (silent.length === 0)
       return { compared: others.length, differences: [], detail: count(others.length, 'service') };

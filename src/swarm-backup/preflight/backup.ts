@@ -18,7 +18,7 @@ export async function requireManager(
   if (probe.state === 'silent')
     throw new DrillError(`the engine of ${name} does not answer: ${probe.reason}`, {
       code: 'no-engine',
-      hint: `Start the Docker engine (${startCommand}). If it already runs at another address, pass that address with --engine.`,
+      hint: `Check that \`docker info\` works on ${name}, and check the address in --engine if you passed one. If Docker is stopped, start it (${startCommand}). If it is running, it may be overloaded: try again later.`,
     });
   if (probe.state === 'none')
     throw finding(`there is no swarm on ${name}`, { code: 'no-swarm', hint: 'Run this on a manager.' });

@@ -106,7 +106,7 @@ describe(
 
     test('the checks of files name the mount that they skip, and its database service', () => {
       expect(reports.borg.checks.find(({ kind }) => kind === 'files-whole')?.detail).toContain(
-        'the files in "uploads" are assumed to belong to the database "db", which mounts them',
+        '"uploads" was skipped, because the database service "db" mounts it',
       );
     });
 

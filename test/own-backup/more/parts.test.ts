@@ -108,7 +108,7 @@ test('a lost pack is found on the night of its part, and until it is back', asyn
 
 test('`status` and the evidence have the share', async () => {
   const share =
-    'each run restores only a part of the restore target "photos" (3.0 MB in total). In the 30 days up to the last restore, the runs together restored 100 % of the data. Each file has been restored at least once';
+    'the restore target "photos" has 3.0 MB, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 100 % of the data. Each file has been restored at least once';
   expect((await program('status', ...reports())).all).toContain(share);
   const statement = JSON.parse(
     await readFile(join(shop.path, 'reports/latest/evidence.json'), 'utf8'),

@@ -59,7 +59,7 @@ describe('a recovery', () => {
     expect(await outcomeOf(measured(53.1))).toMatchObject({
       outcome: 'slower',
       detail:
-        "recovery time 53.1 s, limit 53.0 s (the limit is the baseline's p95 of 49.0 s, plus a margin for noise)",
+        'recovery time 53.1 s, limit 53.0 s (the limit is the p95 in the baseline file, 49.0 s, plus a margin for noise)',
     });
   });
 

@@ -63,6 +63,21 @@ test('leaves the advice of a failed check to the summary', () => {
   expect(lines).toContainEqual(expect.stringMatching(/ failed: 3 rows differ$/));
 });
 
+test.for([
+  [true, 'unproven'],
+  [false, 'ok'],
+] as const)('with an unproven check (required: %s), the phase is %s', ([required, result]) => {
+  const lines: string[] = [];
+  const view = new LineView((line) => lines.push(line));
+  const tracker = new ProgressTracker('d');
+  for (const event of recoveredSample())
+    view.onEvent(
+      tracker,
+      event.event === 'check' ? { ...event, check: { ...event.check, required, result: 'unproven' } } : event,
+    );
+  expect(lines).toContainEqual(expect.stringMatching(`^d: verify +${result} `));
+});
+
 test('does not repeat the note on redacted text after a summary that has it', () => {
   const lines: string[] = [];
   const summary = `web: cat ${REDACTED}\n${REDACTED_NOTE}`;

@@ -161,7 +161,7 @@ function checkDrill(
         ? ` and ${count(closed, 'failed run')} that ${closed === 1 ? 'was' : 'were'} later marked as fixed`
         : '';
     findings.see(
-      `${drill}: ${count(recovered, 'recovery', 'recoveries')}${more}; ${source} requires one every ${rule.every}`,
+      `${drill}: ${count(recovered, 'recovery', 'recoveries')}${more}; ${source} requires a recovery every ${rule.every}`,
     );
   }
 }

@@ -51,15 +51,16 @@ function judgeFinding(
           !findLess(other, result),
       ),
   );
+  const howToSign = later
+    ? `run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <run>\` with the later run ${later.directory}, in which the drill recovered`
+    : `fix the cause, run the drill until it recovers, and then run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <recovered run>\``;
   findings.fail({
     where,
     what: due
       ? `the finding has been overdue since ${due}`
       : 'the drill failed, and nobody has marked it as fixed',
-    expected: later
-      ? `a signed statement that it is fixed. To sign one, run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <run>\` with the later run ${later.directory}, in which the drill recovered`
-      : `a signed statement that it is fixed. To sign one, fix the cause, run the drill until it recovers, and then run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <recovered run>\``,
-    got: exception ? 'an exception' : 'no such statement',
+    expected: 'a signed statement that it is fixed',
+    got: `${exception ? 'an exception' : 'no such statement'}. To sign the statement, ${howToSign}`,
   });
 }
 

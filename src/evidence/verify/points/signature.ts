@@ -125,4 +125,4 @@ function checkKeyTime(run: StoredRun, ledger: Ledger | null, { people }: Pinned,
 const GET_RUN_KEY = 'Get the public key from whoever runs the drills, and pass it with `--key <file>`.';
 
 export const describeUntrusted = (id: string, advice = GET_RUN_KEY): string =>
-  `the signature cannot be checked without the public key ${id}\nwhat to do: ${advice}`;
+  `the signature cannot be checked without the public key that has the ID ${id}\nwhat to do: ${advice}`;

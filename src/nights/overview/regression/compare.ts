@@ -62,7 +62,7 @@ function judge(metric: Metric, value: number, now: Measured, baseline: Measured 
   const limit = limitOf(before, slowdown);
   const text =
     `${NAMES[metric]} ${formatSeconds(value)}, limit ${formatSeconds(limit)} ` +
-    `(the limit is the baseline's p95 of ${formatSeconds(before.p95)}, plus a margin for noise${describeSpeed(slowdown)})`;
+    `(the limit is the p95 in the baseline file, ${formatSeconds(before.p95)}, plus a margin for noise${describeSpeed(slowdown)})`;
   if (value <= limit) return { outcome: 'as before', limit, detail: text };
   const more = (now.others ?? 0) - (baseline.others ?? 0);
   if (more > SAME_LOAD)

@@ -16,7 +16,8 @@ export function buildProduction({ checks, production }: Report) {
       .map(({ subject = '', detail, result }) => ({ subject, detail, isOpen: result === 'unproven' })),
     images: (production?.otherImages ?? []).map((one): AdvisedText => ({
       text: `service ${one.service} ran a different image in the drill than in production (${shortId(one.lab)} instead of ${shortId(one.production)}). This does not affect the verdict.`,
-      advice: 'To test the same image, pin it by digest in the compose file.',
+      advice:
+        'To test the same image, pin it by digest in the compose file, and make sure that the drill can pull it.',
     })),
   };
 }

@@ -132,7 +132,7 @@ function explainUnmeasured({ verdict, marks, checks }: Report): string[] {
   // With a manifest and no expectation, a recovery ends when the services run.
   const reason =
     hasKind('something-expected') && !hasKind('matches-production')
-      ? 'this drill has no expectation that says what to ask'
+      ? 'this drill has no expectations'
       : 'this drill did not reach that point';
   return [`a recovery ends when the application gives the expected answers, and ${reason}`];
 }

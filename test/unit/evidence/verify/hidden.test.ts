@@ -47,7 +47,7 @@ test('says why it is not known whether a run was hidden', async () => {
   const verification = await verifyEvidence(reports.path, await pin(reports, { keys: [] }));
   const printed = renderVerification(verification);
   expect(printed).toMatch(
-    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: the signature cannot be checked without the public key [0-9a-f]{16}\n +what to do: Get the public key from whoever runs the drills, and pass it with `--key <file>`\.\n/,
+    / 7 {2}unproven .* \[essential\]\n +ledger.sigstore.json: the signature cannot be checked without the public key that has the ID [0-9a-f]{16}\n +what to do: Get the public key from whoever runs the drills, and pass it with `--key <file>`\.\n/,
   );
   expect(printed).toMatch(/ 2 {2}unproven .* \[optional\]\n/);
   expect(printed).not.toContain('hidden runs: none');

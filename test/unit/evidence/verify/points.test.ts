@@ -158,7 +158,9 @@ test('point 8: a merged run counts when its drills ran, not when it was merged',
   );
   const { problems, seen } = await pointOf(8, reports.path, await pin(reports));
   expect(problems).toEqual([]);
-  expect(seen).toEqual(['total-loss: 2 recoveries; the rule for its tag "nightly" requires one every 26h']);
+  expect(seen).toEqual([
+    'total-loss: 2 recoveries; the rule for its tag "nightly" requires a recovery every 26h',
+  ]);
   const later = await pin(reports, { now: NOW + 86_400_000 });
   expect((await pointOf(8, reports.path, later)).problems).toMatchObject([
     { what: expect.stringContaining('between 2026-11-24T02:16:51.450Z and') as string },

@@ -56,7 +56,9 @@ test.each([
 });
 
 test('does not check a folder that only ever got a file a week', async () => {
-  expect(await judge(daily('media', 400, 60, 7))).toMatch(/^open: no directory gets new files/);
+  expect(await judge(daily('media', 400, 60, 7))).toMatch(
+    /^open: this check needs a directory that normally/,
+  );
 });
 
 test('names each empty folder at the top, whatever it is called', async () => {

@@ -162,7 +162,7 @@ test('a service with restored data that nothing has asked is named, and the dril
   await remember([]);
   const silent = await judge([PAGE]);
   expect(silent['the expectations depend on the restored data']).toMatchObject({ result: 'pass' });
-  expect(silent['services other than SQL databases were queried']).toMatchObject({
+  expect(silent['each non-SQL service with restored data has an expectation']).toMatchObject({
     result: 'unproven',
     required: false,
     detail:
@@ -170,14 +170,18 @@ test('a service with restored data that nothing has asked is named, and the dril
       'What to do: Add this line under `expect:` in the drill file, to query the running service "etcd" for the number of its records: - { count: "*", in: etcd, at-least: 1 }',
   });
   // The cache has no data.
-  expect((await judge([PAGE, KEY]))['services other than SQL databases were queried']).toMatchObject({
+  expect(
+    (await judge([PAGE, KEY]))['each non-SQL service with restored data has an expectation'],
+  ).toMatchObject({
     result: 'pass',
   });
 });
 
 test('a service counts as asked only by what needs the data', async () => {
   await remember([PAGE.name]);
-  expect((await judge([PAGE, KEY]))['services other than SQL databases were queried']).toMatchObject({
+  expect(
+    (await judge([PAGE, KEY]))['each non-SQL service with restored data has an expectation'],
+  ).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining('no expectation checks that the service web can read its data') as string,
   });

@@ -54,7 +54,7 @@ test('a failed drill says why its recovery time was not measured', () => {
   const unmeasured = { ...report, actual: { ...report.actual, rtaSeconds: null } };
   expect(firstScreen(unmeasured)).toContain(reason);
   const checks = report.checks.map((check) => ({ ...check, kind: 'something-expected' as const }));
-  expect(firstScreen({ ...unmeasured, checks })).toContain('this drill has no expectation that says');
+  expect(firstScreen({ ...unmeasured, checks })).toContain('this drill has no expectations');
 });
 
 test('a red page has the command that accepts the loss', () => {
