@@ -69,6 +69,16 @@ test('takes the facts from the plan of the last run only while their file is the
   expect((await swarmDrill(...args)).exitCode).toBe(1);
 });
 
+test.for([
+  ['not-recovered', true],
+  ['inconclusive', true],
+  ['recovered', false],
+] as const)('points to the report only of a drill that did not recover: %s', async ([verdict, isPointed]) => {
+  await using reports = await reportsWith(night(HOUR_AGO, [drillResult({ verdict })]));
+  const { stdout } = await swarmDrill('status', '--reports', reports.path);
+  expect(stdout.includes('follow the advice in the report of its run')).toBe(isPointed);
+});
+
 test('exits with 2 without any run', async () => {
   await using reports = await reportsWith([]);
   const { exitCode, stdout } = await swarmDrill('status', '--reports', reports.path);

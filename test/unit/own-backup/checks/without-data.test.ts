@@ -2,7 +2,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { Question } from '../../../../src/own-backup/expect/question.ts';
 import type { RestoredStacks } from '../../../../src/own-backup/checks/restored.ts';
@@ -99,6 +99,14 @@ test('waits for no task that takes its time to stop, and would keep its port', a
   containers = [{ Id: 'db', Labels: of('shop_db') }, other];
   await run();
   expect(containers).toEqual([other]);
+});
+
+test('says how many expectations passed on empty volumes', async () => {
+  using log = vi.spyOn(console, 'log');
+  await run();
+  expect(log).toHaveBeenCalledWith(
+    expect.stringContaining('They should fail there, but 1 expectation passed'),
+  );
 });
 
 test('is made again when a merge damaged its result, and only then', async () => {
