@@ -27,7 +27,7 @@ const opening = (version) => `#!/usr/bin/env node
 import('node:module').then(({ createRequire }) => {
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 9)) {
-  console.error('swarm-drill: Node.js ' + process.versions.node + ' is too old\\nwhat to do: Upgrade Node.js. You ran the single-file build of swarm-drill, which needs at least version 20.9.');
+  console.error('swarm-drill: Node.js ' + process.versions.node + ' is too old for this single-file build of swarm-drill, which needs at least 20.9.0\\nwhat to do: Upgrade Node.js to a current version.');
   process.exit(2);
 }
 const require = createRequire(process.argv[1]), module = { exports: {} };`;

@@ -6,7 +6,7 @@ const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
   [/^grants to (\S+) of (\S+)$/, 'the access of role $1 to $2'],
   [
     /^the newest backup is older than (.+ UTC), which came back before/,
-    'an earlier run restored $1, but this run found only older backups',
+    'the newest backup is missing: an earlier run restored $1, but this run found only older backups',
   ],
   [/: succeeds$/, ' must succeed'],
   [/^unique rule /, 'unique constraint '],
@@ -18,7 +18,7 @@ const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
     ': missing from the backup of $1, but it had $2 in the backup of $3',
   ],
   [/^line (\d+): (`.+`) ended with (\d+)/, 'line $1 of the runbook: $2 exited with code $3'],
-  [/ \(and (\d+) more\)$/, '. That run had other problems too ($1 more)'],
+  [/ \(and (\d+) more\)$/, '. Number of other problems in this drill’s report: $1'],
 ];
 
 export const displayName = (stored: string): string =>

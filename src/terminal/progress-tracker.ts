@@ -19,7 +19,7 @@ const EXTRA_TESTS: ReadonlyMap<string, string> = new Map([
   [EMPTY_VOLUMES_STEP, 'a second run of the expectations, this time without the restored data'],
   [
     EMPTY_SERVICES_STEP,
-    'the failing service to start without the restored data, to find out whether the backup is the cause',
+    'an extra test: the drill tries the failing service again without the restored data, to find out whether that data is the cause',
   ],
 ]);
 

@@ -10,7 +10,7 @@ import { buildChanges } from '../report/view/drill/changes-view.ts';
 import { describeComparedData, listData } from '../report/view/drill/data-view.ts';
 import { briefReason, listDoubts, testsOwnBackup } from '../report/view/drill/problems.ts';
 import { listFacts } from '../report/view/drill/summary-view.ts';
-import { formatLongDate } from '../report/view/format.ts';
+import { formatLongDate, NOT_MEASURED } from '../report/view/format.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { asReachedHere } from '../support/project.ts';
 import { formatChecks, isOnlyWarning } from './check-lines.ts';
@@ -184,7 +184,8 @@ function formatFacts(report: Report): string[] {
   const widthOf = (field: 'name' | 'restored'): number => Math.max(...rows.map((row) => row[field].length));
   return [
     ...[backup, recovery, age].flatMap(({ label, value, notes, caveats = [] }) => [
-      `  ${label.toLowerCase()}: ${[value, ...notes].join(', ')}`,
+      // After "not measured", the objective would read as the reason.
+      `  ${label.toLowerCase()}: ${value === NOT_MEASURED ? value : [value, ...notes].join(', ')}`,
       ...caveats.map((caveat) => `    ${caveat}`),
     ]),
     ...(rows.length > 0 ? ['  data:'] : []),
@@ -223,7 +224,7 @@ function formatBasis(report: Report, colours: Palette): string[] {
 }
 
 const NOT_FROM_FIXTURES =
-  'note: if this backup was not made from the fixtures, differences are expected. In that case, correct the code of the drill, not the backup job.';
+  'note: the differences below matter only if this backup was made from the fixtures. For a backup of other data, such as production, remove the comparison with the fixtures from the drill.';
 
 /** A TypeScript drill of a stored backup may also compare with fixtures, which the basis does not mention. */
 function formatComparisons(basis: Basis, report: Report): string[] {

@@ -85,7 +85,7 @@ test('accepts that a backup was removed, and what is missing from the one that i
   const { exitCode, stdout } = await accept(name, 'order_items', '--because', 'it was broken');
   expect(exitCode).toBe(0);
   expect(stdout).toContain(
-    `accepted: an earlier run restored snapshot 5e6f7a8b of 2026-12-22 02:00 UTC, but this run found only older backups (db)`,
+    `accepted: the newest backup is missing: an earlier run restored snapshot 5e6f7a8b of 2026-12-22 02:00 UTC, but this run found only older backups (db)`,
   );
   const written = JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8')) as object;
   expect(written).toMatchObject({ changes: [{ name, takenAt: removed.takenAt }, { name: 'order_items' }] });

@@ -97,7 +97,7 @@ test('misses an objective for the last recoveries that an option sets', async ()
   const { exitCode, stdout } = await swarmDrill('status', '--reports', reports.path, '--p95-rta', '30');
   expect(exitCode).toBe(1);
   expect(stdout).toContain(
-    'total-loss: the 95th percentile of its RTA is 38.5 s, which is over the limit of 30 s (based on 1 recovery)',
+    'total-loss: the 95th percentile of its RTA (from 1 recovery) is 38.5 s, which is over your limit of 30 s. Find the cause in the reports, or raise the limit',
   );
 });
 

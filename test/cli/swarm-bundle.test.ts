@@ -84,7 +84,7 @@ test('refuses an older Node.js in words', async () => {
   expect({ exitCode, stderr }).toEqual({
     exitCode: 2,
     stderr:
-      'swarm-drill: Node.js 20.8.1 is too old\nwhat to do: Upgrade Node.js. You ran the single-file build of swarm-drill, which needs at least version 20.9.',
+      'swarm-drill: Node.js 20.8.1 is too old for this single-file build of swarm-drill, which needs at least 20.9.0\nwhat to do: Upgrade Node.js to a current version.',
   });
 });
 

@@ -26,7 +26,8 @@ export const doctorSubcommand = new Command('doctor')
   });
 
 function conclude(rows: readonly DoctorRow[], hasLab: boolean): string {
-  if (!hasLab) return 'Drills cannot run on this machine yet. Fix each item that is marked "failed" above.';
+  if (!hasLab)
+    return 'Drills cannot run on this machine yet. Fix each item that is marked "failed" above, and then follow any other advice.';
   return rows.every(({ state }) => state === 'ok')
     ? 'Drills can run on this machine.'
     : 'Drills can run on this machine, but with the limitations listed above.';

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { parseImageName } from '../../lab/named/name.ts';
 import { besideDrill } from '../../support/beside-drill.ts';
 import { utcNow } from '../../support/clock.ts';
-import { count } from '../../support/count.ts';
+import { displayName } from '../../model/display-name.ts';
 import { readText } from '../../support/read-text.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
@@ -57,17 +57,20 @@ export async function keepProof(
   if (services) await write(drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
 }
 
-const describeProof = ({ holds }: Proof): string =>
-  holds.length === 0
-    ? 'All of them failed there, as they should'
-    : `They should fail there, but ${count(holds.length, 'expectation')} passed, and therefore cannot detect missing data`;
+function describeProof({ holds }: Proof): string {
+  if (holds.length === 0) return 'All of them failed there, as they should';
+  const names = holds.map((name) => `"${displayName(name)}"`).join(', ');
+  return holds.length === 1
+    ? `The expectation ${names} passed without data, so it proves nothing about the backup. That is fine if it only tests that a service is up`
+    : `The expectations ${names} passed without data, so they prove nothing about the backup. That is fine if they only test that a service is up`;
+}
 
 async function write(drillFile: string, proof: Proof): Promise<void> {
   const file = fileOf(drillFile);
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
     () =>
       console.log(
-        `note: as an extra test, your expectations were also run on empty volumes. ${describeProof(proof)}. Commit ${relative(process.cwd(), file)}, so that later runs can skip this test`,
+        `note: as an extra test, your expectations were also run on empty volumes. ${describeProof(proof)}. Commit ${relative(process.cwd(), file)}, which saves this result, so that later runs need not repeat the test`,
       ),
     () => undefined,
   );

@@ -133,7 +133,7 @@ async function dumpsBeside(
     const named = databaseOfDump(path, needed);
     const isNeeded = named !== undefined && ofItem !== undefined && !entries.some(([one]) => one === named);
     const all = Object.fromEntries([...entries, [isNeeded ? named : '<its database>', pattern] as const]);
-    const advice = `replace \`restore.${entry}.${database}\` with \`${yamlLine({ [database]: all })}\`, which has one dump for each database`;
+    const advice = `change the \`${database}\` entry under \`restore.${entry}\` to \`${yamlLine({ [database]: all })}\`, which has one dump for each database`;
     return [
       {
         path,

@@ -69,7 +69,7 @@ describe('a night after a store was damaged', needs('restic', 'borg'), () => {
     ['borg', /integrity/i],
     [
       'removed',
-      /^an earlier run restored snapshot \w{8} of .* UTC, but this run found only older backups \(/,
+      /^the newest backup is missing: an earlier run restored snapshot \w{8} of .* UTC, but this run found only older backups \(/,
     ],
   ] as const)('%s', ([name, reason]) => {
     const of = ({ drills }: Run) => drills.find((one) => one.name === name);

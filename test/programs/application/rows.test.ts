@@ -132,7 +132,7 @@ describe.each<[string, (id: number) => string, (id: number) => string]>([
 
   test('fails with files that are three weeks older than the rows', async () => {
     expect(await drill({ tables, files: filesOf(rows(19), file) })).toBe(
-      'fail: the newest 21 of 40 files referenced by column upload.place are missing: the backup has no files for this column after 2026-11-28, although rows were added until 2026-12-19',
+      'fail: the newest 21 of 40 files referenced by column upload.place are missing: the backup has the referenced files only up to 2026-11-28, although rows were added until 2026-12-19',
     );
   });
 });

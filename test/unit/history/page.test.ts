@@ -76,7 +76,7 @@ test('agrees with itself where a drill recovers, and is too slow over time', asy
   expect(html).toContain('1 of 2 drills recovered in time.');
   expect(html).toMatch(/<article class="bad" aria-labelledby="drill-quorum-loss">/);
   const problem =
-    'the 95th percentile of its RTA is 1 min 20 s, which is over the limit of 60 s (based on 20 recoveries)';
+    'the 95th percentile of its RTA (from 20 recoveries) is 1 min 20 s, which is over your limit of 60 s. Find the cause in the reports, or raise the limit';
   expect(html.split(problem)).toHaveLength(3);
   expect(html).toContain('p95 1 min 20 s, RTO 90 s');
 });

@@ -338,7 +338,7 @@ test('measures objectives over the last recoveries at their 95th percentile', as
   );
   expect(missed.exitCode).toBe(1);
   expect(missed.problems.map(({ text }) => text)).toEqual([
-    'the 95th percentile of its RTA is 58.0 s, which is over the limit of 57 s (based on 20 recoveries)',
+    'the 95th percentile of its RTA (from 20 recoveries) is 58.0 s, which is over your limit of 57 s. Find the cause in the reports, or raise the limit',
   ]);
 });
 

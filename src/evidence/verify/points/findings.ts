@@ -60,7 +60,7 @@ function judgeFinding(
       ? `the finding has been overdue since ${due}`
       : 'the drill failed, and nobody has marked it as fixed',
     expected: 'a signed statement that it is fixed',
-    got: `${exception ? 'an exception' : 'no such statement'}. To sign the statement, ${howToSign}`,
+    got: `${exception ? 'an exception' : 'no such statement'}. What to do: ${howToSign}`,
   });
 }
 

@@ -46,7 +46,7 @@ function describeLastRun({ state, reason, last, unreported }: DrillStatus): stri
   if (unreported !== null) return `has no report in ${run}: ${unreported}`;
   const { first, more } = splitReason(reason);
   return state === 'did not end'
-    ? `${run} started but recorded no result, so it was probably killed or has hung. Check its log, and run the drill again`
+    ? `${run} started but recorded no result, so it was probably killed or has hung. Read the output of the cron or CI job that started it, and run the drill again`
     : `${state.replace('-', ' ')} in ${run}: ${first}${more === undefined ? '' : `. The report of that run lists ${more}`}`;
 }
 
@@ -68,7 +68,7 @@ export const judgeObjectives = ({ drill, last, recoveries }: DrillHistory, rules
       if (most === undefined || !summary || summary.p95 <= most) return [];
       return wrong(
         drill,
-        `the 95th percentile of its ${measure.toUpperCase()} is ${formatTime(summary.p95)}, which is over the limit of ${formatObjective(most)} (based on ${count(summary.count, 'recovery', 'recoveries')})`,
+        `the 95th percentile of its ${measure.toUpperCase()} (from ${count(summary.count, 'recovery', 'recoveries')}) is ${formatTime(summary.p95)}, which is over your limit of ${formatObjective(most)}. Find the cause in the reports, or raise the limit`,
       );
     });
   });

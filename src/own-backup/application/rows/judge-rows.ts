@@ -106,7 +106,7 @@ const mostUsual = ({ missing, all }: Before, allNow: number): number =>
 function describeDates({ newestFile, missing, isDated }: Matched): string {
   if (newestFile === undefined) return '';
   const lastFile = formatDay(newestFile);
-  const files = `: the backup has no files for this column after ${lastFile}`;
+  const files = `: the backup has the referenced files only up to ${lastFile}`;
   if (!isDated) return files;
   const lastRow = formatDay(missing.at(-1) ?? 0);
   // The dates explain the loss only if the files end before the rows.

@@ -180,7 +180,7 @@ test('so does a damaged file of accepted changes', async () => {
 describe('the newest backup is older than the one that came back last', () => {
   const GONE = 'the newest backup is older than snapshot 3 of 2026-01-03 00:00 UTC, which came back before';
   const SHOWN =
-    'an earlier run restored snapshot 3 of 2026-01-03 00:00 UTC, but this run found only older backups';
+    'the newest backup is missing: an earlier run restored snapshot 3 of 2026-01-03 00:00 UTC, but this run found only older backups';
   const older = nightOf(2, 40, () => [nightOf(1, 40)]);
   const accepted: Accepted = {
     of: 'uploads',

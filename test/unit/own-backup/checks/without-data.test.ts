@@ -101,12 +101,10 @@ test('waits for no task that takes its time to stop, and would keep its port', a
   expect(containers).toEqual([other]);
 });
 
-test('says how many expectations passed on empty volumes', async () => {
+test('names the expectations that passed on empty volumes', async () => {
   using log = vi.spyOn(console, 'log');
   await run();
-  expect(log).toHaveBeenCalledWith(
-    expect.stringContaining('They should fail there, but 1 expectation passed'),
-  );
+  expect(log).toHaveBeenCalledWith(expect.stringContaining('The expectation "select 1" passed without data'));
 });
 
 test('is made again when a merge damaged its result, and only then', async () => {
