@@ -365,7 +365,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
       .match(/(?<=^ {4}- \w+ ")[^"]+|(?<=what to do: )(?:\(.*?\) )?\S+ \S+ \S+/gm) ?? [];
   expect(outline('expectation', 'backup-recent', 'files-arrived', 'dump-loaded')).toEqual([
     ...['backup-recent', 'Check that the'],
-    ...['files-arrived', 'dump-loaded', '(for the 2 problems just above) Check the log'],
+    ...['files-arrived', 'dump-loaded', '(for the 2 problems just above) Look for errors'],
     ...['expectation', 'The other failures'],
   ]);
   expect(outline('backup-recent', 'expectation')).toEqual([
