@@ -70,14 +70,17 @@ test('takes the facts from the plan of the last run only while their file is the
 });
 
 test.for([
-  ['not-recovered', true],
-  ['inconclusive', true],
-  ['recovered', false],
-] as const)('points to the report only of a drill that did not recover: %s', async ([verdict, isPointed]) => {
-  await using reports = await reportsWith(night(HOUR_AGO, [drillResult({ verdict })]));
-  const { stdout } = await swarmDrill('status', '--reports', reports.path);
-  expect(stdout.includes('follow the advice in the report of its run')).toBe(isPointed);
-});
+  ['not-recovered', 'check "rows match" failed: 3 of 500 rows differ', true],
+  ['inconclusive', 'the drill process was killed by SIGKILL', true],
+  ['recovered', 'recovered in 38.5 s', false],
+] as const)(
+  'points to the report only of a drill that did not recover: %s',
+  async ([verdict, reason, isPointed]) => {
+    await using reports = await reportsWith(night(HOUR_AGO, [drillResult({ verdict, reason })]));
+    const { stdout } = await swarmDrill('status', '--reports', reports.path);
+    expect(stdout.includes('follow the advice in the report of its run')).toBe(isPointed);
+  },
+);
 
 test('exits with 2 without any run', async () => {
   await using reports = await reportsWith([]);

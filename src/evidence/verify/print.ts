@@ -19,7 +19,7 @@ export function renderVerification(verification: Verification): string {
   return [
     `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
-      'Did not recover (a name in parentheses after a reason is a service or a restore target):',
+      'Did not recover:',
       red.map(
         ({ run, drill, reason, outcome }) =>
           `  ${run}/${drill}\n      reason: ${displayName(reason)}\n      state: ${outcome}`,
