@@ -585,8 +585,9 @@ test('only counts an unproven check of a volume that has failed another check', 
 });
 
 test('counts further problems in a sentence of their own', () => {
+  // Whether the date has a time of day depends on the hour at which the sample was recorded.
   expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(
-    / on \d{4}-\d\d-\d\d \d\d:\d\d UTC\. See below for 1 more problem$/,
+    / on \d{4}-\d\d-\d\d(?: \d\d:\d\d UTC)?\. See below for 1 more problem$/,
   );
 });
 
