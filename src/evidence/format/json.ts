@@ -17,6 +17,8 @@ export interface Problem {
   readonly what: string;
   readonly expected?: string | undefined;
   readonly got?: string | undefined;
+  /** What resolves it, if anything can. */
+  readonly advice?: string | undefined;
 }
 
 /** A file, or a part of one, that is not what it should be. */

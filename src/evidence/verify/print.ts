@@ -1,5 +1,4 @@
 // Prints a verification: one line for each point, then what failed, what is unproven, and what no such check can prove.
-import { displayName } from '../../model/display-name.ts';
 import { NOTHING_STARTED } from '../../model/released-words.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
 import { count } from '../../support/count.ts';
@@ -7,6 +6,7 @@ import type { Problem } from '../format/json.ts';
 import { shortId } from '../format/keys.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { Outcome, PointNumber, PointResult } from './result.ts';
+import { describeStoredReason } from './stored-reason.ts';
 import type { Verification } from './verify.ts';
 
 const ORDER: readonly Outcome[] = ['failed', 'not shown', 'passed', 'not applicable'];
@@ -20,9 +20,8 @@ export function renderVerification(verification: Verification): string {
     `${path}: ${count(runs, 'run')}, ${count(drills, 'drill result')}, ${count(files, 'file')}`,
     ...renderList(
       'Did not recover:',
-      red.map(
-        ({ run, drill, reason, outcome }) =>
-          `  ${run}/${drill}\n      reason: ${displayName(reason)}\n      state: ${outcome}`,
+      red.map(({ run, drill, reason, outcome }) =>
+        [`  ${run}/${drill}`, ...describeStoredReason(reason), `state: ${outcome}`].join('\n      '),
       ),
     ),
     ...renderList(
@@ -183,5 +182,12 @@ function limit(lines: readonly string[]): string[] {
   return more > 0 ? [...lines.slice(0, SHOWN), `and ${more} more; --json lists all`] : [...lines];
 }
 
-const renderProblem = ({ where, what, expected, got }: Problem): string =>
-  [`${where}: ${what}`, expected && `expected ${expected}`, got && `got ${got}`].filter(Boolean).join('\n');
+const renderProblem = ({ where, what, expected, got, advice }: Problem): string =>
+  [
+    `${where}: ${what}`,
+    expected && `expected ${expected}`,
+    got && `got ${got}`,
+    advice && `what to do: ${advice}`,
+  ]
+    .filter(Boolean)
+    .join('\n');

@@ -51,16 +51,18 @@ function judgeFinding(
           !findLess(other, result),
       ),
   );
-  const howToSign = later
-    ? `run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <run>\` with the later run ${later.directory}, in which the drill recovered`
-    : `fix the cause, run the drill until it recovers, and then run \`swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <recovered run>\``;
+  const command = `swarm-drill attest <failed run> --as closed-by --finding ${result.drill} --retest <recovered run>`;
+  const advice = later
+    ? `The drill recovered in the later run ${later.directory}. To mark it as fixed, run \`${command}\`.`
+    : `Fix the cause, and run the drill until it recovers. Then mark it as fixed with \`${command}\`.`;
   findings.fail({
     where,
     what: due
       ? `the finding has been overdue since ${due}`
       : 'the drill failed, and nobody has marked it as fixed',
     expected: 'a signed statement that it is fixed',
-    got: `${exception ? 'an exception' : 'no such statement'}. What to do: ${howToSign}`,
+    got: exception ? 'an exception' : 'no such statement',
+    advice,
   });
 }
 

@@ -8,6 +8,7 @@ import { createKeyPair, parseSigningKey } from '../../../../src/evidence/format/
 import { Run } from '../../../../src/report/schema.ts';
 import { writeRunReport } from '../../../../src/report/write.ts';
 import { type MadeRun, SampleReports } from '../../../support/evidence/signed-run.ts';
+import { renderVerification } from '../../../../src/evidence/verify/print.ts';
 import { verifyEvidence } from '../../../../src/evidence/verify/verify.ts';
 import { pin, pointOf, problemsOf } from '../../../support/evidence/verified.ts';
 import { notRecoveredSample, recoveredSample } from '../../../support/report/samples.ts';
@@ -352,6 +353,14 @@ test('accepts a run that did not recover: the evidence of a failure is evidence'
   expect(problems).toEqual([
     '10: 2026-11-23T02-15-07Z/total-loss: the drill failed, and nobody has marked it as fixed',
   ]);
+});
+
+test('says how to close a failed drill, apart from what it found', async () => {
+  await using reports = await SampleReports.create();
+  const { directory } = await reports.addRun({ drills: [notRecoveredSample()] });
+  expect(renderVerification(await verifyEvidence(directory, await pin(reports)))).toMatch(
+    /got no such statement\n +what to do: Fix the cause.* --as closed-by --finding total-loss /,
+  );
 });
 
 const signingKey = ({ privatePem }: { privatePem: string }) =>
