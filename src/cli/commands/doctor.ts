@@ -18,9 +18,7 @@ export const doctorSubcommand = new Command('doctor')
     const { runDoctor } = await import('../../lab/doctor/doctor.ts');
     const { observed: rows, lab } = await runDoctor(engine);
     const observed = [...rows, ...(await checkTar())];
-    console.log(
-      json ? JSON.stringify({ observed, lab }, undefined, 2) : observed.map(formatFinding).join('\n'),
-    );
+    console.log(json ? JSON.stringify({ observed, lab }, undefined, 2) : observed.map(formatRow).join('\n'));
     if (!json) console.log(`\n${conclude(observed, lab)}`);
     if (!lab) process.exitCode = EXIT.inconclusive;
   });
@@ -46,12 +44,23 @@ async function checkTar(): Promise<DoctorRow[]> {
   }
 }
 
+/** The JSON output keeps the released states. Here, `unproven` is a known limitation of the machine. */
+const LABELS: Readonly<Record<DoctorRow['state'], string>> = {
+  ok: 'ok',
+  "can't": 'failed',
+  unproven: 'warning',
+};
+
+const formatRow = (row: DoctorRow): string => formatLabelled(row, LABELS[row.state]);
+
+/** The JSON output calls every unmet need `missing`, but a drill with an error in its files is not missing. */
+export const formatFinding = (need: CheckedNeed): string =>
+  formatLabelled(need, need.subject === 'drill' && need.state === 'missing' ? 'invalid' : need.state);
+
 /** Returns what was found and, where something is wrong, what to do. */
-export function formatFinding({ subject, state, detail, fix }: DoctorRow | CheckedNeed): string {
+function formatLabelled({ subject, state, detail, fix }: DoctorRow | CheckedNeed, label: string): string {
   const { green, red, yellow, dim } = createPalette(process.stdout);
   const paint = { ok: green, "can't": red, missing: red, unproven: yellow }[state];
-  // The JSON output keeps the released states. It calls every unmet need `missing`, but a drill with an error in its files is not missing.
-  const label = subject === 'drill' && state === 'missing' ? 'invalid' : state.replace("can't", 'failed');
   const what = `${paint(label.padEnd(8))}  ${subject}: ${detail}`;
   const text = fix === undefined ? what : `${what}\n          ${dim(`what to do: ${asReachedHere(fix)}`)}`;
   // `validate` indents it.
