@@ -41,7 +41,7 @@ export function describeProgress(fact: PartFact): string {
     `In the ${RECENT_DAYS} days up to the last run, the runs together restored ${formatShare(shareOf(fact))} of the data`,
     never.length === 0
       ? 'Each file has been restored at least once'
-      : `Left for later runs: ${never.join(', ')}`,
+      : `Not yet restored by any run: ${never.join(', ')}`,
     describeTooLarge(fact),
     estimate && `A full restore would take ${estimate}`,
   ]

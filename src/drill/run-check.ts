@@ -38,14 +38,18 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
     (error: unknown) => observationOf(error, check),
   );
   currentSignal().throwIfAborted();
-  const { name, kind, subject, doesNotProve } = check;
+  const { name, kind, subject, claim, doesNotProve } = check;
   const required = check.required && !('isOpen' in observation && observation.isOpen && !check.mustDiffer);
   const result = resultOf(observation);
   // A drill's own check may have a `data` of another shape.
   const { data } = DataFact.safeParse(observation.data);
   return {
     name,
-    ...(ruleOf(check) && { kind, ...(subject !== undefined && { subject }) }),
+    ...(ruleOf(check) && {
+      kind,
+      ...(subject !== undefined && { subject }),
+      ...(claim !== undefined && { claim }),
+    }),
     required,
     doesNotProve,
     definition: hashDefinition(check),

@@ -78,6 +78,8 @@ export interface Check {
   readonly adviceIfUnproven?: string;
   /** @internal What it looks at, if a drill may have several of its kind: `db`. */
   readonly subject?: string | undefined;
+  /** @internal An expectation as a sentence. Messages show it in place of the name. */
+  readonly claim?: string | undefined;
   /** A required check that stays unproven makes the drill inconclusive. */
   readonly required: boolean;
   /** What a pass leaves open; one sentence. */
@@ -105,6 +107,7 @@ export const CheckResult = z.object({
     .optional()
     .describe('of a check that swarm-drill adds to a drill; stays when its name is reworded'),
   subject: z.string().optional().describe('what it looks at, if a drill may have several of its kind'),
+  claim: z.string().optional().describe('an expectation as a sentence; unlike its name, it may be reworded'),
   /** What could not be observed is `unproven`, never a pass. */
   result: z.enum(['pass', 'fail', 'unproven']),
   required: z.boolean(),
@@ -142,6 +145,10 @@ export function summariseDifferences({
   if (first === undefined) return total;
   return mismatched === 1 ? first : `${total}, for example: ${first}`;
 }
+
+/** Returns how a message refers to a check, such as `check "rows match"`. */
+export const labelCheck = ({ kind, name, claim }: Pick<CheckResult, 'kind' | 'name' | 'claim'>): string =>
+  `${kind === 'expectation' ? 'expectation' : 'check'} "${claim ?? name}"`;
 
 /** Each check runs as a step, whose name is this and the name of the check. */
 export const CHECK_STEP = 'check: ';

@@ -1,8 +1,7 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { advised, linesOfAdvice, splitAdvice, splitCause } from '../model/advised-text.ts';
-import { type CheckResult, summariseDifferences } from '../model/check.ts';
-import { displayName } from '../model/display-name.ts';
+import { type CheckResult, labelCheck, summariseDifferences } from '../model/check.ts';
 import { isNotApplicable, isRequiredButUnproven, isUnresolved, statusOf } from '../report/check-status.ts';
 import type { Report } from '../report/schema.ts';
 import {
@@ -158,7 +157,7 @@ function listUnproven(check: CheckResult, all: readonly CheckResult[]): Item {
   if (check.kind !== 'expectation' || check.notChecked) return { text: describeUnproven(check, all) };
   const { text: finding, advice } = splitAdvice(check.detail);
   const { text, cause } = splitCause(finding);
-  const heading = `the drill cannot judge this expectation${formatPosition(check, all)}: "${displayName(check.name)}"`;
+  const heading = `the drill cannot judge this expectation${formatPosition(check, all)}: "${check.claim ?? check.name}"`;
   return {
     text: advice === undefined ? heading : advised(heading, advice),
     details: [
@@ -174,11 +173,9 @@ const describeUnproven = (check: CheckResult, all: readonly CheckResult[]): stri
     : `${check.notChecked ? 'not checked (required): ' : ''}${check.detail}`;
 
 function describeNamed(check: CheckResult, all: readonly CheckResult[]): string {
-  const { kind, name, detail } = check;
-  const noun = kind === 'expectation' ? 'expectation' : 'check';
   // A name such as "files match" would otherwise read as the result.
   const result = { fail: ' failed', unproven: ' is unproven', pass: '', 'not checked': '' }[statusOf(check)];
-  return `${noun} "${displayName(name)}"${result}: ${detail}${formatPosition(check, all)}`;
+  return `${labelCheck(check)}${result}: ${check.detail}${formatPosition(check, all)}`;
 }
 
 /** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */

@@ -1,7 +1,6 @@
 // Progress as lines: one for each phase, and one when a step gets long. `--verbose` adds each step and each wait.
 import type { JournalEvent } from '../drill/events.ts';
-import { CHECK_STEP } from '../model/check.ts';
-import { displayName } from '../model/display-name.ts';
+import { CHECK_STEP, labelCheck } from '../model/check.ts';
 import { type CheckStatus, statusOf } from '../report/check-status.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
@@ -76,9 +75,7 @@ export class LineView {
     if (event.event === 'check') {
       const { check } = event;
       const result = isOnlyWarning(check) ? 'warning' : RESULTS[statusOf(check)];
-      this.print(
-        `${name}:   check "${displayName(check.name)}": ${result} (${formatSeconds(check.seconds)})`,
-      );
+      this.print(`${name}:   ${labelCheck(check)}: ${result} (${formatSeconds(check.seconds)})`);
     }
     if (event.event !== 'step-end' || step?.parent !== null) return;
     // A check gets its line when its result is known, which is after its step.

@@ -1,7 +1,8 @@
 // The progress of a drill without `--verbose`: a line for each phase when it ends, and for each check or step that fails.
 import type { JournalEvent, Phase } from '../drill/events.ts';
 import { splitAdvice } from '../model/advised-text.ts';
-import { displayName } from '../model/display-name.ts';
+import { labelCheck } from '../model/check.ts';
+import type { RunbookFact } from '../model/runbook.ts';
 import { isRequiredButUnproven } from '../report/check-status.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
@@ -12,7 +13,7 @@ const WIDTHS = { phase: 15, resultAndTime: 17 };
 /** A phase that did nothing gets no line. */
 const SHORTEST_SECONDS = 0.05;
 
-type Result = 'ok' | 'unproven' | 'failed';
+type Result = 'ok' | 'warning' | 'unproven' | 'failed';
 type Labels = Readonly<Partial<Record<Phase, string>>>;
 
 /** A drill of a stored backup makes no backup, and destroys nothing. */
@@ -21,6 +22,14 @@ const OF_STORED: Labels = { backup: 'find backup', disaster: 'nodes are empty' }
 const NO_ANSWER =
   'the drill did not get the expected answers from the application (see the summary at the end)';
 
+/** A check judges these errors only in a later phase. A line that is allowed to fail has an exit code, but no note. */
+function describeIgnoredErrors({ file, exitCode, lines }: RunbookFact): string | undefined {
+  const { length } = lines.filter((line) => line.exitCode !== null && line.note !== undefined);
+  return exitCode === 0 && length > 0
+    ? `${file} ran to its end, but ${length} of its lines failed`
+    : undefined;
+}
+
 /** Returns what turns each event of one drill into lines, without the drill's name. */
 export function createPhaseLines({ green, red, yellow }: Palette): (event: JournalEvent) => string[] {
   let current: { readonly phase: Phase; readonly start: number; result: Result } | undefined;
@@ -28,7 +37,7 @@ export function createPhaseLines({ green, red, yellow }: Palette): (event: Journ
   const endPhase = (end: number): string[] => {
     if (!current || (current.result === 'ok' && end - current.start < SHORTEST_SECONDS)) return [];
     const { phase, start, result } = current;
-    const paint = { ok: green, unproven: yellow, failed: red }[result];
+    const paint = { ok: green, warning: yellow, unproven: yellow, failed: red }[result];
     return [
       `${(labels[phase] ?? phaseLabel(phase)).padEnd(WIDTHS.phase)} ${paint(result)} ${formatSeconds(end - start).padStart(WIDTHS.resultAndTime - result.length)}`,
     ];
@@ -42,9 +51,14 @@ export function createPhaseLines({ green, red, yellow }: Palette): (event: Journ
     if (event.event === 'plan' && event.stored) labels = OF_STORED;
     if (event.event === 'mark' && event.mark === 'first-response') hasAnswered = true;
     if (event.event === 'failed') return fail(event.reason);
+    const ignored = event.event === 'runbook' && describeIgnoredErrors(event);
+    if (ignored) {
+      if (current?.result === 'ok') current.result = 'warning';
+      return [yellow(`  ${ignored}`)];
+    }
     if (event.event === 'check' && event.check.result === 'fail')
       // The advice follows in the summary, with the commands that it refers to.
-      return fail(`check "${displayName(event.check.name)}" failed: ${splitAdvice(event.check.detail).text}`);
+      return fail(`${labelCheck(event.check)} failed: ${splitAdvice(event.check.detail).text}`);
     if (event.event === 'check' && isRequiredButUnproven(event.check) && current?.result === 'ok')
       current.result = 'unproven';
     if (event.event !== 'phase' && event.event !== 'end') return [];

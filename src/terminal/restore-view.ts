@@ -1,5 +1,4 @@
 // What a real restore prints: its plan, each step with the time that it took in the last drill, and how it has ended.
-import { displayName } from '../model/display-name.ts';
 import type { Outcome } from '../real-restore/outcome/outcome.ts';
 import { publishedTasks, SIGNS, type TimedStep } from '../real-restore/outcome/report.ts';
 import type { Plan } from '../real-restore/plan/plan.ts';
@@ -56,7 +55,7 @@ export function printOutcome(outcome: Outcome): void {
   const width = Math.max('unproven'.length, ...checks.map((check) => statusOf(check).length));
   for (const check of checks) {
     const paint = colourOfCheck(check, colours);
-    print(`  ${paint(statusOf(check).padEnd(width))}  ${displayName(check.name)}: ${check.detail}`);
+    print(`  ${paint(statusOf(check).padEnd(width))}  ${check.claim ?? check.name}: ${check.detail}`);
   }
   for (const remark of remarks) print(`  ${yellow('note'.padEnd(width))}  ${remark}`);
   const { word, tone } = SIGNS[result];

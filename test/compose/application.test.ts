@@ -116,7 +116,7 @@ describe('a first night', () => {
 
   test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
     expect(outcome(reports.loop)).toMatch(
-      /^not-recovered: .*the database is of a newer version \(from the log of service app\)/,
+      /^not-recovered: .*the log of service app says "the database is of a newer version"/,
     );
   });
 
@@ -124,7 +124,7 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: required check "services run" is unproven: service app does not run with the restored data, although it runs with empty volumes: the database is of a newer version (from the log of service app)',
+        'inconclusive: required check "services run" is unproven: service app does not run with the restored data, although it runs with empty volumes: the log of service app says "the database is of a newer version"',
       );
     },
   );

@@ -140,7 +140,7 @@ function toolHasRestored([name, entry]: Named): Check[] {
   return [check];
 }
 
-type Recorded = Pick<Check, 'name' | 'subject' | 'doesNotProve' | 'covers'> & {
+type Recorded = Pick<Check, 'name' | 'subject' | 'claim' | 'doesNotProve' | 'covers'> & {
   readonly kind: CheckKind;
   /** Default true. */
   readonly required?: boolean;
@@ -210,7 +210,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
   const seen = reply.missing === 'service' ? detail : reply.found;
   const [unproven] = [
     reply.unasked !== undefined && `${seen}; ${reply.unasked}`,
-    change && `${seen}; probable cause: ${change.reason}. ${USE_COMPOSE}`,
+    change && advised(withCause(seen, change.reason), USE_COMPOSE),
     replaced && blameSubstitute(seen, replaced.image),
     mayLack && `${seen}; ${describeMissing(missingEntries)}`,
     !reply.holds && question.mayNeed && `${seen}; ${describeAbsent(question.mayNeed)}`,
@@ -219,6 +219,7 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
     kind: 'expectation',
     subject: question.name,
     name: question.name,
+    claim: question.claim,
     doesNotProve: 'anything that the expectation does not ask',
     covers: [],
     observation:

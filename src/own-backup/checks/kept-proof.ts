@@ -6,7 +6,6 @@ import { z } from 'zod';
 import { parseImageName } from '../../lab/named/name.ts';
 import { besideDrill } from '../../support/beside-drill.ts';
 import { utcNow } from '../../support/clock.ts';
-import { displayName } from '../../model/display-name.ts';
 import { readText } from '../../support/read-text.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { hereOf, type ServiceFacts, type StackFacts } from '../compose/facts.ts';
@@ -42,7 +41,7 @@ export async function readProof(
   const services = await digestOfServices(restored).catch(() => undefined);
   if (known.services !== undefined) return isSame(known.services, services) ? known.holds : undefined;
   // It counts, and from tonight on a change of the services does, too.
-  if (services) await write(drillFile, { ...known, services });
+  if (services) await write(restored, drillFile, { ...known, services });
   return known.holds;
 }
 
@@ -54,24 +53,29 @@ export async function keepProof(
 ): Promise<void> {
   const of = await digestOfFiles(restored, drillFile);
   const services = await digestOfServices(restored).catch(() => undefined);
-  if (services) await write(drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
+  if (services) await write(restored, drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
 }
 
-function describeProof({ holds }: Proof): string {
-  if (holds.length === 0) return 'All of them failed there, as they should';
-  const names = holds.map((name) => `"${displayName(name)}"`).join(', ');
-  return holds.length === 1
-    ? `The expectation ${names} passed without data, so it proves nothing about the backup. That is fine if it only tests that a service is up`
-    : `The expectations ${names} passed without data, so they prove nothing about the backup. That is fine if they only test that a service is up`;
+function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: string): string {
+  const test = 'note: as an extra test, your expectations were also run on empty volumes.';
+  const commit = `Commit ${relative(process.cwd(), file)}, which saves this result, so that later runs need not repeat the test`;
+  if (holds.length === 0) return `${test} All of them failed there, as they should. ${commit}`;
+  // Two expectations look the same if they differ only in redacted text.
+  const passed = answers.flatMap(({ question: { name, claim } }, index) =>
+    holds.includes(name) ? `  - entry ${index + 1} under \`expect\`: ${claim}` : [],
+  );
+  return [
+    `${test} The following passed without any data:`,
+    ...passed,
+    '  Such an expectation shows that a service is up, but proves nothing about the backup. If it is meant to test the data, make it stricter.',
+    `  ${commit}`,
+  ].join('\n');
 }
 
-async function write(drillFile: string, proof: Proof): Promise<void> {
+async function write(restored: RestoredStacks, drillFile: string, proof: Proof): Promise<void> {
   const file = fileOf(drillFile);
   await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
-    () =>
-      console.log(
-        `note: as an extra test, your expectations were also run on empty volumes. ${describeProof(proof)}. Commit ${relative(process.cwd(), file)}, which saves this result, so that later runs need not repeat the test`,
-      ),
+    () => console.log(describeProof(proof, restored, file)),
     () => undefined,
   );
 }

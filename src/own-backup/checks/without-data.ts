@@ -115,10 +115,10 @@ function explainNoProof(restored: RestoredStacks, worthless: readonly string[]):
       advice,
     );
   }
-  const reasons = answers.map(({ question: { name } }) =>
+  const reasons = answers.map(({ question: { name, claim } }) =>
     worthless.includes(name)
-      ? `expectation "${name}" also passes without any data`
-      : `expectation "${name}" checks only that files exist`,
+      ? `expectation "${claim}" also passes without any data`
+      : `expectation "${claim}" checks only that files exist`,
   );
   return advised(
     `nothing shows that the application can use the restored data, because ${reasons.join(', and ')}`,

@@ -85,10 +85,10 @@ export async function readLastWords({ node, inspection }: Container, name: strin
       : '';
   const log = ofLastLife || (await read());
   const logged = reasonOfEnd(stripVTControlCharacters(log).replaceAll(LOGGED_AT, ''));
-  const reason = logged ?? otherwise;
-  const source = logged === undefined ? `service ${name}` : `from the log of service ${name}`;
-  noteLastLines(name, reason, log);
-  return { reason, source, output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n') };
+  noteLastLines(name, logged ?? otherwise, log);
+  const reason =
+    logged === undefined ? `${otherwise} (service ${name})` : `the log of service ${name} says "${logged}"`;
+  return { reason, output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n') };
 }
 
 /** Returns the last error that a running container has logged; undefined if there is none. */

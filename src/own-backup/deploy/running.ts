@@ -102,9 +102,9 @@ export async function findCrash(
     const isLooping = lives.ends >= ENDS_OF_A_LOOP && (lives.isRestarting || missing !== undefined);
     const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing ?? '') ?? (isLooping ? [ENDS_AGAIN] : []);
     if (ended === undefined || !lives.lastEnded) continue;
-    const { reason, source, output } = await readLastWords(lives.lastEnded, name, ended);
-    const health = missing?.includes('unhealthy') ? ', unhealthy' : '';
-    return finding(`${reason} (${source}${health})`, { code: 'service-crashes', output });
+    const { reason, output } = await readLastWords(lives.lastEnded, name, ended);
+    const health = missing?.includes('unhealthy') ? ', and its health check fails' : '';
+    return finding(`${reason}${health}`, { code: 'service-crashes', output });
   }
   return undefined;
 }

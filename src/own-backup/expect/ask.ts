@@ -1,5 +1,4 @@
 // Asks the questions until each is answered as expected, or clearly will not be: while a service starts, its answers may be wrong.
-import { displayName } from '../../model/display-name.ts';
 import { formatSeconds, minutes, monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
@@ -52,7 +51,7 @@ export const askAll = (swarm: Swarm, questions: readonly Question[], limit: Seco
   Promise.all(
     questions.map(async (question) => {
       const began = monotonic();
-      const reply = await step(`try the expectation "${displayName(question.name)}"`, () =>
+      const reply = await step(`try the expectation: ${question.claim}`, () =>
         askUntilClear(swarm, question, limit, patience),
       );
       return { question, reply, seconds: monotonic() - began };

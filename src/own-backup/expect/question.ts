@@ -8,7 +8,7 @@ import type { RunningService } from '../deploy/running.ts';
 export interface Question {
   /** `select count(*) from orders: at least 20000`. */
   readonly name: string;
-  /** The same as a sentence, for the message of a failure. It may be reworded; the name identifies the check in the ledger. */
+  /** The same as a sentence, for messages. It may be reworded; the name identifies the check in the ledger. */
   readonly claim: string;
   /** Must run before it is asked. */
   readonly services: readonly RunningService[];

@@ -93,7 +93,7 @@ test('new files do not keep a large one waiting forever, and one that fits no pa
   const second = drill(1, [...filesIn('new', 1, 10, 1), ...files]);
   expect(second.paths).toEqual(['film/0.jpg']);
   expect(describeProgress({ ...second, of: 'photos', estimate: null })).toBe(
-    'the restore target "photos" has 256 B, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 56.6 % of the data. Left for later runs: all of the directory disk/ (101 B), all of the directory new/ (10 B). 1 file would not fit into any part: raise `part`, or name it in `always`',
+    'the restore target "photos" has 256 B, and each run restores only a part of it. In the 30 days up to the last run, the runs together restored 56.6 % of the data. Not yet restored by any run: all of the directory disk/ (101 B), all of the directory new/ (10 B). 1 file would not fit into any part: raise `part`, or name it in `always`',
   );
 });
 

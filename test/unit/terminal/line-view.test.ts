@@ -140,6 +140,24 @@ test.for([
   expect(tracker.runningSteps()[1]?.wait?.because.includes('without the restored data')).toBe(isOnEmpty);
 });
 
+test.for([
+  [
+    'the runbook continued',
+    ['d:   restore.sh ran to its end, but 1 of its lines failed', 'd: restore         warning'],
+  ],
+  [undefined, ['d: restore         ok']],
+] as const)('warns of a failed runbook line unless it may fail (note: %s)', ([note, expected]) => {
+  const lines: string[] = [];
+  const view = new LineView((line) => lines.push(line));
+  const tracker = new ProgressTracker('d');
+  const failed = { line: 1, text: 'false', seconds: 0, times: 1, exitCode: 1, note };
+  const runbook = { file: 'restore.sh', digest: '', exitCode: 0, seconds: 1, steps: [], lines: [failed] };
+  view.onEvent(tracker, { t: 0, event: 'phase', phase: 'restore', at: '' });
+  view.onEvent(tracker, { t: 1, event: 'runbook', ...runbook });
+  view.onEvent(tracker, { t: 2, event: 'phase', phase: 'verify', at: '' });
+  expect(lines).toEqual(expected.map((start) => expect.stringContaining(start) as string));
+});
+
 test('prints a wait once, after two seconds', () => {
   const lines: string[] = [];
   const view = new LineView((line) => lines.push(line)).withSteps();

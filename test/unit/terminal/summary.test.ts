@@ -346,12 +346,13 @@ test('gives the position of an expectation whose text is hidden', () => {
       ...passed,
       kind: 'expectation',
       name: 'web: cat …0123456789abcdef: succeeds',
+      claim: '`cat …0123456789abcdef` should succeed',
       result: 'fail',
       detail: 'no',
     },
   ];
   expect(formatDrill({ ...report, verdict: 'not-recovered', checks }, PLAIN)).toContain(
-    '    - expectation "web: cat <redacted> must succeed" failed: no (entry 2 under `expect` in the drill file)',
+    '    - expectation "`cat <redacted>` should succeed" failed: no (entry 2 under `expect` in the drill file)',
   );
 });
 
@@ -386,13 +387,14 @@ test('shows what happened to an unproven expectation, its possible cause and the
     ...report.checks[0],
     kind: 'expectation',
     name: 'web: true: succeeds',
+    claim: '`true` should succeed',
     result: 'unproven',
     detail,
   };
   const text = formatDrill({ ...report, checks: [check] as Report['checks'] }, PLAIN).join('\n');
   expect(text).toContain(
     [
-      '    - the drill cannot judge this expectation: "web: true must succeed"',
+      '    - the drill cannot judge this expectation: "`true` should succeed"',
       '      what happened: service web is not ready',
       '      possible cause: a substitute image',
       '      what to do: Pull the image.',

@@ -109,8 +109,8 @@ async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Live
   const crash = await findCrash(swarm, [service]);
   if (crash) return crash.message;
   if (!lastEnded) return (await explainMissing(swarm, service)) ?? `${service.name} has ended`;
-  const { reason, source } = await readLastWords(lastEnded, service.name, ENDS_AGAIN);
-  return `${reason} (${source})`;
+  const { reason } = await readLastWords(lastEnded, service.name, ENDS_AGAIN);
+  return reason;
 }
 
 /** Returns how it is when all is well, or when the patience with it is over. */

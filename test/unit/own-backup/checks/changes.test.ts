@@ -95,7 +95,7 @@ test('the first backup has nothing to be compared with', async () => {
     result: 'unproven',
     required: false,
     detail:
-      'swarm-drill has no row or file counts from an earlier backup of it, so there is nothing to compare with yet',
+      'the drill has no row or file counts from earlier backups, so there is nothing to compare with yet',
   });
 });
 
@@ -246,9 +246,7 @@ test('a drill that now names the folder in a tar has lost nothing: all files wer
   await compare({ ...inFolder, entries }, { path: '/uploads.tar.gz' });
   const named = '/uploads.tar.gz/uploads';
   expect(await compare(nightOf(2, 40), { path: named })).toMatchObject({
-    detail: expect.stringContaining(
-      'swarm-drill has no row or file counts from an earlier backup of it',
-    ) as string,
+    detail: expect.stringContaining('the drill has no row or file counts from earlier backups') as string,
   });
   expect(await compare(nightOf(3, 1), { path: named })).toMatchObject({ result: 'fail' });
 });

@@ -47,6 +47,14 @@ async function findFaults(restored: {
   );
 }
 
+test('records an expectation as a sentence, and keeps its name for the ledger', async () => {
+  const question = { name: 'select 1: equal to 1', claim: 'it should be 1', services: [DB] };
+  const restored = { answers: [{ question, reply: { holds: true, found: '1' } }], session: { stacks: [] } };
+  const checks = checksOfAnswers(restored as unknown as RestoredStacks);
+  const results = await Promise.all(checks.map((check) => runCheck({ ...check, ruleFiles: [] })));
+  expect(results).toMatchObject([{ name: 'select 1: equal to 1', claim: 'it should be 1' }]);
+});
+
 test('blames no backup for what a service does that runs another image than the user’s', async () => {
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
   const source = 'substitute image: PostgreSQL 17';

@@ -70,6 +70,7 @@ async function judge(met: readonly Met[], tonight: Tonight = {}): Promise<Record
   const answers = met.map(({ name, of, reply }) => ({
     question: {
       name,
+      claim: `claim of ${name}`,
       services: stack.services.filter((service) => service.name === of),
       about: [],
       seesOnlyCopies: of === undefined,
@@ -128,7 +129,7 @@ test('files that the restore has put there prove nothing, and the reason has a l
     result: 'unproven',
     required: true,
     detail:
-      'nothing shows that the application can use the restored data, because expectation "data/*.db: at least 1" checks only that files exist. ' +
+      'nothing shows that the application can use the restored data, because expectation "claim of data/*.db: at least 1" checks only that files exist. ' +
       'What to do: Add this line under `expect:` in the drill file, and replace TODO-page with a page that shows some of the data, and TODO-text with a text on that page: - { http: ":8080/TODO-page", contains: TODO-text }',
   });
   expect((await judge([FILES_FOUND, KEY]))['the expectations depend on the restored data']).toMatchObject({
@@ -142,7 +143,7 @@ test('beside them, a port that answers without any data proves nothing, either',
   expect((await judge([FILES_FOUND, PAGE]))['the expectations depend on the restored data']).toMatchObject({
     result: 'unproven',
     detail: expect.stringContaining(
-      'checks only that files exist, and expectation ":8080/ answers with status 200" also passes without any data. What to do: Add',
+      'checks only that files exist, and expectation "claim of :8080/ answers with status 200" also passes without any data. What to do: Add',
     ) as string,
   });
 });

@@ -104,7 +104,9 @@ test('waits for no task that takes its time to stop, and would keep its port', a
 test('names the expectations that passed on empty volumes', async () => {
   using log = vi.spyOn(console, 'log');
   await run();
-  expect(log).toHaveBeenCalledWith(expect.stringContaining('The expectation "select 1" passed without data'));
+  expect(log).toHaveBeenCalledWith(
+    expect.stringContaining('passed without any data:\n  - entry 1 under `expect`: it should hold\n'),
+  );
 });
 
 test('is made again when a merge damaged its result, and only then', async () => {

@@ -44,7 +44,7 @@ describe('a service that does not run', () => {
       awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(1) }),
     ).rejects.toMatchObject({
       blame: 'finding',
-      message: 'KeyError: SHOP_KEY (from the log of service web)',
+      message: 'the log of service web says "KeyError: SHOP_KEY"',
     });
     expect(looks()).toBeGreaterThan(1);
   });
@@ -58,7 +58,7 @@ describe('a service that does not run', () => {
       logs: async () => `2026-12-20 14:39:${second++}.664 UTC [${second}] FATAL: no space left`,
     });
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
-      /FATAL: no space left \(from the log of service web\)$/,
+      /^the log of service web says ".*FATAL: no space left"$/,
     );
     expect(second).toBeLessThan(30);
   });
@@ -67,7 +67,7 @@ describe('a service that does not run', () => {
     const lines = ['FATAL:  database files are incompatible with server', 'DETAIL:  It was version 15.'];
     const log = lines.map((line) => `2026-12-20 18:18:06.600 UTC [1] ${line}`).join('\n');
     await expect(awaitRunning(swarmWith(CRASH, [log]).swarm, [web], quick)).rejects.toThrow(
-      /^FATAL: {2}database files are incompatible with server \(from the log of service web\)$/,
+      /^the log of service web says "FATAL: {2}database files are incompatible with server"$/,
     );
   });
 
@@ -77,7 +77,7 @@ describe('a service that does not run', () => {
       ['waiting for smtp.example'],
     );
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
-      'waiting for … (from the log of service web, unhealthy)',
+      'the log of service web says "waiting for …", and its health check fails',
     );
   });
 
@@ -87,7 +87,7 @@ describe('a service that does not run', () => {
     );
     const { swarm } = swarmWith(CRASH, ['wrong key Geheimnis']);
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
-      'wrong key … (from the log of service web)',
+      'the log of service web says "wrong key …"',
     );
   });
 
@@ -95,7 +95,7 @@ describe('a service that does not run', () => {
     const lines = Array.from({ length: 12 }, (_, index) => `migration ${index}`);
     const { swarm, looks } = swarmWith(CRASH, [...lines, 'no such column']);
     await expect(awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(2) })).rejects.toThrow(
-      'no such column (from the log of service web)',
+      'the log of service web says "no such column"',
     );
     expect(looks()).toBeGreaterThan(lines.length);
   });
