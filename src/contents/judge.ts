@@ -21,7 +21,7 @@ export function observeChanges(
   const last = before.at(-1)?.takenAt;
   if (last === undefined && !production && changes.length === 0)
     return notChecked(
-      'the drill has no row or file counts from earlier backups, so there is nothing to compare with yet',
+      'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
     );
   const comparable = countComparable(compared, changes);
   if (comparable === 0)

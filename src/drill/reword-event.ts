@@ -2,7 +2,7 @@
 
 /** The fields that people read. */
 const SENTENCES =
-  /^(?:name|error|because|reason|detail|hint|differences|what|after|checkedBy|excluded|text|warnings)$/;
+  /^(?:name|claim|error|because|reason|detail|hint|differences|what|after|checkedBy|excluded|text|warnings)$/;
 /** What is in these is compared with earlier runs, or was typed. */
 const KEPT = /^(?:subject|accept|command)$/;
 

@@ -4,6 +4,9 @@ import { count, duration, type Fact, hex64 } from './fact.ts';
 
 const lineNumber = z.int().min(1);
 
+/** The note on a line that failed, unless it may fail or ended the runbook. */
+export const RUNBOOK_CONTINUED = 'the runbook continued';
+
 export const RunbookFact = z.object({
   file: z.string().describe('name of the script or page'),
   digest: hex64.describe('SHA-256 of the file, hexadecimal: which procedure was rehearsed'),

@@ -2,10 +2,11 @@
 import type { JournalEvent, Phase } from '../drill/events.ts';
 import { splitAdvice } from '../model/advised-text.ts';
 import { labelCheck } from '../model/check.ts';
-import type { RunbookFact } from '../model/runbook.ts';
+import { RUNBOOK_CONTINUED, type RunbookFact } from '../model/runbook.ts';
 import { isRequiredButUnproven } from '../report/check-status.ts';
 import { phaseLabel } from '../report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
+import { count } from '../support/count.ts';
 import type { Palette } from './palette.ts';
 
 /** Of `service answers`, and of `failed` with `59 min 59 s`. */
@@ -22,12 +23,10 @@ const OF_STORED: Labels = { backup: 'find backup', disaster: 'nodes are empty' }
 const NO_ANSWER =
   'the drill did not get the expected answers from the application (see the summary at the end)';
 
-/** A check judges these errors only in a later phase. A line that is allowed to fail has an exit code, but no note. */
-function describeIgnoredErrors({ file, exitCode, lines }: RunbookFact): string | undefined {
-  const { length } = lines.filter((line) => line.exitCode !== null && line.note !== undefined);
-  return exitCode === 0 && length > 0
-    ? `${file} ran to its end, but ${length} of its lines failed`
-    : undefined;
+/** A check judges these errors only in a later phase. */
+function describeIgnoredErrors({ file, lines }: RunbookFact): string | undefined {
+  const { length } = lines.filter(({ note }) => note === RUNBOOK_CONTINUED);
+  return length > 0 ? `${count(length, 'line')} of ${file} failed, but the runbook continued` : undefined;
 }
 
 /** Returns what turns each event of one drill into lines, without the drill's name. */

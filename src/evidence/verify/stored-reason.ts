@@ -14,8 +14,8 @@ const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
   ],
   [/^line (\d+): (`.+`) ended with (\d+)/, 'line $1 of the runbook: $2 exited with code $3'],
   [/^(select .+): (at (?:least|most) \d+), got /i, 'the result of `$1` should be $2, but it was '],
-  // The service or restore target.
-  [/^(.+) \(([a-z][\w.-]*)\)$/i, '$2: $1'],
+  // Only after these texts is a word in brackets known to be the restore target.
+  [/^((?:the dump ends too early|the newest backup is missing).*) \((\S+)\)$/, '$2: $1'],
 ];
 
 /** Returns the lines for an auditor. They omit the advice, which was for the person who ran the drill. */

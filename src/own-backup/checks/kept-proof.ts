@@ -3,6 +3,7 @@
 import { open, writeFile } from 'node:fs/promises';
 import { posix, relative } from 'node:path';
 import { z } from 'zod';
+import { isShownAs } from '../../drill/shown-text.ts';
 import { parseImageName } from '../../lab/named/name.ts';
 import { besideDrill } from '../../support/beside-drill.ts';
 import { utcNow } from '../../support/clock.ts';
@@ -62,12 +63,14 @@ function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: stri
   if (holds.length === 0) return `${test} All of them failed there, as they should. ${commit}`;
   // Two expectations look the same if they differ only in redacted text.
   const passed = answers.flatMap(({ question: { name, claim } }, index) =>
-    holds.includes(name) ? `  - entry ${index + 1} under \`expect\`: ${claim}` : [],
+    holds.some((earlier) => isShownAs(name, earlier))
+      ? `  - entry ${index + 1} under \`expect\`: ${claim}`
+      : [],
   );
   return [
     `${test} The following passed without any data:`,
     ...passed,
-    '  Such an expectation shows that a service is up, but proves nothing about the backup. If it is meant to test the data, make it stricter.',
+    '  Such an expectation proves nothing about the backup. That is fine if it only tests that a service is up. If it should test the data, make it stricter.',
     `  ${commit}`,
   ].join('\n');
 }

@@ -20,7 +20,7 @@ const BETWEEN_LOOKS = seconds(35);
 /**
  * @param options.limit for all services
  * @param options.patience for a service that keeps ending with the same last line
- * @throws DrillError `service-crashes`, a finding: the last line that the service printed, then its name; as `swarm.converged`
+ * @throws DrillError `service-crashes`, a finding that quotes the last line that the service printed; as `swarm.converged`
  */
 export async function awaitRunning(
   swarm: Swarm,
@@ -103,7 +103,8 @@ export async function findCrash(
     const [ended] = /non-zero exit \(\d+\)|unhealthy/.exec(missing ?? '') ?? (isLooping ? [ENDS_AGAIN] : []);
     if (ended === undefined || !lives.lastEnded) continue;
     const { reason, output } = await readLastWords(lives.lastEnded, name, ended);
-    const health = missing?.includes('unhealthy') ? ', and its health check fails' : '';
+    const health =
+      missing?.includes('unhealthy') && !reason.startsWith('unhealthy') ? ', and its health check fails' : '';
     return finding(`${reason}${health}`, { code: 'service-crashes', output });
   }
   return undefined;

@@ -37,7 +37,7 @@ export function toQuestion(expectation: Expectation, session: Session, measured:
   const absent = question.services.find(({ fullName }) => session.leftOut.has(fullName));
   if (!absent) return question;
   throw usage(
-    `the expectation "${question.name}" can't be checked, because the drill leaves out the service ${absent.name}`,
+    `the expectation "${question.claim}" can't be checked, because the drill leaves out the service ${absent.name}`,
     'Remove this expectation, or remove the service from `leave-out`.',
   );
 }

@@ -1,4 +1,5 @@
 // Says what went wrong in a runbook, line by line, and whether that is its own fault or one of the lab.
+import { RUNBOOK_CONTINUED } from '../../model/runbook.ts';
 import { formatSeconds } from '../../support/clock.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import { yamlLine } from '../../support/yaml.ts';
@@ -65,7 +66,7 @@ export function findTrouble(runbook: PlannedRunbook, ended: Ended, { hasFile = t
   const hasFailed = exitCode !== null && exitCode !== 0 && !traced.isComplete;
   const found = known.map((failure, index): Trouble => {
     const isEnd = hasFailed && index === known.length - 1 && failure.line === last;
-    const note = isEnd ? 'the runbook ended here' : 'the runbook continued';
+    const note = isEnd ? 'the runbook ended here' : RUNBOOK_CONTINUED;
     return {
       ...describe(
         runbook,

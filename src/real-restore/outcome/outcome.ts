@@ -37,7 +37,7 @@ export function judgeChecks(
   const failed = checks.find(({ result }) => result === 'fail');
   if (failed) return { checks, result: 'check-failed', reason: failed.differences[0] ?? failed.detail };
   const open = checks.find(({ result, required }) => result === 'unproven' && required);
-  if (open) return { checks, result: 'unproven', reason: `${open.name}: ${open.detail}` };
+  if (open) return { checks, result: 'unproven', reason: `${open.claim ?? open.name}: ${open.detail}` };
   const passed = countStatus(checks, 'pass');
   const skipped = countStatus(checks, 'not checked');
   const data = job.only ? `the data of ${[...job.only].join(', ')}` : 'the data';

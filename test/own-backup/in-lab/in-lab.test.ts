@@ -106,7 +106,7 @@ describe(
 
     test('the checks of files name the mount that they skip, and its database service', () => {
       expect(reports.borg.checks.find(({ kind }) => kind === 'files-whole')?.detail).toContain(
-        '"uploads" was skipped, because the database service "db" mounts it',
+        '"uploads" was skipped, because the database service "db" mounts it, so the drill treats it as the storage of that database',
       );
     });
 

@@ -103,7 +103,7 @@ test('a service that ignores its restored files is not green, and the reason has
   expect(reports.ignored).toMatchObject({
     verdict: 'inconclusive',
     reason: expect.stringMatching(
-      /nothing shows that the application can use the restored data, because expectation "keys\/\*\.rdb: at least 1" checks only .* - \{ count: "\*", in: keys, /,
+      /nothing shows that the application can use the restored data, because expectation "the number of files that match keys\/\*\.rdb should be at least 1" checks only .* - \{ count: "\*", in: keys, /,
     ) as string,
   });
 });

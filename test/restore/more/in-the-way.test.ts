@@ -149,7 +149,7 @@ docker service create --quiet --no-resolve-image --init --name shop_db python:3.
     );
     const { exitCode, said } = await machine.ann.sh(`${RESTORE} --yes`);
     expect(said).toContain('mailer: is privileged');
-    expect(said).toMatch(/fail +select count/);
+    expect(said).toMatch(/fail +the result of `select count/);
     expect(said).toMatch(/fail +services run: .*no Zyxlicence/);
     expect(exitCode).toBe(1);
     expect(await machine.ann.ok('cat /srv/shop/reports/restores/*/*')).not.toContain('Zyxlicence');

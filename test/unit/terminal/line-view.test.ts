@@ -143,9 +143,10 @@ test.for([
 test.for([
   [
     'the runbook continued',
-    ['d:   restore.sh ran to its end, but 1 of its lines failed', 'd: restore         warning'],
+    ['d:   1 line of restore.sh failed, but the runbook continued', 'd: restore         warning'],
   ],
   [undefined, ['d: restore         ok']],
+  ['it names a host', ['d: restore         ok']],
 ] as const)('warns of a failed runbook line unless it may fail (note: %s)', ([note, expected]) => {
   const lines: string[] = [];
   const view = new LineView((line) => lines.push(line));

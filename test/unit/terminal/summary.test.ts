@@ -587,10 +587,21 @@ test('only counts an unproven check of a volume that has failed another check', 
 });
 
 test('counts further problems in a sentence of their own', () => {
-  // Whether the date has a time of day depends on the hour at which the sample was recorded.
-  expect(formatDrill(sampleWithLoss(), PLAIN)[0]).toMatch(
-    / on \d{4}-\d\d-\d\d(?: \d\d:\d\d UTC)?\. See below for 1 more problem$/,
+  const first = 'table order_items (db): 0 rows on 2027-01-03, down from 60,360 on 2027-01-02';
+  const report = { ...sampleWithLoss(), reason: `${first} (and 1 more problem)` };
+  expect(formatDrill(report, PLAIN)[0]).toBe(`not-recovered: shop: ${first}. See below for 1 more problem`);
+});
+
+test.for([
+  ['fixtures', true],
+  ['previous backup', false],
+] as const)('says when differences from the %s matter', ([from, hasNote]) => {
+  const report = sampleWithLoss();
+  const checks = report.checks.map(({ data, ...check }) =>
+    data ? { ...check, data: { ...data, expected: { count: 1, from } } } : check,
   );
+  const text = formatDrill({ ...report, checks }, PLAIN).join('\n');
+  expect(text.includes('matter only if this backup was made from the fixtures')).toBe(hasNote);
 });
 
 test.for([

@@ -17,6 +17,7 @@ test.for([
     'the result of `select count(*) from orders` should be at least 1000, but it was 500',
   ],
   ['the dump ends too early (db)', 'db: the dump ends too early'],
+  ['ssh: Permission denied (publickey)', 'ssh: Permission denied (publickey)'],
   ['task: non-zero exit (137)', 'task: non-zero exit (137)'],
   ['uploads is empty. What to do: Check the backup job', 'uploads is empty'],
 ] as const)('%s', ([stored, shown]) => {
@@ -24,8 +25,8 @@ test.for([
 });
 
 test.for(['2 more', '2 more problems'])('gives "and %s" a line of its own', (more) => {
-  expect(describeStoredReason(`no rows (db) (and ${more})`)).toEqual([
-    'reason: db: no rows',
+  expect(describeStoredReason(`the dump ends too early (db) (and ${more})`)).toEqual([
+    'reason: db: the dump ends too early',
     'the report of this drill lists 2 more problems',
   ]);
 });

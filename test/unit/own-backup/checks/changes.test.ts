@@ -95,7 +95,7 @@ test('the first backup has nothing to be compared with', async () => {
     result: 'unproven',
     required: false,
     detail:
-      'the drill has no row or file counts from earlier backups, so there is nothing to compare with yet',
+      'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
   });
 });
 

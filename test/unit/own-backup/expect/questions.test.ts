@@ -46,15 +46,15 @@ test.for<[Parameters<typeof ask>[0], string]>([
   ],
   [
     { tcp: 'mail:25' },
-    'the expectation "mail:25 accepts connections" can\'t be checked, because the drill leaves out the service mail',
+    'the expectation "the address mail:25 should accept connections" can\'t be checked, because the drill leaves out the service mail',
   ],
   [
     { tcp: ':25' },
-    'the expectation ":25 accepts connections" can\'t be checked, because the drill leaves out the service mail',
+    'the expectation "the address :25 should accept connections" can\'t be checked, because the drill leaves out the service mail',
   ],
   [
     { command: 'true', in: 'mail' },
-    'the expectation "mail: true: succeeds" can\'t be checked, because the drill leaves out the service mail',
+    'the expectation "the command `true` in the service mail should succeed" can\'t be checked, because the drill leaves out the service mail',
   ],
   [{ tcp: ':53' }, 'expectation ":53": no service publishes port 53'],
   [
