@@ -16,7 +16,10 @@ interface TrackedStep {
 
 /** What is shown for any wait within these steps. The real reasons, which the journal has, would read like a failure of the restore. */
 const EXTRA_TESTS: ReadonlyMap<string, string> = new Map([
-  [EMPTY_VOLUMES_STEP, 'a second run of the expectations, this time without the restored data'],
+  [
+    EMPTY_VOLUMES_STEP,
+    'an extra test: the drill repeats the expectations on empty volumes, to confirm that they fail without the restored data',
+  ],
   [
     EMPTY_SERVICES_STEP,
     'an extra test: the drill tries the failing service again without the restored data, to find out whether that data is the cause',

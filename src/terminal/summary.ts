@@ -224,7 +224,7 @@ function formatBasis(report: Report, colours: Palette): string[] {
 }
 
 const NOT_FROM_FIXTURES =
-  'note: the differences below matter only if this backup was made from the fixtures. For a backup of other data, such as production, remove the comparison with the fixtures from the drill.';
+  'note: the differences below, and the advice to fix them, apply only if this backup was made from the fixtures. For a backup of other data, such as production, remove the comparison with the fixtures from the drill.';
 
 /** A TypeScript drill of a stored backup may also compare with fixtures, which the basis does not mention. */
 function formatComparisons(basis: Basis, report: Report): string[] {

@@ -10,6 +10,6 @@ test('recovers from a good backup', async () => {
 
 test('is not green with a tenth of the pictures cut, and says why', async () => {
   expect(await firstNight(DOKUWIKI, cutPictures)).toMatch(
-    /^not-recovered: \d+ of \d+ pictures in storage are truncated/,
+    /^not-recovered: \d+ of \d+ pictures in "storage" are truncated/,
   );
 });

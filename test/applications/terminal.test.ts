@@ -70,7 +70,9 @@ test('a person sees the cause and the last lines, without the passwords; reports
   expect(seen).toMatch(
     /^(?:not-recovered|inconclusive): photos: [^]*^ {4}- .*no such file or directory, open Brunhilde with …/m,
   );
-  expect(seen).toMatch(/last lines of server:\s+\| signing in with … and …[^]*\| Killing api process/);
+  expect(seen).toMatch(
+    /last lines of the log of service "server":\s+\| signing in with … and …[^]*\| Killing api process/,
+  );
   expect(seen).not.toMatch(new RegExp(`${PASSWORD}|${OF_FILE}`));
   expect(await published(`${PASSWORD}|${OF_FILE}|${NAME}`)).toBe('');
   expect(await readFile(file, 'utf8')).toMatch(

@@ -116,7 +116,7 @@ describe('a first night', () => {
 
   test('finds no open port in a service that ends every four seconds, and gives its last line', () => {
     expect(outcome(reports.loop)).toMatch(
-      /^not-recovered: .*the log of service app says "the database is of a newer version"/,
+      /^not-recovered: .*the log of service "app" says "the database is of a newer version"/,
     );
   });
 
@@ -124,7 +124,7 @@ describe('a first night', () => {
     'is inconclusive if nobody asks a service that ends only with its data: %s',
     (name) => {
       expect(outcome(reports[name])).toBe(
-        'inconclusive: required check "services run" is unproven: service app does not run with the restored data, although it runs with empty volumes: the log of service app says "the database is of a newer version"',
+        'inconclusive: required check "services run" is unproven: service "app" does not run with the restored data, although it runs with empty volumes: the log of service "app" says "the database is of a newer version"',
       );
     },
   );
@@ -150,14 +150,14 @@ describe('a first night', () => {
 
   test('is red for a repository without refs, and names an empty folder', () => {
     expect(outcome(reports['no-refs'])).toMatch(
-      /^not-recovered: the only git repository in media is damaged, according to git fsck/,
+      /^not-recovered: the only git repository in "media" is damaged, according to git fsck/,
     );
     expect(findings('no-refs')).toContain('remark: media has 1 empty folder at the top level: mods');
   });
 
   test.each(['runbook', 'typescript'] as const)('finds zeros and a failing page also with %s', (name) => {
     expect(outcome(reports[name])).toMatch(
-      /^not-recovered: .*3 of 3 pictures in media are filled with null bytes/,
+      /^not-recovered: .*3 of 3 pictures in "media" are filled with null bytes/,
     );
     expect(findings(name)).toContain(
       'doubt: the application fails with the restored data, although it works with empty volumes: app:3000 returns status 500 for the page / (the service logged: Error: the plugin is not compatible)',

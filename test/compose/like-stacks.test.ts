@@ -88,7 +88,7 @@ test('a container that has ended turns the check of a drill in TypeScript red', 
 
 test('a job that fails is the reason for the service that waits for it, and the others start', () => {
   // It is not red: where no registry answers, the image is another one than the user's.
-  expect(outcomeOf('failed-job')).toMatch(/the log of service job says ".*permission denied"/);
+  expect(outcomeOf('failed-job')).toMatch(/the log of service "job" says ".*permission denied"/);
   expect(reports['failed-job']?.checks.find(({ name }) => name.startsWith('other:'))?.result).toBe('pass');
 });
 

@@ -234,7 +234,7 @@ describe(
       expect(said).toMatch(
         /line 9: `cat \/srv\/backup\/line \| python3 -c …` exited with code 1.*invalid row …/,
       );
-      expect(said).toContain('the log of service mailer says "cannot send to …: connection refused"');
+      expect(said).toContain('the log of service "mailer" says "cannot send to …: connection refused"');
     });
 
     test('show no word in reports, evidence, ledger, metrics, messages, the terminal, or arguments', () => {

@@ -112,4 +112,4 @@ const ownName = async (): Promise<string> =>
 const adviseOnNoRecords = (failure: string | undefined): string =>
   failure === undefined
     ? 'Run the drill first, so that its findings are recorded. If the drill ran in CI, pass --ledger-branch with the Git branch on which CI records its runs.'
-    : `If the drill has not run yet, run it first. If it has run in CI, make sure that \`git fetch origin\` works in this directory, and repeat this command.\nnote: only local results were searched, because ${failure}`;
+    : `If the drill has not run yet, run it first. If it has run in CI, its results are stored in Git: make sure that \`git fetch origin\` works in this directory, and repeat this command.\nnote: only local results were searched, because ${failure}`;

@@ -86,7 +86,7 @@ const CLAIMS: Readonly<Record<PointNumber, string>> = {
   5: 'the reports match the journal files of the drills',
   6: 'the verdicts match the results of the checks',
   7: 'the ledger (the list of runs) is intact, and no run in it has disappeared without a record',
-  8: 'the drills ran as often as required',
+  8: 'the drills ran as often as required (a drill must meet every rule in evidence.yml that applies to it)',
   9: 'each kind of data and configuration, such as volumes and secrets, was checked or excluded on purpose',
   10: 'each failed drill was fixed, or has a signed exception that has not expired',
   11: 'each run was reviewed by someone other than the person who ran it, and each person who signed was authorised',

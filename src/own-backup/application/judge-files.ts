@@ -179,7 +179,7 @@ function describeBroken(
     zeros === broken
       ? `${isOne ? 'is' : 'are'} filled with null bytes`
       : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} of them filled with null bytes` : ''}`;
-  return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in ${folder}${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
+  return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in "${folder}"${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
 }
 
 const NOUNS: Partial<Record<FileKind, string>> = {

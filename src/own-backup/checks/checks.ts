@@ -232,12 +232,12 @@ function answersAsExpected({ question, reply }: Answered, { session, targets }: 
 const blameSubstitute = (finding: string, image: string): string =>
   advised(
     withCause(finding, `the service ran a substitute image, because ${image} could not be pulled`),
-    `Make the image ${image} available on this machine, and run the drill again. If the error remains, check the backup`,
+    `Make the image ${image} available on this machine, and run the drill again. If the error remains with that image, look for missing or damaged data in the backup`,
   );
 
 /** If the question asks several services, the error that follows names the one that is not ready. */
 function describeNotReady({ services: [service, ...others] }: Question, stacks: Session['stacks']): string {
-  return `${service && others.length === 0 ? `service ${nameOf(service, stacks)}` : 'a service'} is not ready`;
+  return `${service && others.length === 0 ? `service "${nameOf(service, stacks)}"` : 'a service'} is not ready`;
 }
 
 function describeReply(

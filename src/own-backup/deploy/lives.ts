@@ -85,9 +85,9 @@ export async function readLastWords({ node, inspection }: Container, name: strin
       : '';
   const log = ofLastLife || (await read());
   const logged = reasonOfEnd(stripVTControlCharacters(log).replaceAll(LOGGED_AT, ''));
-  noteLastLines(name, logged ?? otherwise, log);
-  const reason =
-    logged === undefined ? `${otherwise} (service ${name})` : `the log of service ${name} says "${logged}"`;
+  const source = `the log of service "${name}"`;
+  noteLastLines(source, logged ?? otherwise, log);
+  const reason = logged === undefined ? `${otherwise} (service ${name})` : `${source} says "${logged}"`;
   return { reason, output: log.trimEnd().split('\n').slice(-SHOWN_LINES).join('\n') };
 }
 

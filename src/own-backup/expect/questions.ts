@@ -100,7 +100,7 @@ function askDatabase(expectation: Of<'sql'>, session: Session, measured: Measure
   };
   return {
     name: named(place === '' ? asked : `${place}: ${asked}`, describeBounds(expectation)),
-    claim: `the result of \`${asked}\` in ${database === undefined ? '' : `the database ${database} of `}the service ${service.name} ${should(be(describeBounds(expectation))) ?? 'should have a value'}`,
+    claim: `the result of \`${asked}\` in ${database === undefined ? '' : `the database ${database} of `}the service \`${service.name}\` ${should(be(describeBounds(expectation))) ?? 'should have a value'}`,
     services: [service],
     about: [service.fullName],
     ask: () => askIn(target),
@@ -301,7 +301,7 @@ function runCommand(expectation: Of<'command'>, session: Session, measured: Meas
   const service = findService(name, session.stacks, labelExpectation(asked));
   const { argv, env } = typedCommand(command);
   const said = [describeBounds(bounds), describeText(contains, '')].filter(Boolean);
-  const ran = `the command \`${asked}\` in the service ${name}`;
+  const ran = `the command \`${asked}\` in the service \`${name}\``;
   const ofOutput = should(be(describeBounds(bounds)), contain(contains));
   return {
     name: named(`${name}: ${asked}`, said.join(', ') || 'succeeds'),
@@ -343,7 +343,7 @@ function countData(expectation: Of<'count'>, session: Session, measured: Measure
       `${name}: ${pattern === '*' ? `all ${unit}` : `${unit} of ${pattern}`}`,
       describeBounds(expected),
     ),
-    claim: `the number of ${unit}${pattern === '*' ? '' : ` of ${pattern}`} in the service ${name} should be ${describeBounds(expected)}`,
+    claim: `the number of ${unit}${pattern === '*' ? '' : ` of ${pattern}`} in the service \`${name}\` should be ${describeBounds(expected)}`,
     services: [service],
     about: [service.fullName],
     async ask() {

@@ -97,11 +97,13 @@ function findUsers(
 function unknown(where: string, what: string, name: string, known: readonly string[]): Error {
   const withArticle = `${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what}`;
   const orBindMount =
-    what === 'volume' ? ' If you mean a bind mount, write its host path, such as ./uploads.' : '';
+    what === 'volume'
+      ? ' For a bind mount, write its host path, such as ./uploads. For a `dump`, write the name of its database service.'
+      : '';
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,
     known.length === 0
-      ? `Correct or remove "${name}" in the drill file: the compose files define no ${what} at all.${orBindMount}`
+      ? `Your stacks define no ${what} at all, so remove or replace "${name}" in the drill file.${orBindMount}`
       : suggestNames(name, known),
   );
 }

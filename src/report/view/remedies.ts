@@ -71,7 +71,7 @@ const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
   'runbook-works': FIX_RUNBOOK,
   'whole-in-time': 'Make the restore faster, or agree on a longer RTO and set it as `rto` in the drill.',
   'files-whole':
-    'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup, or run the suggested `accept` command.',
+    'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup. If no intact copy exists, accept the loss with the suggested `accept` command.',
   'rows-find-files': `Run the drill again with \`--in-full list.txt\`, which writes the names of up to ${MOST_MISSING_FILES} missing files to list.txt. Look for those files in production. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested \`accept\` command.`,
   'application-answers':
     'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',

@@ -43,7 +43,7 @@ export function describeMissing(progress: ServiceProgress, isThere: (task: TaskI
     ...Mounts.flatMap(({ Source, Target }) => [Source, Target]),
   ]);
   const done = finished.length > 0 || isJob(service) ? `, ${finished.length} finished` : '';
-  const other = last?.Status.State === 'failed' ? 'and another task ' : 'and another task ended as ';
+  const other = last?.Status.State === 'failed' ? 'and an earlier task ' : 'and an earlier task ended as ';
   const states = [
     ...(waiting ? [isRunning(waiting) && isThere(waiting) ? 'just started' : stateOf(waiting)] : []),
     ...(last ? [`${waiting ? other : ''}${stateOf(last)}`] : []),

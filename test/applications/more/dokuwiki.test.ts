@@ -18,7 +18,7 @@ test.each([
     staleFiles,
     /^inconclusive: .*storage has had no new files for 2\d days/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* in storage are filled with null bytes/],
+  ['files of zeros', zeros, /^not-recovered: .* in "storage" are filled with null bytes/],
   ['a plugin that its PHP refuses', oldPlugin, /^not-recovered: .*status 500 .*must be compatible with/],
 ])('is not green with %s, and says why', async (_, damage, reason) => {
   expect(await firstNight(DOKUWIKI, damage)).toMatch(reason);

@@ -32,7 +32,7 @@ test.each([
     staleFiles,
     /^not-recovered: the newest 46 of 75 files referenced by column attachment\.uuid are missing/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* in \.\/gitea are filled with null bytes/],
+  ['files of zeros', zeros, /^not-recovered: .* in "\.\/gitea" are filled with null bytes/],
   [
     'a cut pack of git',
     cutPack,

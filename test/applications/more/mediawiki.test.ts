@@ -18,8 +18,12 @@ test.each([
     staleFiles,
     /^not-recovered: the newest \d+ of \d+ files referenced by column image\.img_name are missing/,
   ],
-  ['files of zeros', zeros, /^not-recovered: .* pictures in images are filled with null bytes/],
-  ['a tenth of the pictures cut', cutPictures, /^not-recovered: \d+ of \d+ pictures in images are truncated/],
+  ['files of zeros', zeros, /^not-recovered: .* pictures in "images" are filled with null bytes/],
+  [
+    'a tenth of the pictures cut',
+    cutPictures,
+    /^not-recovered: \d+ of \d+ pictures in "images" are truncated/,
+  ],
   [
     'the tables of another version',
     otherSchema,

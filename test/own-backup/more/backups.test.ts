@@ -49,7 +49,7 @@ describe('a drill is not recovered from', needs('restic'), () => {
     [
       'a dump without a table that the application needs',
       'table',
-      /^failed expectation: the result of `select count\(\*\) from customers` in the service db should be at least 1; relation "customers" does not exist$/,
+      /^failed expectation: the result of `select count\(\*\) from customers` in the service `db` should be at least 1; relation "customers" does not exist$/,
     ],
   ] as const)('%s', ([, name, reason]) => {
     expect(reports[name]).toMatchObject({

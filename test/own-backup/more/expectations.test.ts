@@ -74,7 +74,7 @@ describe('a drill', needs('restic'), () => {
   test('with a service that crashes is not recovered, and begins with the last line of its log', () => {
     expect(reports.crash).toMatchObject({
       verdict: 'not-recovered',
-      reason: `service web is not ready: the log of service web says "KeyError: 'SHOP_KEY'"`,
+      reason: `service "web" is not ready: the log of service "web" says "KeyError: 'SHOP_KEY'"`,
     });
   });
 

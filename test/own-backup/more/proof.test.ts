@@ -111,7 +111,7 @@ test('a service that ignores its restored files is not green, and the reason has
 test('that line shows that the service has none of its data', () => {
   expect(reports.asked).toMatchObject({
     verdict: 'not-recovered',
-    reason: 'failed expectation: the number of keys in the service keys should be at least 1; got 0',
+    reason: 'failed expectation: the number of keys in the service `keys` should be at least 1; got 0',
   });
 });
 

@@ -52,6 +52,6 @@ test('has to run as it did before', needs('restic'), async () => {
   const text = await readFile(join(run.reports, 'latest/shop/report.json'), 'utf8');
   expect(JSON.parse(text) as Report).toMatchObject({ verdict: 'not-recovered' });
   expect(stdout).toContain(
-    'service web ran in an earlier drill, but does not run now: the log of service web says "the license is damaged"',
+    'service "web" ran in an earlier drill, but does not run now: the log of service "web" says "the license is damaged"',
   );
 });

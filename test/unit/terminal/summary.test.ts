@@ -382,7 +382,7 @@ test('prints each remedy below its failures, and last those that may be a conseq
 
 test('shows what happened to an unproven expectation, its possible cause and the advice on separate lines', () => {
   const report = buildReport(recoveredSample());
-  const detail = advised(withCause('service web is not ready', 'a substitute image'), 'Pull the image');
+  const detail = advised(withCause('service "web" is not ready', 'a substitute image'), 'Pull the image');
   const check = {
     ...report.checks[0],
     kind: 'expectation',
@@ -395,7 +395,7 @@ test('shows what happened to an unproven expectation, its possible cause and the
   expect(text).toContain(
     [
       '    - the drill cannot judge this expectation: "`true` should succeed"',
-      '      what happened: service web is not ready',
+      '      what happened: service "web" is not ready',
       '      possible cause: a substitute image',
       '      what to do: Pull the image.',
     ].join('\n'),
@@ -601,7 +601,7 @@ test.for([
     data ? { ...check, data: { ...data, expected: { count: 1, from } } } : check,
   );
   const text = formatDrill({ ...report, checks }, PLAIN).join('\n');
-  expect(text.includes('matter only if this backup was made from the fixtures')).toBe(hasNote);
+  expect(text.includes('apply only if this backup was made from the fixtures')).toBe(hasNote);
 });
 
 test.for([

@@ -150,7 +150,7 @@ function checkDrill(
   if (counted.length === 0)
     findings.see(
       isFirstPeriod
-        ? `${drill}: not overdue yet; ${source} requires a recovery every ${rule.every}, and took effect less than ${rule.every} ago`
+        ? `${drill}: no successful run yet, but none is overdue: ${source} requires one every ${rule.every}, and took effect less than ${rule.every} ago`
         : `${drill}: no recovery is recorded yet; ${source} requires one every ${rule.every}`,
     );
   else {

@@ -14,10 +14,10 @@ export interface Judging {
 }
 
 const OF_SERVICE: Words = {
-  fails: (thing, reason) => `service ${thing} does not run: ${reason}`,
-  worseThanBefore: (thing) => `service ${thing} ran in an earlier drill, but does not run now`,
+  fails: (thing, reason) => `service "${thing}" does not run: ${reason}`,
+  worseThanBefore: (thing) => `service "${thing}" ran in an earlier drill, but does not run now`,
   worseThanEmpty: (thing) =>
-    `service ${thing} does not run with the restored data, although it runs with empty volumes`,
+    `service "${thing}" does not run with the restored data, although it runs with empty volumes`,
 };
 const OF_PORT: Words = {
   worseThanBefore: (thing) => `${thing} was open in an earlier drill`,

@@ -88,7 +88,7 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
     problems: [],
     seen: [
-      'quorum-loss: not overdue yet; the rule for this drill requires a recovery every 26h, and took effect less than 26h ago',
+      'quorum-loss: no successful run yet, but none is overdue: the rule for this drill requires one every 26h, and took effect less than 26h ago',
     ],
   });
   const now = NOW + 86_400_000;

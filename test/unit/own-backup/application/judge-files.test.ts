@@ -33,10 +33,10 @@ async function library(kind: FileKind = 'pictures') {
 
 test.each([
   [0, 40, 'pass: read all 40 files'],
-  [2, 40, 'pass: 2 of 40 pictures in uploads are truncated or damaged (in the subdirectory "2026")'],
-  [3, 30, 'fail: 3 of 30 pictures in uploads are truncated or damaged (in the subdirectory "2026")'],
-  [2, 2, 'fail: 2 of 2 pictures in uploads are truncated or damaged (in the subdirectory "2026")'],
-  [20, 1000, 'pass: 20 of 1000 pictures in uploads are truncated or damaged (in the subdirectory "2026")'],
+  [2, 40, 'pass: 2 of 40 pictures in "uploads" are truncated or damaged (in the subdirectory "2026")'],
+  [3, 30, 'fail: 3 of 30 pictures in "uploads" are truncated or damaged (in the subdirectory "2026")'],
+  [2, 2, 'fail: 2 of 2 pictures in "uploads" are truncated or damaged (in the subdirectory "2026")'],
+  [20, 1000, 'pass: 20 of 1000 pictures in "uploads" are truncated or damaged (in the subdirectory "2026")'],
 ])('judges %i broken pictures of %i in a first night', async (broken, read, result) => {
   expect(await (await library()).night(broken, read)).toBe(result);
 });
@@ -47,7 +47,7 @@ test('says which share it has read, and names zeros', async () => {
     'pass: read 50 of 1,000 files, with 5 % of 1.0 GB: the newest, and the rest in rotation',
   );
   expect(await night(50, 50, { all: 1000, zeros: 50 })).toMatch(
-    /^fail: 50 of 50 pictures in uploads that were read are filled with null bytes/,
+    /^fail: 50 of 50 pictures in "uploads" that were read are filled with null bytes/,
   );
 });
 
@@ -66,7 +66,7 @@ test('fails each night for more than is usual, until somebody accepts them', asy
 test('fails for one repository, and an acceptance covers neither a second one nor a later one', async () => {
   const { night, accept } = await library('repositories');
   expect(await night(1, 7)).toBe(
-    'fail: 1 of 7 git repositories in uploads is damaged, according to git fsck (in the subdirectory "2026")',
+    'fail: 1 of 7 git repositories in "uploads" is damaged, according to git fsck (in the subdirectory "2026")',
   );
   await accept('imported so');
   expect(await night(1, 7)).toMatch(/^pass/);

@@ -48,7 +48,7 @@ describe.each([
 ])('%s', (_, isPage) => {
   const fails = 'the database is newer';
   // The reason of a page already names the page.
-  const prefix = isPage ? 'open:' : 'open: service web does not run:';
+  const prefix = isPage ? 'open:' : 'open: service "web" does not run:';
 
   test('that works needs no empty volumes', async () => {
     const { night, emptied } = await open(isPage);

@@ -59,10 +59,10 @@ test('blames no backup for what a service does that runs another image than the 
   const answers = [{ holds: false, found: 'FATAL: incompatible (db)', missing: 'service' }] as const;
   const source = 'substitute image: PostgreSQL 17';
   expect(await findFaults({ answers, image: { origin: 'archive', source } })).toEqual([
-    'service db is not ready: FATAL: incompatible (db)',
+    'service "db" is not ready: FATAL: incompatible (db)',
   ]);
   expect(await findFaults({ answers, image: { origin: 'debian', source } })).toEqual([
-    'service db is not ready: FATAL: incompatible (db). Possible cause: the service ran a substitute image, because postgres:15-alpine could not be pulled. What to do: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains, check the backup',
+    'service "db" is not ready: FATAL: incompatible (db). Possible cause: the service ran a substitute image, because postgres:15-alpine could not be pulled. What to do: Make the image postgres:15-alpine available on this machine, and run the drill again. If the error remains with that image, look for missing or damaged data in the backup',
   ]);
 });
 
@@ -120,7 +120,7 @@ test.for<[string, Parameters<typeof findFaults>[0], string]>([
   [
     'a service that does not run',
     { answers: [{ holds: false, found: 'KeyError: SHOP_KEY (db)', missing: 'service' }] },
-    'service db is not ready: KeyError: SHOP_KEY (db)',
+    'service "db" is not ready: KeyError: SHOP_KEY (db)',
   ],
   [
     'no expectation',

@@ -35,7 +35,7 @@ function swarmWith(why: string, logs: readonly string[], code = 'wait-timeout') 
   return { swarm: swarm as unknown as Swarm, looks: () => looks };
 }
 
-const CRASH = 'shop_web runs 0 of 1 tasks (ready, and another task failed: task: non-zero exit (1))';
+const CRASH = 'shop_web runs 0 of 1 tasks (ready, and an earlier task failed: task: non-zero exit (1))';
 
 describe('a service that does not run', () => {
   test('gives its last line, when it has ended with the same one for long enough', async () => {
@@ -44,7 +44,7 @@ describe('a service that does not run', () => {
       awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(1) }),
     ).rejects.toMatchObject({
       blame: 'finding',
-      message: 'the log of service web says "KeyError: SHOP_KEY"',
+      message: 'the log of service "web" says "KeyError: SHOP_KEY"',
     });
     expect(looks()).toBeGreaterThan(1);
   });
@@ -58,7 +58,7 @@ describe('a service that does not run', () => {
       logs: async () => `2026-12-20 14:39:${second++}.664 UTC [${second}] FATAL: no space left`,
     });
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
-      /^the log of service web says ".*FATAL: no space left"$/,
+      /^the log of service "web" says ".*FATAL: no space left"$/,
     );
     expect(second).toBeLessThan(30);
   });
@@ -67,17 +67,17 @@ describe('a service that does not run', () => {
     const lines = ['FATAL:  database files are incompatible with server', 'DETAIL:  It was version 15.'];
     const log = lines.map((line) => `2026-12-20 18:18:06.600 UTC [1] ${line}`).join('\n');
     await expect(awaitRunning(swarmWith(CRASH, [log]).swarm, [web], quick)).rejects.toThrow(
-      /^the log of service web says "FATAL: {2}database files are incompatible with server"$/,
+      /^the log of service "web" says "FATAL: {2}database files are incompatible with server"$/,
     );
   });
 
   test('says so when its health check ends it', async () => {
     const { swarm } = swarmWith(
-      'shop_web runs 0 of 1 tasks (ready, and another task failed: dockerexec: unhealthy container)',
+      'shop_web runs 0 of 1 tasks (ready, and an earlier task failed: dockerexec: unhealthy container)',
       ['waiting for smtp.example'],
     );
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
-      'the log of service web says "waiting for …", and its health check fails',
+      'the log of service "web" says "waiting for …", and its health check fails',
     );
   });
 
@@ -87,7 +87,7 @@ describe('a service that does not run', () => {
     );
     const { swarm } = swarmWith(CRASH, ['wrong key Geheimnis']);
     await expect(awaitRunning(swarm, [web], quick)).rejects.toThrow(
-      'the log of service web says "wrong key …"',
+      'the log of service "web" says "wrong key …"',
     );
   });
 
@@ -95,7 +95,7 @@ describe('a service that does not run', () => {
     const lines = Array.from({ length: 12 }, (_, index) => `migration ${index}`);
     const { swarm, looks } = swarmWith(CRASH, [...lines, 'no such column']);
     await expect(awaitRunning(swarm, [web], { limit: seconds(60), patience: seconds(2) })).rejects.toThrow(
-      'the log of service web says "no such column"',
+      'the log of service "web" says "no such column"',
     );
     expect(looks()).toBeGreaterThan(lines.length);
   });

@@ -39,7 +39,7 @@ test('a service that runs for a moment between two crashes is given up with the 
   }, "Traceback\nKeyError: 'SHOP_KEY'\n");
   expect(answered?.reply).toEqual({
     holds: false,
-    found: `the log of service web says "KeyError: 'SHOP_KEY'"`,
+    found: `the log of service "web" says "KeyError: 'SHOP_KEY'"`,
     missing: 'service',
   });
 });

@@ -54,7 +54,7 @@ test.for<[Parameters<typeof ask>[0], string]>([
   ],
   [
     { command: 'true', in: 'mail' },
-    'the expectation "the command `true` in the service mail should succeed" can\'t be checked, because the drill leaves out the service mail',
+    'the expectation "the command `true` in the service `mail` should succeed" can\'t be checked, because the drill leaves out the service mail',
   ],
   [{ tcp: ':53' }, 'expectation ":53": no service publishes port 53'],
   [
@@ -130,18 +130,18 @@ test.for<[Parameters<typeof ask>[0], string]>([
     { sql: 'select count(*) from users', in: 'db', database: 'wiki', 'at-least': 5 },
     'the result of `select count(*) from users` in the database wiki of the service db should be at least 5',
   ],
-  [{ sql: 'select 1', in: 'db' }, 'the result of `select 1` in the service db should have a value'],
+  [{ sql: 'select 1', in: 'db' }, 'the result of `select 1` in the service `db` should have a value'],
   [
     { http: ':8080/', contains: 'secret' },
     'the response to GET :8080/ should have status 200, and contain the text <redacted>',
   ],
   [{ tcp: ':8080' }, 'the address :8080 should accept connections'],
-  [{ command: 'true', in: 'web' }, 'the command `true` in the service web should succeed'],
+  [{ command: 'true', in: 'web' }, 'the command `true` in the service `web` should succeed'],
   [
     { command: 'count --password secret', in: 'web', equals: 3 },
-    'the output of the command `count <redacted>` in the service web should be equal to 3',
+    'the output of the command `count <redacted>` in the service `web` should be equal to 3',
   ],
-  [{ count: '*', in: 'keys' }, 'the number of keys in the service keys should be at least 1'],
+  [{ count: '*', in: 'keys' }, 'the number of keys in the service `keys` should be at least 1'],
 ])('states %j as a sentence that repeats no secret', ([expectation, claim]) => {
   expect(ask(expectation).claim.replaceAll(/…[\da-f]{16}/g, '<redacted>')).toBe(claim);
 });

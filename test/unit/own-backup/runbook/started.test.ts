@@ -106,7 +106,7 @@ test('a question about something that has ended, or was never started, needs no 
   const known = ['pages_web', 'pages_worker'];
   const answers = await findAbsent(swarm, ['web', 'worker', 'cache'].map(ask), known);
   expect(answers.map(({ reply }) => reply.found)).toEqual([
-    'the log of service worker says "KeyError: queue"',
+    'the log of service "worker" says "KeyError: queue"',
     'the runbook has not started cache',
   ]);
 });

@@ -65,7 +65,7 @@ test.for<[string, number, State[], string | undefined]>([
     'the error of the task that was rejected, while its replacement starts',
     1,
     [{ State: 'rejected', desired: 'shutdown', Err: BIND }, { State: 'preparing' }],
-    `web runs 0 of 1 tasks (preparing, and another task ended as rejected: ${BIND})`,
+    `web runs 0 of 1 tasks (preparing, and an earlier task ended as rejected: ${BIND})`,
   ],
   [
     'the newest of several errors, when nothing starts',
@@ -88,7 +88,7 @@ test.for<[string, number, State[], string | undefined]>([
       },
       { ...RUNNING, Timestamp: new Date(Date.now() - 500).toISOString() },
     ],
-    'web runs 0 of 1 tasks (just started, and another task failed: task: non-zero exit (7))',
+    'web runs 0 of 1 tasks (just started, and an earlier task failed: task: non-zero exit (7))',
   ],
   [
     'no error of a slot that runs now',
