@@ -306,7 +306,7 @@ const CONTROLS: readonly Control[] = [
     'damaged',
     'a service ends with the restored files, and runs without them',
     'unproven',
-    /worker does not run with the restored data, although it runs with empty volumes/,
+    /"worker" does not run with the restored data, although it runs with empty volumes/,
   ],
   [
     'application-answers',

@@ -88,6 +88,6 @@ describe('an incomplete backup with a manifest', needs('root'), () => {
 
   test('fails for a damaged page beside a partial search index, although production has the same file', () => {
     expect(outcomeOf(report, 'matches-production', 'search')).toMatch(/^pass/);
-    expect(outcomeOf(report, 'files-whole')).toMatch(/^fail: the only SQLite database in search/);
+    expect(outcomeOf(report, 'files-whole')).toMatch(/^fail: the only SQLite database in "search/);
   });
 });

@@ -57,7 +57,7 @@ test.each([
 
 test('does not check a folder that only ever got a file a week', async () => {
   expect(await judge(daily('media', 400, 60, 7))).toMatch(
-    /^open: this check needs a directory that normally/,
+    /^open: this check applies only to directories that get new files almost every day/,
   );
 });
 

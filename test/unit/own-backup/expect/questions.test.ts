@@ -128,7 +128,7 @@ test.for([
 test.for<[Parameters<typeof ask>[0], string]>([
   [
     { sql: 'select count(*) from users', in: 'db', database: 'wiki', 'at-least': 5 },
-    'the result of `select count(*) from users` in the database wiki of the service db should be at least 5',
+    'the result of `select count(*) from users` in the database wiki of the service `db` should be at least 5',
   ],
   [{ sql: 'select 1', in: 'db' }, 'the result of `select 1` in the service `db` should have a value'],
   [
