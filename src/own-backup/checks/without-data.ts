@@ -1,6 +1,5 @@
 // Checks that the drill proves something: a service has to answer what it can only know from the data. Started on empty volumes, the same stacks
 // must not meet the expectations.
-import { isShownAs } from '../../drill/shown-text.ts';
 import { advised } from '../../model/advised-text.ts';
 import { type Check, notChecked } from '../../model/check.ts';
 import { EMPTY_VOLUMES_STEP } from '../../model/empty-volumes-step.ts';
@@ -14,7 +13,7 @@ import { servicesOf } from '../deploy/session.ts';
 import { type Answered, askAll, sinceStart } from '../expect/ask.ts';
 import { adviseExpectation } from '../expect/proposal.ts';
 import { startEmpty } from './empty-stacks.ts';
-import { keepProof, readProof } from './kept-proof.ts';
+import { isAmong, keepProof, readProof } from './kept-proof.ts';
 import { provenByManifest } from './matches-production.ts';
 import type { CheckContext, RestoredStacks } from './restored.ts';
 
@@ -141,8 +140,7 @@ async function findWorthless(
   }
   return answers
     .filter(
-      ({ question: { name }, reply }) =>
-        reply.allowsNothing === true || holding.some((earlier) => isShownAs(name, earlier)),
+      ({ question: { name }, reply }) => reply.allowsNothing === true || isAmong(name, holding, answers),
     )
     .map(({ question }) => question.name);
 }

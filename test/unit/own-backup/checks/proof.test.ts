@@ -7,6 +7,7 @@ import { runCheck } from '../../../../src/drill/run-check.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
 import { readStack } from '../../../../src/own-backup/compose/read-stack.ts';
 import type { Reply } from '../../../../src/own-backup/expect/question.ts';
+import { isAmong } from '../../../../src/own-backup/checks/kept-proof.ts';
 import type { RestoredStacks } from '../../../../src/own-backup/checks/restored.ts';
 import { needsData } from '../../../../src/own-backup/checks/without-data.ts';
 
@@ -239,4 +240,15 @@ test('a proof of an older version counts, and notices changes from then on', asy
   ).toMatchObject({
     result: 'unproven',
   });
+});
+
+test('a front page that answers without data says nothing about an address with a hidden query', () => {
+  const search = ':8080/…0123456789abcdef answers with status 200';
+  const answers = [PAGE.name, search].map((name) => ({
+    question: { name },
+  })) as unknown as RestoredStacks['answers'];
+  expect(isAmong(PAGE.name, [PAGE.name], answers)).toBe(true);
+  expect(isAmong(search, [PAGE.name], answers)).toBe(false);
+  // An older version stored the whole address.
+  expect(isAmong(search, [':8080/?q=x answers with status 200'], answers)).toBe(true);
 });
