@@ -66,7 +66,7 @@ test('a file with secrets and no copy leaves the drill unproven, and the printed
     /the location of a copy/,
   );
   expect(await check({ copies: { '../.env': 'in the safe' } })).toMatch(
-    /^not checked: .*\.env is stored outside the backup according to `copies` in the drill file, but the drill cannot verify that copy/,
+    /^not checked: .*\.env is stored elsewhere according to `copies` in the drill file, but the drill cannot verify that copy/,
   );
 });
 

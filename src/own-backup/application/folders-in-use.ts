@@ -32,7 +32,7 @@ function describeNewest(newest: number, compared: number): string {
   if (!Number.isFinite(newest))
     return 'this check needs the original modification times of the files, which the restore did not keep';
   return compared === 0
-    ? 'this check applies only to directories that get new files almost every day, and there is no such directory in this backup'
+    ? 'this check applies only to directories that get new files almost every day, and the drill found no such directory in this backup'
     : `the newest restored file is from ${formatDay(newest)}`;
 }
 

@@ -133,7 +133,7 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
       is: 'remark',
       number: unrecognised,
       text: advised(
-        `${describeShare(unrecognised, all, `${sample.weight > 1 ? 'sampled ' : ''}${kind}`)} in ${name} ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
+        `${describeShare(unrecognised, all, `${sample.weight > 1 ? 'sampled ' : ''}${kind}`)} in "${name}" ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
         UNREADABLE_HINT,
       ),
     }));

@@ -103,7 +103,7 @@ async function lookAtNamed(
 ): Promise<Copy> {
   const where = 'at the location that the drill file lists under `copies`';
   if (typeof named === 'string')
-    return { is: 'stated', where: 'stored outside the backup according to `copies` in the drill file' };
+    return { is: 'stated', where: 'stored elsewhere according to `copies` in the drill file' };
   if (!('backup' in named)) return compare(file, await readValue('copies', named, base), where);
   const from = named.from ?? storesIn(drill, targets, true)[0];
   if (!from) throw usage('the drill has no backup source in `from`', 'Add `from`.');

@@ -98,7 +98,7 @@ function unknown(where: string, what: string, name: string, known: readonly stri
   const withArticle = `${/^[aeiou]/.test(what) ? 'an' : 'a'} ${what}`;
   const orBindMount =
     what === 'volume'
-      ? ' For a bind mount, write its host path, such as ./uploads. For a `dump`, write the name of its database service.'
+      ? ' For a bind mount, write its host path, such as ./uploads. A restore target with a `dump` has the name of its database service.'
       : '';
   return usage(
     `${where}: no stack has ${withArticle} named "${name}"`,

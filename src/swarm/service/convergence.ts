@@ -43,7 +43,8 @@ export function describeMissing(progress: ServiceProgress, isThere: (task: TaskI
     ...Mounts.flatMap(({ Source, Target }) => [Source, Target]),
   ]);
   const done = finished.length > 0 || isJob(service) ? `, ${finished.length} finished` : '';
-  const other = last?.Status.State === 'failed' ? 'and an earlier task ' : 'and an earlier task ended as ';
+  const which = last && waiting && placeOf(last) === placeOf(waiting) ? 'an earlier' : 'another';
+  const other = `and ${which} task ${last?.Status.State === 'failed' ? '' : 'ended as '}`;
   const states = [
     ...(waiting ? [isRunning(waiting) && isThere(waiting) ? 'just started' : stateOf(waiting)] : []),
     ...(last ? [`${waiting ? other : ''}${stateOf(last)}`] : []),

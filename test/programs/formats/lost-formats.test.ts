@@ -99,7 +99,7 @@ test.for(['#.gif', '#.gif.locked'])(
     await add(['README.txt'], String);
     for (const said of [await night(), await night()])
       expect(said).toMatch(
-        /^open: 40 of 40 pictures in uploads have no recognisable format.* What to do: If the application encrypts/,
+        /^open: 40 of 40 pictures in "uploads" have no recognisable format.* What to do: If the application encrypts/,
       );
   },
 );

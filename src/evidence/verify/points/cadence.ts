@@ -150,7 +150,7 @@ function checkDrill(
   if (counted.length === 0)
     findings.see(
       isFirstPeriod
-        ? `${drill}: no successful run yet, but none is overdue: ${source} requires one every ${rule.every}, and took effect less than ${rule.every} ago`
+        ? `${drill}: no successful run yet; ${source} requires one every ${rule.every}, and the first one is not due yet`
         : `${drill}: no recovery is recorded yet; ${source} requires one every ${rule.every}`,
     );
   else {

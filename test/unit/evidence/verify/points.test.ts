@@ -88,7 +88,7 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
     problems: [],
     seen: [
-      'quorum-loss: no successful run yet, but none is overdue: the rule for this drill requires one every 26h, and took effect less than 26h ago',
+      'quorum-loss: no successful run yet; the rule for this drill requires one every 26h, and the first one is not due yet',
     ],
   });
   const now = NOW + 86_400_000;

@@ -68,6 +68,12 @@ test.for<[string, number, State[], string | undefined]>([
     `web runs 0 of 1 tasks (preparing, and an earlier task ended as rejected: ${BIND})`,
   ],
   [
+    'the error of another replica',
+    2,
+    [{ State: 'preparing' }, { slot: 2, State: 'rejected', desired: 'shutdown', Err: BIND }],
+    `web runs 0 of 2 tasks (preparing, and another task ended as rejected: ${BIND})`,
+  ],
+  [
     'the newest of several errors, when nothing starts',
     1,
     [
