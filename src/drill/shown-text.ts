@@ -7,7 +7,6 @@ import { salvageYaml, yamlLine } from '../support/yaml.ts';
 import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
 import { isJobPlan } from './job-plan.ts';
 import type { Drill } from './plan.ts';
-import { escapeRegExp } from '../support/escape-reg-exp.ts';
 
 /**
  * A word, a number, a word with a number behind it, or a short mix of both: `v1`. A longer mix may be a token. There is one way to match each: with
@@ -51,9 +50,29 @@ export function isShownAs(today: string, earlier: string): boolean {
   const [, digits = '', rest = ''] = /^[^…]*…([\da-f]{4})( (?:answers|accepts) .*)$/s.exec(earlier) ?? [];
   if (digits !== '' && name.endsWith(rest))
     return sha256(name.slice(0, name.length - rest.length)).startsWith(digits);
-  const pattern = escapeRegExp(name).replaceAll(/…[\da-f]{4}/g, '[^]*');
-  return !earlier.includes('…') && new RegExp(`^${pattern}$`).test(earlier);
+  return !earlier.includes('…') && isSpelledOut(today, earlier);
 }
+
+/** Whether `full` is `name` with each digest replaced by the text that it stands for. */
+function isSpelledOut(name: string, full: string): boolean {
+  const [, before = '', digits, after = ''] = /^([^…]*)…([\da-f]{16}|[\da-f]{4})(.*)$/s.exec(name) ?? [];
+  if (digits === undefined) return name === full;
+  if (!full.startsWith(before)) return false;
+  const [next = ''] = after.split('…');
+  const ends = Array.from({ length: full.length - before.length }, (_, index) => full.length - index);
+  return ends.some(
+    (end) =>
+      full.startsWith(next, end) &&
+      isSpelledOut(after, full.slice(end)) &&
+      listOriginals(before, full.slice(before.length, end)).some((text) => sha256(text).startsWith(digits)),
+  );
+}
+
+/** Returns the texts that a digest may be of: it also covers the visible start of the text, and not the quotes around a value. */
+const listOriginals = (before: string, hidden: string): string[] => [
+  hidden.replace(/^"(.*)"$/s, '$1'),
+  ...Array.from({ length: before.length + 1 }, (_, start) => before.slice(start) + hidden),
+];
 
 /** Returns the error without the words of a text that are not shown of it: some servers and programs repeat them. */
 export function withoutTyped(error: unknown, text: string, kind: keyof typeof SHOWN = 'sql'): unknown {

@@ -57,14 +57,9 @@ export async function keepProof(
   if (services) await write(restored, drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
 }
 
-/**
- * Whether the expectation with this name is among those that a proof lists. Older versions stored other names, which are matched loosely.
- * The exact name of one of today's expectations means only that one: `:80/` would also match `:80/?q=x`, whose query is hidden.
- */
-export function isAmong(name: string, holds: readonly string[], answers: RestoredStacks['answers']): boolean {
-  const current = new Set(answers.map(({ question }) => question.name));
-  return holds.some((stored) => (current.has(stored) ? stored === name : isShownAs(name, stored)));
-}
+/** Whether a proof lists the expectation with this name. Older versions stored other names for the same expectation. */
+export const isAmong = (name: string, holds: readonly string[]): boolean =>
+  holds.some((stored) => isShownAs(name, stored));
 
 function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: string): string {
   const test = 'note: as an extra test, your expectations were also run on empty volumes.';
@@ -72,7 +67,7 @@ function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: stri
   if (holds.length === 0) return `${test} All of them failed there, as they should. ${commit}`;
   // Two expectations look the same if they differ only in redacted text.
   const passed = answers.flatMap(({ question: { name, claim } }, index) =>
-    isAmong(name, holds, answers) ? `  - entry ${index + 1} under \`expect\`: ${claim}` : [],
+    isAmong(name, holds) ? `  - entry ${index + 1} under \`expect\`: ${claim}` : [],
   );
   return [
     `${test} The following passed without any data:`,

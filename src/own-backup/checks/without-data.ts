@@ -139,9 +139,7 @@ async function findWorthless(
     await keepProof(restored, drillFile, holding);
   }
   return answers
-    .filter(
-      ({ question: { name }, reply }) => reply.allowsNothing === true || isAmong(name, holding, answers),
-    )
+    .filter(({ question: { name }, reply }) => reply.allowsNothing === true || isAmong(name, holding))
     .map(({ question }) => question.name);
 }
 

@@ -93,6 +93,53 @@ test('a finding of an earlier version, which repeated the texts, can be closed',
   expect(findLess(task(shown('sql', sql)), task('select count(*) from orders'))).not.toBeNull();
 });
 
+test('a finding is not closed by another address whose query is hidden', () => {
+  const task = (name: string) => ({
+    rto: null,
+    rpo: null,
+    size: 'small',
+    expected: [`${name} answers with status 200`],
+  });
+  const retest = task(shown('address', ':80/?q=x'));
+  expect(findLess(retest, task(':80/uploads/a.jpg'))).not.toBeNull();
+  expect(listGone(retest, task(':80/uploads/a.jpg'))).toEqual([':80/uploads/a.jpg answers with status 200']);
+  expect(findLess(retest, task(':80/?q=x'))).toBeNull();
+});
+
+const page = (address: string, text: string) =>
+  `${shown('address', address)} answers with status 200, with ${shown('value', text)}`;
+
+test.for<[string, string, string]>([
+  [
+    page(':80/?q=x', 'Ada'),
+    ':80/?q=x answers with status 200, with "Ada"',
+    ':80/?q=y answers with status 200, with "Ada"',
+  ],
+  [
+    page(':80/', 'a, with "b"'),
+    ':80/ answers with status 200, with "a, with "b""',
+    ':80/ answers with status 200, with "a"',
+  ],
+  [
+    `db: ${shown('sql', "select 1\nfrom t where a = ': equal to '")}: equal to ${shown('value', 'x')}`,
+    "db: select 1\nfrom t where a = ': equal to ': equal to x",
+    "db: select 1\nfrom t where a = '': equal to x",
+  ],
+  [`web: ${shown('command', 'cat /a')}: succeeds`, 'web: cat /a: succeeds', 'web: cat /b: succeeds'],
+  [
+    `www${shown('files', '/customers/4711-hunter.pdf')}: at least 1`,
+    'www/customers/4711-hunter.pdf: at least 1',
+    'www/customers/*.pdf: at least 1',
+  ],
+])('%s is the name of %j, and not of %j', ([today, same, other]) => {
+  expect(isShownAs(today, same)).toBe(true);
+  expect(isShownAs(today, other)).toBe(false);
+  // Some versions wrote four digits.
+  const short = today.replaceAll(/(…[\da-f]{4})[\da-f]{12}/g, '$1');
+  expect(isShownAs(short, same)).toBe(true);
+  expect(isShownAs(short, other)).toBe(false);
+});
+
 test.for([
   ['a.drill.yml', 'secrets: { pin: { value: 73915528 } }'],
   ['a.drill.ts', "await stack(files, { secrets: { key: { env: 'KEY' }, pin: { value: '73915528' } } });"],

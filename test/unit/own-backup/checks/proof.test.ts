@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCheck } from '../../../../src/drill/run-check.ts';
+import { shown } from '../../../../src/drill/shown-text.ts';
 import type { CheckResult } from '../../../../src/model/check.ts';
 import { readStack } from '../../../../src/own-backup/compose/read-stack.ts';
 import type { Reply } from '../../../../src/own-backup/expect/question.ts';
-import { isAmong } from '../../../../src/own-backup/checks/kept-proof.ts';
 import type { RestoredStacks } from '../../../../src/own-backup/checks/restored.ts';
 import { needsData } from '../../../../src/own-backup/checks/without-data.ts';
 
@@ -149,6 +149,17 @@ test('beside them, a port that answers without any data proves nothing, either',
   });
 });
 
+test('a front page that answers without data says nothing about an address with a hidden query', async () => {
+  const search: Met = { name: `${shown('address', ':8080/?q=x')} answers with status 200`, of: 'web' };
+  const result = async () =>
+    (await judge([PAGE, search]))['the expectations depend on the restored data']?.result;
+  await remember([PAGE.name]);
+  expect(await result()).toBe('pass');
+  // An older version stored the whole address.
+  await remember([PAGE.name, ':8080/?q=x answers with status 200']);
+  expect(await result()).toBe('unproven');
+});
+
 test('a number that an emptied table has, too, proves nothing', async () => {
   await remember([]);
   const [zero, some] = [{ ...KEY, reply: { allowsNothing: true } as const }, KEY];
@@ -240,15 +251,4 @@ test('a proof of an older version counts, and notices changes from then on', asy
   ).toMatchObject({
     result: 'unproven',
   });
-});
-
-test('a front page that answers without data says nothing about an address with a hidden query', () => {
-  const search = ':8080/…0123456789abcdef answers with status 200';
-  const answers = [PAGE.name, search].map((name) => ({
-    question: { name },
-  })) as unknown as RestoredStacks['answers'];
-  expect(isAmong(PAGE.name, [PAGE.name], answers)).toBe(true);
-  expect(isAmong(search, [PAGE.name], answers)).toBe(false);
-  // An older version stored the whole address.
-  expect(isAmong(search, [':8080/?q=x answers with status 200'], answers)).toBe(true);
 });
