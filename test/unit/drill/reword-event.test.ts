@@ -16,3 +16,14 @@ test("the list of changes names a bind mount as the compose file does, and keeps
     check('./data'),
   );
 });
+
+test("an expectation's sentence is reworded like its name", () => {
+  const check = (path: string) => ({
+    event: 'check',
+    name: `${path}: at least 1`,
+    claim: `${path} should have at least 1 file`,
+  });
+  expect(rewordEvent(check('/srv/shop/data'), (text) => text.replace('/srv/shop', '.'))).toEqual(
+    check('./data'),
+  );
+});

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCheck } from '../../../src/drill/run-check.ts';
-import { notChecked } from '../../../src/model/check.ts';
+import { type CheckResult, notChecked } from '../../../src/model/check.ts';
 import { judgeChecks } from '../../../src/real-restore/outcome/outcome.ts';
 import { writeReport } from '../../../src/real-restore/outcome/report.ts';
 import type { Plan } from '../../../src/real-restore/plan/plan.ts';
@@ -37,5 +37,19 @@ test('a restore shows a check without data as not checked, and does not count it
   expect(printed).toMatch(/Restored: .* 1 check passed \(1 not checked\)/);
   expect(await readFile(await writeReport(reports, outcome, []), 'utf8')).toMatch(
     /Not checked.*uploads.*there are none/s,
+  );
+});
+
+test('an unproven restore names an expectation by its sentence', () => {
+  const check = {
+    name: 'db: select 1',
+    result: 'unproven',
+    required: true,
+    detail: 'no answer',
+  } as CheckResult;
+  const plan = { job: { name: 'shop' }, gaps: [] } as unknown as Plan;
+  expect(judgeChecks(plan, [check]).reason).toBe('db: select 1: no answer');
+  expect(judgeChecks(plan, [{ ...check, claim: 'the query should succeed' }]).reason).toBe(
+    'the query should succeed: no answer',
   );
 });
