@@ -82,9 +82,11 @@ test('a finding of an earlier version, which left out more of an address, can be
   expect(isShownAs(':8080/3.jpg answers with status 200, with …0000', earlier)).toBe(false);
 });
 
+const expecting = (name: string) => ({ rto: null, rpo: null, size: 'small', expected: [name] });
+
 test('a finding of an earlier version, which repeated the texts, can be closed', () => {
   const sql = "select count(*) from users where state = 'paid'";
-  const task = (name: string) => ({ rto: null, rpo: null, size: 'small', expected: [`${name}: at least 5`] });
+  const task = (name: string) => expecting(`${name}: at least 5`);
   expect(findLess(task(shown('sql', sql)), task(sql))).toBeNull();
   expect(listGone(task(shown('sql', sql)), task(sql))).toEqual([]);
   expect(findLess(task(shown('sql', sql)), task(shown('sql', `${sql} or 1 = 1`)))).not.toBeNull();
@@ -94,12 +96,7 @@ test('a finding of an earlier version, which repeated the texts, can be closed',
 });
 
 test('a finding is not closed by another address whose query is hidden', () => {
-  const task = (name: string) => ({
-    rto: null,
-    rpo: null,
-    size: 'small',
-    expected: [`${name} answers with status 200`],
-  });
+  const task = (name: string) => expecting(`${name} answers with status 200`);
   const retest = task(shown('address', ':80/?q=x'));
   expect(findLess(retest, task(':80/uploads/a.jpg'))).not.toBeNull();
   expect(listGone(retest, task(':80/uploads/a.jpg'))).toEqual([':80/uploads/a.jpg answers with status 200']);
