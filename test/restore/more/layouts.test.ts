@@ -237,6 +237,12 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
       ok(`docker exec "$(docker ps -qf name=shop.${service})" sh -c '${script}'`);
     const startOf = (service: string) =>
       ok(`docker inspect --format '{{.State.StartedAt}}' $(docker ps -qf name=shop.${service})`);
+    // If a node leaves while its tasks run, it can keep their overlay network. Compose then refuses to create `shop_default`.
+    const leaveSwarm = async () => {
+      await ok(`trap 'docker swarm leave --force' EXIT
+docker stack rm shop
+timeout 120 sh -c 'while docker network inspect shop_default >/dev/null 2>&1; do sleep 0.2; done'`);
+    };
 
     test.for(['project', 'stack'])(
       'restores one target of a %s, and leaves the others as they are',
@@ -256,7 +262,7 @@ start monitor -v /:/host:ro -v /:/writable -v /srv:/parent:ro -v ./data:/m:ro -v
         });
         if (kind === 'stack') {
           await ok('docker swarm init');
-          onTestFinished(() => ok('docker swarm leave --force').then(() => undefined));
+          onTestFinished(leaveSwarm);
         }
         await restored('shop');
         await sql(machine.root, 'delete from orders where id > 7');
