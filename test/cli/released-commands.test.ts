@@ -50,21 +50,24 @@ function broken(old: CommandShape, today: CommandShape | undefined): string[] {
   ];
 }
 
-describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642'])('since %s', (commit) => {
-  test('every command takes what it took', async () => {
-    const before = await commandsOf(commit);
-    const all = Object.entries(before).map(([words, old]) => [words, broken(old, now[words])]);
-    expect(Object.fromEntries(all)).toEqual(
-      Object.fromEntries(Object.keys(before).map((words) => [words, []])),
-    );
-    expect(Object.keys(before).length).toBeGreaterThan(20);
-  });
+describe.for(['5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509'])(
+  'since %s',
+  (commit) => {
+    test('every command takes what it took', async () => {
+      const before = await commandsOf(commit);
+      const all = Object.entries(before).map(([words, old]) => [words, broken(old, now[words])]);
+      expect(Object.fromEntries(all)).toEqual(
+        Object.fromEntries(Object.keys(before).map((words) => [words, []])),
+      );
+      expect(Object.keys(before).length).toBeGreaterThan(20);
+    });
 
-  test('the program lists every command', async () => {
-    const before = Object.keys(await commandsOf(commit));
-    expect(before.filter((words) => !words.includes(' ') && !listed.has(words))).toEqual([]);
-  });
-});
+    test('the program lists every command', async () => {
+      const before = Object.keys(await commandsOf(commit));
+      expect(before.filter((words) => !words.includes(' ') && !listed.has(words))).toEqual([]);
+    });
+  },
+);
 
 test('the comparison names what is gone, and what must be given now', () => {
   const old = { arguments: ['[drill...]'], flags: ['--tag <tag>', '--keep'], mandatory: [] };

@@ -106,6 +106,22 @@ test(
   },
 );
 
+test(
+  'the drills of e35e4509 find their manifest, and the fixtures of their backup job',
+  needs({ 'Docker Compose': (await findCompose().catch(() => undefined)) !== undefined }),
+  async () => {
+    await using shop = await openReleasedProject('e35e4509');
+    const { exitCode, stdout } = await shop.run('validate', 'shop');
+    expect(exitCode, stdout).toBe(0);
+    expect(stdout).toContain('manifest: /manifest.json.gz (new, ');
+
+    const check = async () => (await loadDrillFile(shop.path('drills/example.drill.yml'))).plan.check?.();
+    expect((await check())?.filter(({ state }) => state === 'missing')).toEqual([]);
+    await rm(shop.path('example/fixtures/shop.sql'));
+    await expect(check()).rejects.toThrow(/shop\.sql/);
+  },
+);
+
 test('without-drill.yml of ad511642 still exempts its project', async () => {
   await using shop = await openReleasedProject('ad511642');
   const find = () => projectsWithoutDrill(shop.path('drills'));

@@ -67,6 +67,13 @@ const RELEASES = [
     then: '2026-12-29T21:00:00Z',
     runs: [{ directory: '2026-12-29T20-14-12Z', verdict: 'recovered' }],
   },
+  {
+    commit: 'e35e4509',
+    drill: 'shop',
+    run: '2027-01-04T04-46-01Z',
+    then: '2027-01-04T06:00:00Z',
+    runs: [{ directory: '2027-01-04T04-46-01Z', verdict: 'recovered' }],
+  },
 ] as const;
 
 /** The points of `verify` that pass as long as nobody changes what was stored. */
@@ -215,7 +222,7 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
     };
     for (const format of ['oscal', 'cyclonedx', 'page'])
       expect(await exported(stored, '--format', format), format).toContain(drill);
-    const period = ['--from', '2026-12-01', '--to', '2026-12-31'];
+    const period = ['--from', '2026-12-01', '--to', '2027-01-31'];
     expect(await exported('reports', '--format', 'page', ...period)).toContain(drill);
 
     await rm(project.path(`${stored}/evidence.sigstore.json`));
@@ -327,20 +334,23 @@ test('status says how much of a backup in parts the drills of 1b8b5ce4 have rest
   );
 });
 
-test('the restore reports of ad511642 count as no runs, and survive the removal of old runs', async () => {
-  project = await openReleasedProject('ad511642');
-  const list = () => readdir(project.path('reports/restores'), { recursive: true });
-  const before = await list();
-  expect(before.filter((file) => file.endsWith('report.json'))).toHaveLength(2);
-  expect(json(await project.run('history', '--json'))).toHaveLength(1);
-  const { exitCode, stderr } = await project.run(
-    'clean',
-    '--old-runs',
-    '--keep',
-    '1d',
-    '--signing-key',
-    'night.pem',
-  );
-  expect(exitCode, stderr).toBe(0);
-  expect(await list()).toEqual(before);
-});
+test.for(['ad511642', 'e35e4509'] as const)(
+  'the restores of %s count as no runs, and their files survive the removal of old runs',
+  async (commit) => {
+    project = await openReleasedProject(commit);
+    const list = () => readdir(project.path('reports/restores'), { recursive: true });
+    const before = await list();
+    expect(before.filter((file) => /report\.json$|^rollback-.*\.sh$/.test(file))).toHaveLength(2);
+    expect(json(await project.run('history', '--json'))).toHaveLength(1);
+    const { exitCode, stderr } = await project.run(
+      'clean',
+      '--old-runs',
+      '--keep',
+      '1d',
+      '--signing-key',
+      'night.pem',
+    );
+    expect(exitCode, stderr).toBe(0);
+    expect(await list()).toEqual(before);
+  },
+);

@@ -1,22 +1,22 @@
-// The real 0.2.0 begins a restore over the user's data and is killed. Today's program finishes it, and can roll back both.
+// A real earlier release begins a restore over the user's data and is killed. Today's program finishes it, and can roll back both.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { withCommit } from '../../../bench/other-commit.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
-import { needs } from '../../support/needs.ts';
+import { needs, skipWithout } from '../../support/needs.ts';
 import { ROOT } from '../../support/program.ts';
 import { commandsAfter, Hoster } from '../support/machines.ts';
 import { sql } from '../support/shop.ts';
 import { DB, drillWith, DUMP, FILES, layOut, rentWithImages, webWith } from '../support/small-project.ts';
 
-const RELEASE = 'ad511642';
-const hasRelease = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: ROOT }).status === 0;
+const hasRelease = (commit: string): boolean =>
+  spawnSync('git', ['cat-file', '-e', commit], { cwd: ROOT }).status === 0;
 
 /** Builds it at /mnt/released. */
-const installRelease = (hoster: Hoster): Promise<void> =>
-  withCommit(RELEASE, async (tree) => {
+const installRelease = (hoster: Hoster, commit: string): Promise<void> =>
+  withCommit(commit, async (tree) => {
     await execa(process.execPath, ['src/cli/start.mjs', '--version'], {
       cwd: tree,
       env: { NODE_OPTIONS: '' },
@@ -32,12 +32,13 @@ kill -KILL $!; cp /mnt/backup/shop.sql /srv/backup`;
 
 const USER_FILES = '/media/1.txt /bills/mine /sessions/mine';
 
-test(
-  'finishes a killed restore of 0.2.0, and rolls back to the data from before it',
-  needs('root', { [`commit ${RELEASE}`]: hasRelease }),
-  async () => {
+test.for(['ad511642', 'e35e4509'])(
+  'finishes a killed restore of %s, and rolls back to the data from before it',
+  needs('root'),
+  async (commit, context) => {
+    skipWithout(context, { [`commit ${commit}`]: hasRelease(commit) });
     await using hoster = await Hoster.open();
-    const [machine] = await Promise.all([rentWithImages(hoster), installRelease(hoster)]);
+    const [machine] = await Promise.all([rentWithImages(hoster), installRelease(hoster, commit)]);
     const { root } = machine;
     const ok = (script: string): Promise<string> => root.ok(`cd /srv/shop; ${script}`);
     await layOut(machine, {

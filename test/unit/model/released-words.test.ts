@@ -45,3 +45,15 @@ test.for(['31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642'] as const)(
     expect(checks.map(nameInLedger)).toEqual(names);
   },
 );
+
+test('the checks of e35e4509 have the names that it wrote into its ledger', async () => {
+  await using project = await openReleasedProject('e35e4509');
+  const read = (file: string): string => readFileSync(project.path(`reports/${file}`), 'utf8');
+  const { events } = parseJournal(read('latest/example/journal.jsonl'));
+  const end = JSON.parse(read('ledger.jsonl').split('\n')[1] ?? '') as { drills: { expected: string[] }[] };
+  const expected = end.drills[1]?.expected ?? [];
+  expect(expected).toHaveLength(7);
+  expect(selectEvents(events, 'check').map(({ check }) => nameInLedger(check))).toEqual(
+    expect.arrayContaining(expected),
+  );
+});

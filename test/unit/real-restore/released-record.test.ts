@@ -1,8 +1,9 @@
-// The records of restores that 0.2.0 did not finish.
+// The records of restores that released versions left on a machine.
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { RestoreRecord } from '../../../src/real-restore/machine/record.ts';
 import { migrateRecord } from '../../../src/real-restore/machine/released-record.ts';
-import { releasedRecord } from '../../support/released.ts';
+import { released, releasedRecord } from '../../support/released.ts';
 
 test.for(['filling', 'filling-after-set-aside', 'starting'])(
   'opens %s, and trusts none of its results',
@@ -26,4 +27,11 @@ test('keeps what each earlier run has set aside, the oldest first', () => {
 
 test('refuses a record of another version', () => {
   expect(migrateRecord({ ...releasedRecord('filling'), version: 3 }, 'then')).toBeUndefined();
+});
+
+test.for(['filling-after-set-aside', 'done'])('opens %s of e35e4509 whole', (name) => {
+  const text = readFileSync(released(`e35e4509/records/${name}.json`), 'utf8');
+  // Only the helper that holds the lock reads this field.
+  const { writer: _, ...stored } = JSON.parse(text) as Record<string, unknown>;
+  expect(RestoreRecord.parse(stored)).toMatchObject(stored);
 });

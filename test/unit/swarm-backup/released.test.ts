@@ -22,7 +22,7 @@ afterEach(() => rm(home, { recursive: true }));
 const secret = async (file: string): Promise<string> => (await readFile(released(file), 'utf8')).trim();
 const byIdentity = async (): Promise<OpeningKey> => ({ identities: [await secret('identity.txt')] });
 
-describe.for(['f6ad09a', '5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642'])(
+describe.for(['f6ad09a', '5cb3cbe', '31c85e4', '3849aa63', '3110a09c', '1b8b5ce4', 'ad511642', 'e35e4509'])(
   'a swarm file of %s',
   (commit) => {
     test('is unpacked, and has all that an engine needs', async () => {
