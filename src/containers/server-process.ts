@@ -1,6 +1,12 @@
 // A database server in a service's container: whose user its process is, and what its image was told.
+import type { Seconds } from '../support/clock.ts';
 import { finding, labFailure } from '../support/errors.ts';
 import { execInTask, type ServiceTask } from './task.ts';
+
+export interface ConnectOptions {
+  /** How long each client program waits for the server to accept it. Default: without a limit. */
+  readonly connectTimeout?: Seconds;
+}
 
 /** Nix starts `.postgres-wrapped`, and the kernel keeps 15 characters of a name. */
 const WRAPPED = /^\.(\w+)-w\w*$/;

@@ -8,6 +8,8 @@ export interface DataStore extends Database {
   readonly findBackups: FindBackups;
   /** What writes them, for the comment of a line whose path is not known. */
   readonly writtenBy: string;
+  /** Set if no test has run its commands against a real server. */
+  readonly isUntried?: true;
   /** Whether its makers call a copy of its folder a backup, also while it runs. */
   readonly mayBeCopied?: true;
   /** Returns what restores them; undefined unless that was tried with such a server. */

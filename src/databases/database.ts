@@ -4,6 +4,7 @@ import type { ServiceRef } from '../containers/task.ts';
 import type { Volume } from '../containers/volume.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
+import type { Seconds } from '../support/clock.ts';
 import type { LiveTable } from './common/live-count.ts';
 import type { RowSource } from './common/row-source.ts';
 import type { Described, Variables } from './described.ts';
@@ -125,8 +126,16 @@ export interface Count {
   readonly part?: string;
   /** Returns the number of each part. Default: each line has a number, then a name. */
   read?(printed: string): Numbers;
-  /** The same without entries that expire, which a restore may lack. */
-  readPersistent?(printed: string): Numbers;
+  /** What differs when `swarm-drill manifest` counts in production. */
+  readonly live?: LiveCount;
+}
+
+export interface LiveCount {
+  /** It has the time for exact counts in `COUNT_SECONDS`. */
+  readonly command?: Count['command'];
+  read?(printed: string): LiveTable[];
+  /** For an image without a shell, which would end the client: returns the variables with which the client ends by itself in time. */
+  limitTo?(timeout: Seconds): Variables;
 }
 
 /** For a store that prints one number. @param pattern finds it */

@@ -1,13 +1,12 @@
 // `swarm-drill manifest` on a real engine. The tests share one machine.
 import { createHash } from 'node:crypto';
-import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { FileEntry, Manifest } from '../../src/manifest/format.ts';
-import { readManifest } from '../../src/manifest/read.ts';
 import { Hoster, INVENTORY, type NewMachine } from '../restore/support/machines.ts';
 import { writeBundle } from '../support/bundle.ts';
 import { needs } from '../support/needs.ts';
 import { PSQL, startProduction, until, UPLOADS } from './support/production.ts';
+import { readRecorded } from './support/recorded.ts';
 
 const OUTPUT = '/srv/dumps/manifest.json.gz';
 const RECORD = `swarm-drill manifest --output ${OUTPUT}`;
@@ -30,10 +29,7 @@ describe('swarm-drill manifest', needs('root', 'busybox', 'sqlite3'), () => {
   let hoster: Hoster;
   let machine: NewMachine;
 
-  async function recorded(): Promise<Manifest> {
-    const bytes = Buffer.from(await machine.root.ok(`base64 ${OUTPUT}`), 'base64');
-    return readManifest(async () => Readable.from([bytes]), OUTPUT);
-  }
+  const recorded = (): Promise<Manifest> => readRecorded(machine, OUTPUT);
 
   beforeAll(async () => {
     hoster = await Hoster.open();

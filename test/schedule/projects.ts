@@ -170,6 +170,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     files: ['applications/manifest/*'],
     workers: 1,
   },
+  // `swarm-drill manifest` with each data store, and beside writers and migrations.
+  'manifest-more': { when: 'saturday', files: ['manifest/more/*'], workers: 1 },
   // The other backups of the data stores, cut and lacking ones, and physical backups.
   'stores-more': { when: 'sunday', files: ['stores/more/*'], workers: 1 },
   // Tests of the other projects that take long and rarely break, and what every release wrote.

@@ -41,6 +41,7 @@ export const manifestSubcommand = new Command('manifest')
   .addOption(
     timeoutOption('--count-timeout', 'timeout for the exact row counts of each server or SQLite file', '1m'),
   )
+  .option('--count-untested', 'also run the counting commands that were never tested with a real server')
   .option('--no-hashes', 'do not hash a sample of the files')
   .option('--strict', 'exit with code 2 after a failure or a warning')
   .addHelpText('after', examples)

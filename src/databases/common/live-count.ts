@@ -1,15 +1,18 @@
-// Counts the tables of a production server. The client gets one statement at a time, so no work is queued if this process is killed.
+// Counts the tables of a production server, which always goes first: a statement locks one table, partition or view, and is tried again
+// later if another session has that lock. The client gets its statements as they are due, so little is queued if this process is killed.
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonic, seconds } from '../../support/clock.ts';
 import type { ContainerProcess } from '../../lab/engine/start-process.ts';
 import type { Definition } from './definition.ts';
 
-/** How long a statement waits for a lock. */
-export const LOCK_TIMEOUT = seconds(1);
-/** A schema change waits for a count, and writers queue behind the schema change. */
-const COUNT_TIMEOUT = seconds(10);
-/** For queries of the catalog. */
+/** How long a client waits for the server to accept it. */
+export const CONNECT_TIMEOUT = seconds(10);
+/** The longest that a statement holds the lock of a table. A schema change waits for it, and writers queue behind the schema change. */
+export const COUNT_TIMEOUT = seconds(10);
+/** For listing the databases and tables. */
 export const STATEMENT_TIMEOUT = seconds(60);
+export const LOCKED = 'the table is locked or unreadable';
 export const OVER_BUDGET = 'counting exceeded the time budget';
 
 export interface LiveTable {
@@ -80,22 +83,82 @@ export function openSession(
 export const timeoutUntil = (deadline: number): number =>
   Math.ceil(Math.min(COUNT_TIMEOUT, deadline - monotonic()) * 1000);
 
-type Rows = Pick<LiveTable, 'rows' | 'estimated'>;
+/** Most migrations have ended after these pauses. */
+const RETRY_PAUSES_MS = [100, 300, 600];
+/** Each failure is a line in the server's log, and thousands of partitions may be locked. */
+const RETRY_LIMIT = seconds(2);
 
-/** @param statement returns SQL that counts with a server-side timeout, in milliseconds */
-export async function countOrEstimate(
+/**
+ * Reads each item, and then again those for which `read` returned undefined. No lock is held in between.
+ * @returns the results of the items that could be read
+ */
+export async function readEach<Item, Result>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Result | undefined>,
+): Promise<Map<Item, Result>> {
+  const results = new Map<Item, Result>();
+  const readRest = async (until: number): Promise<void> => {
+    for (const item of items) {
+      const result = results.has(item) || monotonic() > until ? undefined : await read(item);
+      if (result !== undefined) results.set(item, result);
+    }
+  };
+  await readRest(Infinity);
+  const until = monotonic() + RETRY_LIMIT;
+  for (const pause of RETRY_PAUSES_MS) {
+    if (results.size === items.length) break;
+    await sleep(pause);
+    await readRest(until);
+  }
+  return results;
+}
+
+/** As `readEach`, for a single read. */
+export const readWithRetries = async <Result>(
+  read: () => Promise<Result | undefined>,
+): Promise<Result | undefined> => (await readEach([read], read)).get(read);
+
+/** What one statement counts: a table, or one of its partitions or chunks. */
+export interface TablePart {
+  /** SQL for the FROM clause. */
+  readonly from: string;
+  readonly estimate: number | null;
+}
+
+export type Rows = Pick<LiveTable, 'rows' | 'estimated'>;
+
+/**
+ * Counts the parts, the small ones first, so that a large one cannot use up their time.
+ * @param setTimeout returns SQL that sets the server-side timeout, in milliseconds
+ * @returns a function that adds up the parts of a table. The sum is an estimate unless all of them were counted.
+ */
+export async function countParts(
   session: LiveSession,
-  statement: (timeout: number) => string,
-  estimate: number | null,
+  parts: readonly TablePart[],
+  setTimeout: (milliseconds: number) => string,
   deadline: number,
-): Promise<Rows> {
-  const began = monotonic();
-  const timeout = timeoutUntil(deadline);
-  if (timeout <= 0) return { rows: estimate, estimated: OVER_BUDGET };
-  const [rows = ''] = await session.query(statement(timeout));
-  if (/^\d+$/.test(rows)) return { rows: Number(rows) };
-  const isLate = (monotonic() - began) * 1000 >= timeout;
-  return { rows: estimate, estimated: isLate ? OVER_BUDGET : 'the table is locked or unreadable' };
+): Promise<(parts: readonly TablePart[]) => Rows> {
+  const bySize = parts.toSorted((one, other) => (one.estimate ?? 0) - (other.estimate ?? 0));
+  const counts = await readEach(bySize, async ({ from, estimate }): Promise<Rows | undefined> => {
+    const began = monotonic();
+    const timeout = timeoutUntil(deadline);
+    const [rows = ''] =
+      timeout > 0 ? await session.query(`${setTimeout(timeout)} SELECT count(*) FROM ${from};`) : [];
+    if (/^\d+$/.test(rows)) return { rows: Number(rows) };
+    const isLate = (monotonic() - began) * 1000 >= timeout;
+    return isLate ? { rows: estimate, estimated: OVER_BUDGET } : undefined;
+  });
+  return (ofTable) =>
+    addUp(ofTable.map((part) => counts.get(part) ?? { rows: part.estimate, estimated: LOCKED }));
+}
+
+function addUp(parts: readonly Rows[]): Rows {
+  const estimated = parts.find((part) => part.estimated !== undefined)?.estimated;
+  const isKnown = parts.every(({ rows }) => rows !== null);
+  return {
+    rows: isKnown ? parts.reduce((sum, { rows }) => sum + (rows ?? 0), 0) : null,
+    ...(estimated !== undefined && { estimated }),
+  };
 }
 
 /** Larger keys are usually timestamps, hashes or random numbers. */

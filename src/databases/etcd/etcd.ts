@@ -51,9 +51,13 @@ export const ETCD: DataStore = {
   writtenBy: 'etcdctl snapshot save',
   tool: () => SNAPSHOT_RESTORE,
   notReady: /no leader|context deadline exceeded/,
-  count: oneNumber(
-    'keys',
-    ['etcdctl', 'get', '', '--prefix', '--keys-only', '--limit=1', '--write-out=fields'],
-    /"Count" : (\d+)/,
-  ),
+  count: {
+    ...oneNumber(
+      'keys',
+      ['etcdctl', 'get', '', '--prefix', '--keys-only', '--limit=1', '--write-out=fields'],
+      /"Count" : (\d+)/,
+    ),
+    // etcdctl refuses a flag whose variable the container has, too.
+    live: { limitTo: (timeout) => ({ ETCDCTL_COMMAND_TIMEOUT: `${timeout}s` }) },
+  },
 };

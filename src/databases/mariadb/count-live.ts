@@ -1,78 +1,101 @@
-// Counts every database of a MariaDB or MySQL server in production: read-only, with one transaction per table.
+// Counts every database of a MariaDB or MySQL server in production: read-only, with one transaction per table or partition. A query of
+// `information_schema` releases each table before it opens the next one.
 import type { ServiceRef } from '../../containers/task.ts';
+import { groupBy } from '../../support/backports/backports.ts';
 import type { Definition } from '../common/definition.ts';
 import {
-  countOrEstimate,
+  CONNECT_TIMEOUT,
+  COUNT_TIMEOUT,
+  countParts,
   deletedBySerial,
   type LiveLimits,
   type LiveServer,
   type LiveSession,
   type LiveTable,
-  LOCK_TIMEOUT,
+  LOCKED,
   openSession,
-  STATEMENT_TIMEOUT,
+  readWithRetries,
+  type Rows,
   timeoutUntil,
 } from '../common/live-count.ts';
 import { MEMBERS, parseCatalog, selectCatalog } from './catalog.ts';
-import { USER_TABLES } from './counted.ts';
 import { toDefinitions } from './definitions.ts';
+import { type Listed, listPartitions, listTables, queryWhole, setTimeoutSql } from './list-live.ts';
 import { clientCommand, findServer, isMariadb, type MariadbServer, SCRIPT_OPTIONS } from './server.ts';
-import { quoteName } from './sql.ts';
 
-/** MySQL 8 caches its statistics for a day by default. */
+/** MySQL waits for a lock for at least a second, caches its statistics for a day, and counts with four threads unless it is told otherwise. */
 const SESSION = `SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY;
-  SET SESSION autocommit = 1, sql_select_limit = 18446744073709551615, lock_wait_timeout = ${LOCK_TIMEOUT}
-    /*!80003 , information_schema_stats_expiry = 0 */;`;
-
-/** Small tables come first, so that a large one cannot use up their time. The last line is the number of errors. */
-const LIST = `SELECT hex(table_schema), hex(table_name), engine, table_rows, auto_increment FROM ${USER_TABLES} ORDER BY table_rows;
-  SELECT @@error_count;`;
-
-/** Readers of these storage engines block no writer. */
-const MULTI_VERSION = /^(?:InnoDB|RocksDB)$/i;
-/** Other engines report an arbitrary number, or rows that are stored elsewhere. */
-const HAS_ROW_COUNT = /^(?:InnoDB|RocksDB|MyISAM|Aria|MEMORY|ARCHIVE)$/i;
+  SET SESSION autocommit = 1, sql_select_limit = 18446744073709551615, lock_wait_timeout = 0,
+    sql_mode = replace(@@sql_mode, 'NO_BACKSLASH_ESCAPES', '')
+    /*!80003 , information_schema_stats_expiry = 0 */ /*!80014 , innodb_parallel_read_threads = 1 */;`;
 
 const CONNECTION_ERROR = /^ERROR 20\d\d /m;
-
-const setTimeoutSql = (server: MariadbServer, milliseconds: number): string =>
-  `SET SESSION ${isMariadb(server) ? `max_statement_time = ${milliseconds / 1000}` : `max_execution_time = ${milliseconds}`};`;
 
 export async function countLiveMariadb(
   service: ServiceRef,
   { deadline, signal }: LiveLimits,
 ): Promise<LiveServer> {
-  const server = await findServer(service);
+  const server = await findServer(service, { connectTimeout: CONNECT_TIMEOUT });
   using session = await connect(server, signal);
-  const listed = await session.query(SESSION + setTimeoutSql(server, STATEMENT_TIMEOUT * 1000) + LIST);
-  if (listed.pop() !== '0' && listed.length === 0)
-    return { databases: [], unknown: 'its tables could not be listed' };
-  const databases = new Map<string, LiveTable[]>();
-  for (const line of listed) {
-    const columns = line.split('\t');
-    const [database = '', name = ''] = columns.slice(0, 2).map((hex) => Buffer.from(hex, 'hex').toString());
-    const [, , engine = '', rows, nextId] = columns;
-    const estimate = HAS_ROW_COUNT.test(engine) && rows !== 'NULL' ? Number(rows) : null;
-    const statement = (timeout: number): string =>
-      `${setTimeoutSql(server, timeout)} SELECT count(*) FROM ${quoteName(database)}.${quoteName(name)};`;
-    const counted = MULTI_VERSION.test(engine)
-      ? await countOrEstimate(session, statement, estimate, deadline)
-      : { rows: estimate, estimated: 'counting could block writers' };
-    const tables = databases.get(database) ?? [];
-    databases.set(database, tables);
-    tables.push({
-      name,
-      ...counted,
-      ...deletedBySerial(Number(nextId) - 1, counted.rows),
-      ...(engine === 'MEMORY' && { isVolatile: true }),
-    });
+  if (!(await limitSession(session, server)))
+    return { databases: [], unknown: 'the server does not accept the timeouts that protect other sessions' };
+  const listed = await listTables(session, server);
+  if (!listed) return { databases: [], unknown: 'its tables could not be listed' };
+  const parts = listed.flatMap((table) => table.parts ?? []);
+  const rowsOf = await countParts(session, parts, (timeout) => setTimeoutSql(server, timeout), deadline);
+  const tables: { readonly database: string; readonly table: LiveTable }[] = [];
+  for (const table of listed) {
+    const counted = table.parts && (await unlessRepartitioned(session, server, table, rowsOf(table.parts)));
+    tables.push({ database: table.database, table: describeTable(table, counted) });
   }
+  const databases = [...groupBy(tables, ({ database }) => database)].map(([name, own]) => ({
+    name,
+    tables: own.map(({ table }) => table),
+  }));
+  const names = databases.map(({ name }) => name);
   return {
-    databases: [...databases].map(([name, tables]) => ({ name, tables })),
+    databases,
     defaultDatabase: server.database,
     ...(server.user === 'root'
-      ? { definitions: await readDefinitions(session, server, [...databases.keys()], deadline) }
+      ? { definitions: await readDefinitions(session, server, names, deadline) }
       : { unknown: 'the account is not root, and may not see every database' }),
+  };
+}
+
+/** Returns whether the timeouts are in effect: the client continues after a setting that the server does not know. */
+async function limitSession(session: LiveSession, server: MariadbServer): Promise<boolean> {
+  const timeout = isMariadb(server) ? '@@max_statement_time' : '@@max_execution_time';
+  const [isLimited] = await session.query(
+    `${SESSION} ${setTimeoutSql(server, COUNT_TIMEOUT * 1000)} SELECT ${timeout} > 0 AND @@lock_wait_timeout <= 1;`,
+  );
+  return isLimited === '1';
+}
+
+/** A migration between two counts may have moved rows into a partition that was not counted. */
+async function unlessRepartitioned(
+  session: LiveSession,
+  server: MariadbServer,
+  table: Listed,
+  counted: Rows,
+): Promise<Rows> {
+  if (!table.isPartitioned || counted.estimated !== undefined) return counted;
+  const now = await readWithRetries(() => listPartitions(session, server, table));
+  const namesOf = (parts: Listed['parts']) => String(parts?.map(({ from }) => from).sort());
+  if (namesOf(now) === namesOf(table.parts)) return counted;
+  const rows = Math.max(counted.rows ?? 0, table.estimate ?? 0);
+  return { rows, estimated: now ? 'its partitions changed while it was counted' : LOCKED };
+}
+
+/** @param counted undefined if no statement may count it */
+function describeTable({ name, engine, estimate, lastId }: Listed, counted: Rows | undefined): LiveTable {
+  if (engine === undefined) return { name, rows: null, estimated: LOCKED };
+  const rows = counted ?? { rows: estimate, estimated: 'counting could block writers' };
+  return {
+    name,
+    ...rows,
+    // A low estimate would pass for deletions, which excuse missing rows. Engines with table locks know their exact number.
+    ...(counted?.estimated === undefined && deletedBySerial(lastId, rows.rows)),
+    ...(engine === 'MEMORY' && { isVolatile: true }),
   };
 }
 
@@ -84,13 +107,8 @@ async function readDefinitions(
 ): Promise<Definition[] | undefined> {
   let lines: string[] = [];
   for (const statement of selectCatalog(databases)) {
-    const timeout = timeoutUntil(deadline);
-    if (timeout <= 0) return undefined;
-    // The catalog skips a locked table with only a warning.
-    const rows = await session.query(
-      `${setTimeoutSql(server, timeout)} ${statement}; SELECT @@warning_count;`,
-    );
-    if (rows.pop() !== '0') return undefined;
+    const rows = await readWithRetries(() => queryWhole(session, server, statement, timeoutUntil(deadline)));
+    if (!rows) return undefined;
     lines = lines.concat(rows);
   }
   return toDefinitions(parseCatalog(lines.concat(await session.query(MEMBERS))));
@@ -115,7 +133,7 @@ async function connect(server: MariadbServer, signal: AbortSignal): Promise<Live
   // The last count may have left a timeout of one millisecond.
   return openSession(
     client,
-    (text) => `${setTimeoutSql(server, STATEMENT_TIMEOUT * 1000)} SELECT '${text}';`,
+    (text) => `${setTimeoutSql(server, COUNT_TIMEOUT * 1000)} SELECT '${text}';`,
     signal,
   );
 }

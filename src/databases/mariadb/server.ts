@@ -1,7 +1,7 @@
 // A MariaDB or MySQL server in the container of a service, and the client programs of its own image.
 import type { Readable } from 'node:stream';
 import { DrillError, finding } from '../../support/errors.ts';
-import { findServerProcess } from '../../containers/server-process.ts';
+import { type ConnectOptions, findServerProcess } from '../../containers/server-process.ts';
 import {
   execInTask,
   findTask,
@@ -22,7 +22,7 @@ export interface MariadbService extends ServiceRef {
   readonly passwordFile?: string;
 }
 
-export interface MariadbServer {
+export interface MariadbServer extends ConnectOptions {
   readonly task: ServiceTask;
   readonly user: string;
   /** Stays in memory. */
@@ -41,13 +41,17 @@ export interface MariadbServer {
 export const isMariadb = ({ version }: Pick<MariadbServer, 'version'>): boolean => /mariadb/i.test(version);
 
 /** Finds the server and logs in. @throws DrillError `not-running`, `no-server`, `no-access` */
-export async function findServer(service: MariadbService): Promise<MariadbServer> {
+export async function findServer(
+  service: MariadbService,
+  options: ConnectOptions = {},
+): Promise<MariadbServer> {
   const task = await findTask(service);
   const { owner } = await findServerProcess(task, 'MariaDB or MySQL', ['mariadbd', 'mysqld']);
   const script = 'command -v mariadb || command -v mysql; cat /proc/net/unix';
   const { output } = await execInTask(task, ['sh', '-c', script], { code: 'no-server' });
   const { logins, database } = await readLogins(task, service);
   const place = {
+    ...options,
     task,
     owner,
     database: service.database ?? database,
@@ -89,7 +93,7 @@ export const FAILED = 'mariadb-failed';
 
 /** Returns how a client program is started next to the server, without settings of the image. */
 export const clientCommand = (
-  { owner, socket, user, password }: MariadbServer,
+  { owner, socket, user, password, connectTimeout }: MariadbServer,
   [program, ...args]: readonly [string, ...string[]],
 ) => ({
   // MYSQL_HOST of an env file that the server shares with its application would send the client there.
@@ -100,6 +104,7 @@ export const clientCommand = (
     '--protocol=socket',
     `--socket=${socket}`,
     `--user=${user}`,
+    ...(connectTimeout === undefined ? [] : [`--connect-timeout=${connectTimeout}`]),
     ...args,
   ],
   user: owner,

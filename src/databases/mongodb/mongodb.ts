@@ -1,13 +1,14 @@
 // MongoDB, from an archive or a folder of mongodump.
 import { COMPRESSED_TAR, COMPRESSION } from '../../support/file-extensions.ts';
 import { posix } from 'node:path';
+import { COUNT_TIMEOUT, type LiveTable, LOCKED, OVER_BUDGET } from '../common/live-count.ts';
 import { type DataStore, listensToOthers } from '../data-store.ts';
 import { called, foldersWith } from '../find-backups.ts';
 import type { Tool } from '../tool.ts';
 
 /** Returns a line that runs a script in the shell of the image: `mongo` before version 6, which reads files and no variables. */
 const inShell = (script: string): string => `cd "$(mktemp -d)" || exit
-for name in MONGO_USER MONGO_PASSWORD MONGO_PORT MONGO_SERVICE; do eval "printf '=%s' \\"\\$$name\\"" >$name; done
+for name in MONGO_USER MONGO_PASSWORD MONGO_PORT MONGO_SERVICE COUNT_SECONDS; do eval "printf '=%s' \\"\\$$name\\"" >$name; done
 cat >script.js <<'END'
 const setting = (name) => (typeof process === 'object' ? process.env[name] || '' : cat(name).slice(1));
 const admin = db.getSiblingDB('admin');
@@ -34,13 +35,41 @@ if (!state.ismaster) throw new Error('no primary yet');
 for (const name of databases()) db.getSiblingDB(name).dropDatabase();`;
 
 /** A view has no documents of its own, and a time series no estimate. */
-const COUNT = `
+const COLLECTIONS = `
+const collections = [];
 for (const name of databases())
   for (const one of db.getSiblingDB(name).getCollectionInfos({}, { nameOnly: true })) {
     if (one.type === 'view' || one.name.startsWith('system.')) continue;
     const collection = db.getSiblingDB(name).getCollection(one.name);
-    print((one.type === 'collection' ? collection.estimatedDocumentCount() : collection.countDocuments({})) + ' ' + name + '.' + one.name);
+    collections.push({ name: name + '.' + one.name, collection, estimate: one.type === 'collection' ? Number(collection.estimatedDocumentCount()) : null });
   }`;
+
+/** The estimate of a server that has just loaded its documents is exact. */
+const COUNT = `${COLLECTIONS}
+for (const { name, collection, estimate } of collections) print((estimate === null ? collection.countDocuments({}) : estimate) + ' ' + name);`;
+
+/** The server's error code. */
+const MAX_TIME_EXPIRED = 50;
+
+/** In production, a crash may have falsified the estimate. A count yields to writers. Small collections come first. */
+const COUNT_LIVE = `${COLLECTIONS}
+const deadline = Date.now() + 1000 * Number(setting('COUNT_SECONDS'));
+for (const { name, collection, estimate } of collections.sort((one, other) => one.estimate - other.estimate)) {
+  const maxTimeMS = Math.ceil(Math.min(${COUNT_TIMEOUT * 1000}, deadline - Date.now()));
+  let table = { name, rows: estimate, estimated: '${OVER_BUDGET}' };
+  try {
+    if (maxTimeMS > 0) table = { name, rows: Number(collection.countDocuments({}, { maxTimeMS })) };
+  } catch (error) {
+    if (error.code !== ${MAX_TIME_EXPIRED}) table.estimated = '${LOCKED}';
+  }
+  print(JSON.stringify(table));
+}`;
+
+const readTables = (printed: string): LiveTable[] =>
+  printed
+    .split('\n')
+    .filter((line) => line.startsWith('{"name":'))
+    .map((line) => JSON.parse(line) as LiveTable);
 
 /** Its tools take a password from a file, and from no variable. */
 const RESTORE = `
@@ -129,5 +158,11 @@ export const MONGODB = {
       MONGO_PORT: /--port[= ]+(\d+)/.exec(run)?.[1] ?? '27017',
     };
   },
-  count: { command: inShell(COUNT), kind: 'tables', part: 'collection', unit: 'documents' },
+  count: {
+    command: inShell(COUNT),
+    kind: 'tables',
+    part: 'collection',
+    unit: 'documents',
+    live: { command: inShell(COUNT_LIVE), read: readTables },
+  },
 } as const satisfies DataStore;

@@ -15,31 +15,53 @@ const isOwn = (catalog: string, oid: string, partOf = `'e'`): string =>
 
 /**
  * Returns a statement with a JSON list for each definition: its name and hash. Passwords are no part of any. The search path has to be
- * `pg_catalog`, so that all other names are written with their schema.
+ * `pg_catalog`, so that all other names are written with their schema. It locks every table and view until it ends.
  * @param other as of `beforeName`
  * @param options.withRoles only a superuser may read them
  */
-export function selectDefinitions(
+export const selectDefinitions = (
   other: string | undefined,
   { withRoles }: { readonly withRoles: boolean },
-): string {
+): string =>
+  `${withObjects(other, 'true')} SELECT ${DEFINITION} FROM ${unionOf(withRoles ? [...RELATIONS, ...OBJECTS, ...ROLES] : [...RELATIONS, ...OBJECTS])};`;
+
+/**
+ * Returns a statement with one JSON list of the same definitions, for the table, view, function, role or other object whose oid is `$1`. It
+ * locks only that object, and the tables that its definition names.
+ */
+export const selectDefinitionsOfOne = (other: string): string =>
+  `${withObjects(other, 'oid = $1')} SELECT coalesce(jsonb_agg(${DEFINITION}), '[]')
+    FROM ${unionOf([...RELATIONS, ...OBJECTS, ...ROLES.map((select) => `${select} AND a.oid = $1`)])};`;
+
+/** Returns a statement with one JSON list of the oids for `selectDefinitionsOfOne`. It locks no table. */
+export const selectDefinedOids = (): string =>
+  `${withObjects(undefined, 'true')} SELECT jsonb_agg(oid::bigint)
+    FROM (SELECT oid FROM relation UNION SELECT oid FROM object UNION SELECT oid FROM pg_authid) AS every;`;
+
+const DEFINITION = `json_build_array(name, left(md5(coalesce(definition, '')), 12))`;
+
+const unionOf = (statements: readonly string[]): string =>
+  `(${statements.join('\n      UNION ALL ')}) AS found (name, definition)`;
+
+/** Returns the WITH clause for `RELATIONS` and `OBJECTS`. @param condition on the column `oid` */
+function withObjects(other: string | undefined, condition: string): string {
   const prefix = other === undefined ? `''` : quoteLiteral(`${other}.`);
   const schema = beforeName(other);
-  const statements = [...RELATIONS, ...OBJECTS, ...(withRoles ? ROLES : [])];
   return `
-    WITH relation AS (
+    WITH relation AS (SELECT * FROM (
       SELECT c.oid, c.relkind AS kind, c.relowner AS owner, c.relacl AS acl, c.relrowsecurity, c.relforcerowsecurity, ${schema} || c.relname AS name
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE c.relkind IN ('r', 'p', 'f', 'v', 'm', 'S', 'c') AND n.nspname !~ '^pg_' AND n.nspname <> ${OF_CHUNKS} AND ${isOwn('pg_class', 'c.oid')}),
-    object AS (
-      SELECT 'function ' || ${schema} || p.proname || '(' || pg_get_function_identity_arguments(p.oid) || ')' AS name, p.oid, 'f' AS kind, p.proowner AS owner, p.proacl AS acl
+        WHERE c.relkind IN ('r', 'p', 'f', 'v', 'm', 'S', 'c') AND n.nspname !~ '^pg_' AND n.nspname <> ${OF_CHUNKS} AND ${isOwn('pg_class', 'c.oid')}
+      ) AS every WHERE ${condition}),
+    object AS (SELECT * FROM (
+      SELECT 'function ' || ${schema} || p.proname || '(' || pg_get_function_identity_arguments(p.oid) || ')' AS name, p.oid, 'f'::text AS kind, p.proowner AS owner, p.proacl AS acl
         FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace WHERE n.nspname !~ '^pg_' AND ${isOwn('pg_proc', 'p.oid', `'e', 'i'`)}
       UNION ALL SELECT 'type ' || ${schema} || t.typname, t.oid, t.typtype::text, t.typowner, t.typacl
         FROM pg_type t JOIN pg_namespace n ON n.oid = t.typnamespace WHERE t.typtype IN ('e', 'd', 'r') AND n.nspname !~ '^pg_' AND ${isOwn('pg_type', 't.oid')}
       UNION ALL SELECT 'schema ' || ${prefix} || nspname, oid, 'n', nspowner, nspacl
         FROM pg_namespace WHERE nspname = 'public' OR nspname !~ '^pg_' AND ${isOwn('pg_namespace', 'oid')}
-      UNION ALL SELECT 'extension ' || ${prefix} || extname, oid, 'x', extowner, NULL FROM pg_extension WHERE extname <> 'plpgsql')
-    SELECT json_build_array(name, left(md5(coalesce(definition, '')), 12)) FROM (${statements.join('\n      UNION ALL ')}) AS found (name, definition);`;
+      UNION ALL SELECT 'extension ' || ${prefix} || extname, oid, 'x', extowner, NULL FROM pg_extension WHERE extname <> 'plpgsql'
+      ) AS every WHERE ${condition})`;
 }
 
 const listOf = (text: string, order = '1'): string => `string_agg(${text}, ', ' ORDER BY ${order})`;

@@ -1,7 +1,12 @@
 // A Postgres server in the container of a service: found by its process, so that no port, user or password has to be the usual one.
 import type { Seconds } from '../../support/clock.ts';
 import { DrillError, finding } from '../../support/errors.ts';
-import { findServerProcess, readImageSettings, readLine } from '../../containers/server-process.ts';
+import {
+  type ConnectOptions,
+  findServerProcess,
+  readImageSettings,
+  readLine,
+} from '../../containers/server-process.ts';
 import {
   execInTask,
   findTask,
@@ -52,9 +57,12 @@ export interface PostgresServer {
 }
 
 /** Finds the server and connects to it. @throws DrillError `not-running`, `no-server`, `no-access` */
-export async function findServer(service: PostgresService): Promise<PostgresServer> {
+export async function findServer(
+  service: PostgresService,
+  options: ConnectOptions = {},
+): Promise<PostgresServer> {
   const task = await findTask(service);
-  return connectTo(task, service);
+  return connectTo(task, service, options);
 }
 
 type Place = Pick<PostgresServer, 'owner' | 'environment'>;
@@ -63,13 +71,21 @@ type Place = Pick<PostgresServer, 'owner' | 'environment'>;
 const lastPlaces = new WeakMap<ServiceTask['node'], Map<string, Place>>();
 
 /** The same, in a container that is known. */
-export async function connectTo(task: ServiceTask, service: PostgresService): Promise<PostgresServer> {
+export async function connectTo(
+  task: ServiceTask,
+  service: PostgresService,
+  { connectTimeout }: ConnectOptions = {},
+): Promise<PostgresServer> {
   // A refusal names it.
   knowNames([service.user]);
   const places = lastPlaces.get(task.node) ?? new Map<string, Place>();
   lastPlaces.set(task.node, places);
   const connect = async (place: Place): Promise<PostgresServer> => {
-    const environment = [...place.environment, `PGUSER=${service.user}`];
+    const environment = [
+      ...place.environment,
+      `PGUSER=${service.user}`,
+      ...(connectTimeout === undefined ? [] : [`PGCONNECT_TIMEOUT=${connectTimeout}`]),
+    ];
     const server = await openMaintenance({
       ...place,
       task,

@@ -8,7 +8,7 @@ import { called } from '../find-backups.ts';
 
 const SQLCMD = '$(ls /opt/mssql-tools*/bin/sqlcmd | tail -n 1) -C -b -S localhost -U sa';
 
-export const UNTRIED: readonly DataStore[] = [
+const FROM_MANUALS: readonly DataStore[] = [
   {
     name: 'Neo4j',
     images: /^neo4j$/,
@@ -127,3 +127,5 @@ export const UNTRIED: readonly DataStore[] = [
     findBackups: called(backup),
   })),
 ];
+
+export const UNTRIED: readonly DataStore[] = FROM_MANUALS.map((store) => ({ ...store, isUntried: true }));

@@ -22,12 +22,13 @@ case $said in '# Keyspace'*) echo "$said" ;; *) echo "$said" >&2; exit 1 ;; esac
         Number(keys),
       ]),
     ),
-  readPersistent: (printed) =>
-    Object.fromEntries(
+  live: {
+    // Without the keys that expire, which a restore may lack.
+    read: (printed) =>
       [...printed.matchAll(/^(db\d+):keys=(\d+),expires=(\d+)/gm)]
-        .map(([, name, keys, expires]) => [`keys in ${name}`, Number(keys) - Number(expires)] as const)
-        .filter(([, keys]) => keys > 0),
-    ),
+        .map(([, name, keys, expires]) => ({ name: `keys in ${name}`, rows: Number(keys) - Number(expires) }))
+        .filter(({ rows }) => rows > 0),
+  },
 };
 
 const FILES = called(/\.(?:rdb|aof)$/i);

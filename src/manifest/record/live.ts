@@ -29,6 +29,8 @@ export interface MountFiles {
 export interface Budget {
   /** For the exact counts of one server or one SQLite file. After it, the remaining tables are estimated. */
   readonly counting: Seconds;
+  /** Whether commands may run that were never tested with a real server. */
+  readonly allowsUntested?: boolean;
   /** Fires at the overall timeout. */
   readonly signal: AbortSignal;
 }

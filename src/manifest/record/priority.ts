@@ -1,4 +1,4 @@
-// Lets production's processes go first. Child processes inherit both priorities.
+// Lets production's processes go first. Child processes inherit both priorities. Only the BFQ and CFQ schedulers honour that of I/O.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { setPriority } from 'node:os';

@@ -29,6 +29,7 @@ export interface RecordOptions {
   readonly engine?: string;
   readonly timeout: Seconds;
   readonly countTimeout: Seconds;
+  readonly countUntested?: boolean;
   readonly hashes: boolean;
 }
 
@@ -82,7 +83,7 @@ async function record(options: RecordOptions, signal: AbortSignal): Promise<Summ
     access: new MountAccess(engine, info, containers, signal),
     containers,
     dockerRoot: info.DockerRootDir,
-    budget: { counting: options.countTimeout, signal },
+    budget: { counting: options.countTimeout, allowsUntested: options.countUntested ?? false, signal },
     hashes: options.hashes,
     isOutput: outputMatcher(output),
   });

@@ -10,7 +10,7 @@ import { step } from '../../support/trace.ts';
 import { whyEnded } from './containers.ts';
 import { readLastWords, readLives } from './lives.ts';
 import { explainState, readState } from './project/container-state.ts';
-import { LOOK, mayBeFirstServer, readStarting } from './starting.ts';
+import { LOOK, mayBeFirstServer, readStarting } from '../../databases/starting.ts';
 
 export type RunningService = Pick<ServiceFacts, 'name' | 'fullName' | 'inProject'>;
 

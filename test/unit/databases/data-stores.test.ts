@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import type { RestoreEntry } from '../../../src/own-backup/drill-file/definition.ts';
 import { findTargets } from '../../../src/own-backup/drill-file/targets.ts';
 import { proposeDrill } from '../../../src/own-backup/init/propose.ts';
-import { readStarting } from '../../../src/own-backup/deploy/starting.ts';
+import { readStarting } from '../../../src/databases/starting.ts';
 import { lookInto } from '../../../src/own-backup/locate/search/look-into.ts';
 import { readFiles } from '../own-backup/compose/files.ts';
 

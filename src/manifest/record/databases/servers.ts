@@ -100,7 +100,7 @@ async function countServer(
     return await orAborted(signal, async () =>
       database.sql
         ? database.sql.countLive(service, { deadline, signal })
-        : countDataStore(await findTask(service), database, describe(container), budget.counting),
+        : countDataStore(await findTask(service), database, describe(container), budget),
     );
   } catch (error) {
     const { code, command }: Partial<DrillError> = error instanceof DrillError ? error : {};

@@ -5,7 +5,7 @@ import { loginIn } from '../../../databases/store-client.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { databaseOf, dataStoreOf } from '../../../databases/recognise.ts';
 import type { Session } from '../../deploy/session.ts';
-import { LOOK, readStarting } from '../../deploy/starting.ts';
+import { LOOK, readStarting } from '../../../databases/starting.ts';
 
 /** Whether the first start of its image is over. What is restored before that fails, or is lost. */
 export async function isSetUp({ swarm }: Session, service: ServiceFacts): Promise<boolean> {

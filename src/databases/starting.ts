@@ -1,5 +1,5 @@
 // What listens and runs in the container of a server: its image may still be setting it up, with a first server that it will end.
-import type { Starting } from '../../databases/data-store.ts';
+import type { Starting } from './data-store.ts';
 
 /** A line for the shell that prints what `readStarting` reads. */
 export const LOOK =
