@@ -107,7 +107,7 @@ async function appendEnd(
   return tryAppend(
     dirname(directory),
     merged
-      ? { event: 'merge', ...outcome, of: merged.map((one) => one.directory) }
+      ? { event: 'merge', ...outcome, of: merged.map((one) => one.directory), onlyHarmless: true }
       : { event: 'end', ...outcome },
     key,
   );

@@ -2,6 +2,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { cleanJournals, reportOf } from '../report/published/run.ts';
+import { buildRun } from '../report/run.ts';
 import { Run } from '../report/schema.ts';
 import { parseLedger, readLedger } from '../history/ledger.ts';
 import { DrillError, usage } from '../support/errors.ts';
@@ -60,4 +62,14 @@ export async function readUnchangedRun(directory: string, ledger?: string) {
       hint: `Do not use this run as evidence: it was modified after it ended. For details, run \`swarm-drill verify ${path}\`.`,
     },
   );
+}
+
+/** Returns the report of a run as it may be shown: that of an older release is built again, without the passwords and rows in its journals. */
+export function readShownReport({ path, report }: SealedRun): Run {
+  const journals = cleanJournals(path);
+  const drills = report.drills.map((drill) => {
+    const journal = journals.get(drill.name);
+    return journal?.found.length ? reportOf(journal.text, drill.name) : drill;
+  });
+  return drills.every((drill, index) => drill === report.drills[index]) ? report : buildRun(drills);
 }

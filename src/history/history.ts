@@ -4,7 +4,14 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { listClosed } from '../evidence/format/closings.ts';
 import { FILES_HERE } from '../evidence/format/files.ts';
-import type { EndEntry, LedgerEntry, MergeEntry, StartEntry } from '../evidence/format/ledger.ts';
+import { listHarmlessRuns } from '../evidence/format/harmless-runs.ts';
+import type {
+  DrillResult,
+  EndEntry,
+  LedgerEntry,
+  MergeEntry,
+  StartEntry,
+} from '../evidence/format/ledger.ts';
 import { laterName, listRenames } from '../evidence/format/renames.ts';
 import { NOTHING_STARTED } from '../model/released-words.ts';
 import { groupBy, iterate } from '../support/backports/backports.ts';
@@ -13,7 +20,6 @@ import { readOlderRuns } from './run-directories.ts';
 import { readUnreported } from '../report/unreported.ts';
 import { ownerIsAlive } from '../support/owner.ts';
 import { type PastResult, type PastRun, type RunState, runWithoutEnd } from './past-run.ts';
-import { readShownReasons } from './shown-reasons.ts';
 
 export type History = Awaited<ReturnType<typeof readHistory>>;
 
@@ -21,8 +27,8 @@ export type History = Awaited<ReturnType<typeof readHistory>>;
 export async function readHistory(reports: string, ledger?: string) {
   const text = ledger ?? (await readLedgerText(reports));
   const damaged = new Set(await findBreaks(reports, text));
-  const recorded = await listRuns(text, damaged, reports, await readShownReasons(reports));
-  const older = readOlderRuns(reports, new Set(recorded.map(({ directory }) => directory)));
+  const recorded = await listRuns(text, damaged, reports);
+  const older = await readOlderRuns(reports, new Set(recorded.map(({ directory }) => directory)));
   const all = [...recorded, ...older.map(known)].sort((a, b) => b.startedAt.localeCompare(a.startedAt));
   return {
     reports,
@@ -38,20 +44,15 @@ export async function readHistory(reports: string, ledger?: string) {
 
 /** Quotes in texts are escaped: only the fields themselves read like this. */
 const END = /"event":"end",.*"run":"([^"]*)"/;
+const NOT_RECOVERED = /"verdict":"(?!recovered")/;
 
 /**
  * Returns the runs, but not in the order of their starts: of two that start together, the later one in the ledger comes first.
  * @param ledger its text
  * @param damaged gets the numbers, counted from 1, of lines that are not entries, as soon as they are parsed
  * @param reports the directory of the runs
- * @param shown returns what is shown of a reason
  */
-async function listRuns(
-  ledger: string,
-  damaged: Set<number>,
-  reports: string,
-  shown: (reason: string) => string,
-) {
+async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
   const lines = wholeLines(ledger);
   const parse = (index: number): LedgerEntry | undefined => {
     const entry = parseEntry(lines[index] ?? '');
@@ -93,7 +94,11 @@ async function listRuns(
     const today = (drill: string): string => laterName(renames, drill, startedAt);
     const renamed = drills.map((one): PastResult => {
       const drill = today(one.drill);
-      return { ...one, reason: shown(one.reason), ...(drill !== one.drill && { drill, then: one.drill }) };
+      return {
+        ...one,
+        reason: shown(directory, one),
+        ...(drill !== one.drill && { drill, then: one.drill }),
+      };
     });
     return {
       ...describeLater(directory),
@@ -145,6 +150,17 @@ async function listRuns(
     started.filter(({ run, directory }) => !ends.has(run) && !removals.has(directory)),
     reports,
   );
+  const harmless = listHarmlessRuns(entries);
+  const harmlessIds = new Set(started.flatMap(({ run, directory }) => (harmless.has(directory) ? run : [])));
+  const needsFilter =
+    [...ends].some(([run, index]) => !harmlessIds.has(run) && NOT_RECOVERED.test(lines[index] ?? '')) ||
+    [...unpushed.values(), ...entries.filter(({ event }) => event === 'merge')].some(
+      ({ directory }) => !harmless.has(directory),
+    );
+  // The filter takes long to load, and only a ledger with failed runs of an older release needs it.
+  const filter = needsFilter ? await import('../report/published/run.ts') : undefined;
+  const shown = (directory: string, result: DrillResult): string =>
+    filter && !harmless.has(directory) ? filter.shownReason(join(reports, directory), result) : result.reason;
   const withStart = new Set(started.map(({ run }) => run));
   // Merged from other machines, or the start could not be written, or is damaged.
   const others = [

@@ -9,10 +9,18 @@ import { type PastRun, runWithoutEnd } from './past-run.ts';
 const RUN_NAME = /^\d{4}-\d\d-\d\dT/;
 
 /** Returns the runs in `reports` that are not in `known`, in no order. @param known directories of the runs in the ledger */
-export const readOlderRuns = (reports: string, known: ReadonlySet<string>): PastRun[] =>
-  (existsSync(reports) ? readdirSync(reports, { withFileTypes: true }) : [])
+export async function readOlderRuns(reports: string, known: ReadonlySet<string>): Promise<PastRun[]> {
+  const runs = (existsSync(reports) ? readdirSync(reports, { withFileTypes: true }) : [])
     .filter((entry) => entry.isDirectory() && RUN_NAME.test(entry.name) && !known.has(entry.name))
     .map(({ name }) => parseRun(join(reports, name, 'run.json'), name) ?? describeUnended(name));
+  if (runs.every(({ verdict }) => verdict === null || verdict === 'recovered')) return runs;
+  // No ledger says which release wrote them.
+  const { shownReason } = await import('../report/published/run.ts');
+  return runs.map((run) => ({
+    ...run,
+    drills: run.drills.map((one) => ({ ...one, reason: shownReason(join(reports, run.directory), one) })),
+  }));
+}
 
 /** Returns undefined for a run.json that does not exist, is damaged, or has another format. */
 function parseRun(file: string, directory: string): PastRun | undefined {

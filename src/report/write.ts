@@ -13,6 +13,7 @@ import { FAILURE_PAGES } from './failures.ts';
 import { renderFailure, renderIndex, renderReport } from './html.ts';
 import { parseJournal, selectEvents } from './journal-reader.ts';
 import { renderJunit } from './junit.ts';
+import { cleanJournal } from './published/journal.ts';
 import { buildReadableReport, reportUnreadable } from './readable-report.ts';
 import { buildRun } from './run.ts';
 import type { Report, Run } from './schema.ts';
@@ -21,7 +22,7 @@ export const JOURNAL_FILE = 'journal.jsonl';
 const RUN_HINT = 'Pass the directory of a run, e.g. reports/latest.';
 
 /**
- * Builds the report of the journal in `dir`, and writes nothing.
+ * Builds the report of the journal in `dir`, and writes nothing. Passwords and rows in the journal of an older release are left out.
  * @throws DrillError `usage` when `dir` contains no journal, or one of another version
  */
 export async function readDrillReport(dir: string): Promise<Report> {
@@ -38,7 +39,7 @@ export async function readDrillReport(dir: string): Promise<Report> {
       );
     return reportUnreadable(`${JOURNAL_FILE} can't be read: ${reasonOf(error)}`, { name });
   }
-  const { events, damagedLines } = parseJournal(text);
+  const { events, damagedLines } = parseJournal(cleanJournal(text)?.text ?? text);
   requireVersion(events, journal);
   const at = (await stat(journal)).mtime.toISOString();
   return buildReadableReport(events, { name, at, damagedLines });

@@ -4,7 +4,6 @@ import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LEDGER_FILE } from '../../evidence/format/files.ts';
 import { readHistory } from '../../history/history.ts';
-import { addShownReasons } from '../../history/shown-reasons.ts';
 import { updateHistory } from '../../nights/overview/update.ts';
 import { findPublished, placesIn, type PublishedRun } from '../../nights/published/find.ts';
 import { rewriteRuns } from '../../nights/published/rewrite.ts';
@@ -22,7 +21,7 @@ const WHAT_TO_DO =
 export async function cleanPublished({ reports, evidence, dryRun = false }: CleanRunsOptions): Promise<void> {
   if (!existsSync(reports))
     throw usage(`${reports}: no such directory`, 'Pass the reports directory with --reports.');
-  const runs = dryRun ? await findPublished(await readHistory(reports)) : await removePublished(reports);
+  const runs = dryRun ? findPublished(await readHistory(reports)) : await removePublished(reports);
   if (!dryRun && runs.length > 0) await updateHistory({ reports, evidence });
   const showing = runs.filter((run) => placesIn(run).length > 0);
   for (const run of showing) {
@@ -52,13 +51,9 @@ const removePublished = async (reports: string): Promise<PublishedRun[]> =>
         `${join(reports, running.directory)}: the run has not ended`,
         'Wait until that run has ended, then repeat this command. Nothing was changed.',
       );
-    const runs = await findPublished(history);
+    const runs = findPublished(history);
     const uncovered = runs.filter(({ cover }) => !cover);
     if (uncovered.length > 0) await rewriteRuns(reports, uncovered);
-    await addShownReasons(
-      reports,
-      new Map(runs.flatMap(({ cover, reasons }) => (cover ? [...reasons] : []))),
-    );
     return runs;
   });
 

@@ -15,7 +15,7 @@ import type { NewEntry } from '../format/ledger.ts';
 import { writeStatement } from '../format/statement.ts';
 import { appendEntry, tryAppend } from '../ledger/append.ts';
 import { requireSignedEntries } from '../ledger/signed-head.ts';
-import { readUnchangedRun, type SealedRun } from '../sealed-run.ts';
+import { readShownReport, readUnchangedRun, type SealedRun } from '../sealed-run.ts';
 import { describeOutsideTime } from '../time-stamp.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { type AttestRequest, requireAllowed, requireRetest, warnOfPast } from './requirements.ts';
@@ -89,9 +89,11 @@ async function warnOfBranch(directory: string, run: string): Promise<string[]> {
 
 /** Renders the pages that show what people signed, by their path relative to the run. @param attestations of the run, oldest first */
 function renderPages(
-  { path, statement, report: run, ends }: SealedRun,
+  sealed: SealedRun,
   attestations: readonly AttestationPredicate[],
 ): ReadonlyMap<string, string> {
+  const { path, statement, ends } = sealed;
+  const run = readShownReport(sealed);
   const { people, integrity } = statement.predicate;
   const nameOf = (digest: string | undefined): string | undefined =>
     ends.find((entry) => entry.statement === digest)?.directory;

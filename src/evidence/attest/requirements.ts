@@ -1,5 +1,6 @@
 // What has to be true before a person's statement is signed: who may say it, and that it says enough.
 import { findLess, listFailed, listPassed } from '../format/as-strict.ts';
+import { readShownNames } from '../../report/published/run.ts';
 import type { Report } from '../../report/schema.ts';
 import { DrillError, usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';
@@ -94,7 +95,7 @@ export function requireRetest(retest: SealedRun, drill: string, sealed: SealedRu
   const refusal = findRefusal(resultIn(retest, later), resultIn(sealed, drill), sealed.report.endedAt);
   if (!refusal) return retest.statement.digest;
   throw new DrillError(
-    `the retest ${retest.path} can't close the finding about the drill "${drill}": ${refusal.reason}`,
+    `the retest ${retest.path} can't close the finding about the drill "${drill}": ${readShownNames(sealed.path)(refusal.reason)}`,
     { code: 'no-retest', blame: 'finding', hint: refusal.hint },
   );
 }

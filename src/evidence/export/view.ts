@@ -1,10 +1,12 @@
 // One run as every export shows it: what was signed, and what that means for the controls that evidence.yml names.
 import { createHash } from 'node:crypto';
 import { describeNotChecked, listNotChecked } from '../../report/check-status.ts';
+import type { Run } from '../../report/schema.ts';
 import { count } from '../../support/count.ts';
 import type { EvidencePredicate } from '../format/predicate.ts';
 import { factsOf } from '../format/run.ts';
-import { readUnchangedRun } from '../sealed-run.ts';
+import { readShownReport, readUnchangedRun } from '../sealed-run.ts';
+import { buildResult, listFindings } from '../statement/results.ts';
 import { describeCircumstances } from '../verify/red-runs.ts';
 import { readReports } from '../verify/reports.ts';
 import { buildTried } from './tried.ts';
@@ -14,8 +16,10 @@ export type RunView = Awaited<ReturnType<typeof readRunView>>;
 /** @param circumstances what has to be known with the result, if the caller knows it already @throws as `readUnchangedRun` */
 export async function readRunView(directory: string, circumstances?: readonly string[]) {
   const sealed = await readUnchangedRun(directory);
-  const { statement, report: run, attestations } = sealed;
-  const { predicate, digest, bundle } = statement;
+  const { statement, attestations } = sealed;
+  const { digest, bundle } = statement;
+  const run = readShownReport(sealed);
+  const predicate = run === sealed.report ? statement.predicate : restate(statement.predicate, run);
   const others = run.drills.filter(({ verdict }) => verdict !== 'recovered');
   return {
     name: predicate.identity.directory,
@@ -43,6 +47,13 @@ export async function readRunView(directory: string, circumstances?: readonly st
     ),
   };
 }
+
+/** Returns the statement of an older release with the texts of its filtered reports. */
+const restate = (predicate: EvidencePredicate, run: Run): EvidencePredicate => ({
+  ...predicate,
+  results: { ...predicate.results, drills: run.drills.map((report) => buildResult(report, [])) },
+  exceptions: listFindings(run),
+});
 
 /** Without a mapping there is one objective: that the drills recover. */
 const UNMAPPED = {

@@ -59,6 +59,11 @@ const lists = z
     'by drill: SHA-256 of its list of earlier backups as canonical JSON, if it has one; absent in entries of older versions',
   );
 
+const onlyHarmless = z
+  .literal(true)
+  .optional()
+  .describe('its reasons have nothing that may be a password or a row');
+
 const outcome = {
   verdict: z.enum(VERDICTS),
   exitCode: z.int(),
@@ -89,10 +94,7 @@ export const StartEntry = z.object({
   keep: z.string().optional().describe('how long evidence.yml promised to keep the files, e.g. 400d'),
   /** Where the files of the run stay: `here`, next to the ledger; for a ledger on a branch the CI job or the machine. */
   files: z.string().optional(),
-  onlyHarmless: z
-    .literal(true)
-    .optional()
-    .describe('its reasons have nothing that may be a password or a row'),
+  onlyHarmless,
 });
 export const EndEntry = z.object({ ...common, event: z.literal('end'), ...outcome });
 export const MergeEntry = z.object({
@@ -100,6 +102,7 @@ export const MergeEntry = z.object({
   event: z.literal('merge'),
   ...outcome,
   of: z.array(z.string()).describe('directories of the runs that were merged'),
+  onlyHarmless,
 });
 const AttestEntry = z.object({
   ...common,

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { JOURNAL_VERSION } from '../../drill/events.ts';
 import { buildReport } from '../../report/build.ts';
 import { parseJournal, selectEvents } from '../../report/journal-reader.ts';
+import { cleanJournal } from '../../report/published/journal.ts';
 import { buildRun } from '../../report/run.ts';
 import type { Report } from '../../report/schema.ts';
 import { VERDICT_SIGNS } from '../../report/view/verdict-view.ts';
@@ -18,14 +19,28 @@ export type RenderedDrill = Rendered['drills'][number];
 
 /** @param program this one, as `describeProgram` names it */
 export function render(stored: StoredRun, program: string) {
+  const asStored = rebuild(stored, (journal) => journal);
+  // Reports that were built later from the journals of an older release lack their passwords and rows.
+  const filtered =
+    asStored.differences.length > 0 && rebuild(stored, (journal) => cleanJournal(journal)?.text ?? journal);
+  const rebuilt = filtered && filtered.differences.length < asStored.differences.length ? filtered : asStored;
+  return {
+    ...rebuilt,
+    /** Why the differences decide nothing: another version wrote the run, and builds other reports from the same journals. Null if they do. */
+    undecided: describeOtherVersion(stored, rebuilt.drills, rebuilt.differences, program),
+  };
+}
+
+/** @param filter returns the text to build a report from */
+function rebuild(stored: StoredRun, filter: (journal: string) => string) {
   const drills = stored.files.flatMap((file) => {
     const directory = /^([^/]+)\/journal\.jsonl$/.exec(file)?.[1];
-    return directory === undefined ? [] : [renderDrill(stored, directory)];
+    return directory === undefined ? [] : [renderDrill(stored, directory, filter(readText(stored, file)))];
   });
   const run = buildRun(drills.map(({ report }) => report));
   const differences = [
-    ...drills.flatMap(({ directory, report }) =>
-      compareJson(stored, `${directory}/report.json`, report, ['verdict', 'reason']),
+    ...drills.flatMap(({ directory, report, isOld }) =>
+      compareJson(stored, `${directory}/report.json`, report, isOld ? ['verdict'] : ['verdict', 'reason']),
     ),
     ...compareJson(stored, 'run.json', run, ['verdict', 'exitCode']),
     ...comparePage(stored, 'index.html', run.verdict),
@@ -38,14 +53,12 @@ export function render(stored: StoredRun, program: string) {
     run,
     /** Where the files of the run are not what the journals say. */
     differences,
-    /** Why the differences decide nothing: another version wrote the run, and builds other reports from the same journals. Null if they do. */
-    undecided: describeOtherVersion(stored, drills, differences, program),
   };
 }
 
 /** Returns a drill as its journal says. */
-function renderDrill(run: StoredRun, directory: string) {
-  const { events, damagedLines } = parseJournal(readText(run, `${directory}/journal.jsonl`));
+function renderDrill(run: StoredRun, directory: string, journal: string) {
+  const { events, damagedLines } = parseJournal(journal);
   const plan = selectEvents(events, 'plan')[0];
   const version: number = plan?.journal ?? JOURNAL_VERSION;
   const isReadable = version === JOURNAL_VERSION;
@@ -59,6 +72,8 @@ function renderDrill(run: StoredRun, directory: string) {
     }),
     /** SHA-256 of the drill's file as it was when it started. */
     text: plan && isReadable ? digestOfFile(plan.text) : null,
+    /** Whether its reason may contain a password or a row, so that no problem may quote it. */
+    isOld: !plan?.onlyHarmless,
     /** Version of a journal that this program can't read: its report is that of an empty one. Null for the present version. */
     otherVersion: isReadable ? null : version,
   };

@@ -1,4 +1,6 @@
 // The verifier: reads what is there, checks the twelve points, and adds up what they say.
+import { readShownNames } from '../../report/published/run.ts';
+import { withTexts } from '../../report/published/texts.ts';
 import { count } from '../../support/count.ts';
 import { describeProgram } from '../../support/version.ts';
 import { BUNDLE_FILE, MERGED_RUNS, STATEMENT_FILE } from '../format/files.ts';
@@ -135,11 +137,18 @@ function checkRun(run: StoredRun, { ledger }: Reports, pinned: Pinned, program: 
       else findings.fail(...differences);
       findings.see(`${count(drills.length, 'report')} rebuilt and compared`);
     }),
-    check(6, (findings) => checkVerdicts(run, rendered, end, findings), undecided === null),
+    withShownNames(
+      run,
+      check(6, (findings) => checkVerdicts(run, rendered, end, findings), undecided === null),
+    ),
     check(9, (findings) => checkCoverage(run, drills, findings), undecided === null),
     check(11, (findings) => checkReviewer(run, pinned, findings)),
   ];
 }
+
+/** Problems quote the names of checks, in which the first releases repeated the values of expectations. */
+const withShownNames = ({ path }: StoredRun, result: PointResult): PointResult =>
+  result.problems.length > 0 ? withTexts(result, readShownNames(path)) : result;
 
 /** Judges a run and each run that it was merged from, and puts the place of those in front of what is found. */
 function judgeParts(

@@ -8,14 +8,15 @@ import { canonicalJson } from '../../evidence/format/json.ts';
 import { isEnd } from '../../evidence/format/ledger.ts';
 import { hashFiles } from '../../evidence/seal-run.ts';
 import { parseEntry, readLedgerText } from '../../history/ledger.ts';
-import { JOURNAL_FILE, readRunReport, writeRunReport } from '../../report/write.ts';
+import { reportOf } from '../../report/published/run.ts';
+import { type Replacements, replacing, withTexts } from '../../report/published/texts.ts';
+import { JOURNAL_FILE, writeRunReport } from '../../report/write.ts';
 import { parseLoosely } from '../../support/parse-loosely.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { harmlessLog } from '../../support/redaction/sentence.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { globSync } from '../../support/backports/backports.ts';
 import type { PublishedRun } from './find.ts';
-import { differingTexts, type Replacements, replacing, withTexts } from './texts.ts';
 
 /** Everything is written beside the runs first, and takes their place at the end. The caller holds the lock of the ledger. */
 export async function rewriteRuns(reports: string, runs: readonly PublishedRun[]): Promise<void> {
@@ -52,13 +53,16 @@ class Draft {
     if (journals.size === 0) return reasons;
     const [earlier, now] = [join(this.#reports, directory), join(this.#folder, directory)];
     await cp(earlier, now, { recursive: true, preserveTimestamps: true });
+    const texts: [earlier: string, now: string][] = [];
     for (const [drill, { text }] of journals) {
+      const stored = await readFile(join(earlier, drill, JOURNAL_FILE), 'utf8');
+      texts.push(...differingTexts(reportOf(stored, drill), reportOf(text, drill)));
       await writeFile(join(now, drill, JOURNAL_FILE), text);
       for (const log of globSync('logs/*.log', { cwd: join(now, drill) }))
         await writeFile(join(now, drill, log), harmlessLog(await readFile(join(now, drill, log), 'utf8')));
     }
     const approval = { signed: null, time: null, inLedger: true };
-    const run = await writeRunReport(now, existsSync(join(now, STATEMENT_FILE)) ? approval : undefined);
+    await writeRunReport(now, existsSync(join(now, STATEMENT_FILE)) ? approval : undefined);
     const hashes = new Map(hashFiles(earlier).map(({ name, digest }) => [name, digest.sha256]));
     for (const { name, digest } of hashFiles(now)) {
       const before = hashes.get(name);
@@ -67,7 +71,7 @@ class Draft {
       this.#hashes.set(before, digest.sha256);
       this.#changed.add(join(directory, name));
     }
-    return new Map([...differingTexts(await readRunReport(earlier), run), ...reasons]);
+    return new Map([...texts, ...reasons]);
   }
 
   /** Returns the line of the ledger as it is going to be, after the files that it names. @param texts by directory */
@@ -118,4 +122,12 @@ class Draft {
   async putInPlace(): Promise<void> {
     for (const path of this.#changed) await rename(join(this.#folder, path), join(this.#reports, path));
   }
+}
+
+/** Returns the texts in which two values of the same shape differ. */
+function differingTexts(earlier: unknown, now: unknown): [earlier: string, now: string][] {
+  if (typeof earlier === 'string') return typeof now === 'string' && now !== earlier ? [[earlier, now]] : [];
+  if (typeof earlier !== 'object' || earlier === null) return [];
+  const fields = (now ?? {}) as Readonly<Record<string, unknown>>;
+  return Object.entries(earlier).flatMap(([name, one]) => differingTexts(one, fields[name]));
 }

@@ -37,6 +37,13 @@ export function sendLeftOutTo(send: (one: LeftOut) => void): void {
   note = send;
 }
 
+/** Keeps nothing of what is left out until the result is disposed of. */
+export function discardLeftOut(): Disposable {
+  const before = note;
+  note = () => undefined;
+  return { [Symbol.dispose]: () => sendLeftOutTo(before) };
+}
+
 export function keepLeftOut(drill: string, one: LeftOut): void {
   const all = kept.get(drill) ?? new Map<string, LeftOut>();
   kept.set(drill, all);

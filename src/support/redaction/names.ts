@@ -53,3 +53,15 @@ export const withoutAnySecret = (text: string): string =>
 export function forgetKnown(): void {
   for (const known of [names, pathParts, secrets, shortSecrets]) known.clear();
 }
+
+/** Forgets all names and passwords until the result is disposed of. */
+export function setKnownAside(): Disposable {
+  const before = [names, pathParts, secrets, shortSecrets].map((known) => ({ known, values: [...known] }));
+  forgetKnown();
+  return {
+    [Symbol.dispose]() {
+      forgetKnown();
+      for (const { known, values } of before) for (const value of values) known.add(value);
+    },
+  };
+}

@@ -25,6 +25,7 @@ export function storedSample(): JournalEvent[] {
   drill.record(0, {
     event: 'plan',
     journal: 3,
+    onlyHarmless: true,
     name: 'shop',
     title: 'does the last backup bring shop back?',
     failure: 'production is gone, its backup is left',

@@ -1,4 +1,5 @@
 // Point 10: what did not recover was found to recover later, and a person linked the two.
+import { readShownNames } from '../../../report/published/run.ts';
 import { findLess, listFailed, listPassed } from '../../format/as-strict.ts';
 import type { Attestation } from '../../format/attestation.ts';
 import { verifySignature } from '../../format/bundle.ts';
@@ -98,11 +99,16 @@ function judgeClosing(
     { ...result, expected: made ? listPassed(made) : result.expected },
     { ...finding, expected: listFailed(checksIn(end.directory, drill)) },
   );
-  if (less)
+  if (less) {
+    const shownIn = (run: string, text: string): string => {
+      const { path } = find(run) ?? {};
+      return path === undefined ? text : readShownNames(path)(text);
+    };
     return fail(
-      `the finding was closed by a run that was less strict than the failed one (${less.finding})`,
-      `${name}: ${less.retest}`,
+      `the finding was closed by a run that was less strict than the failed one (${shownIn(end.directory, less.finding)})`,
+      `${name}: ${shownIn(name, less.retest)}`,
     );
+  }
   const retested = find(name);
   if (!retested)
     return findings.cannotShow(`${where}: the files of ${name} are gone: only the ledger has its result`);

@@ -1,6 +1,7 @@
 // What may be shown today of a text that an older release stored. Its own words and those of other programs can no longer be told apart, so all
 // of them pass the same filter.
-import { knowNames } from '../../support/redaction/names.ts';
+import { discardLeftOut } from '../../support/redaction/left-out.ts';
+import { knowNames, setKnownAside } from '../../support/redaction/names.ts';
 import { harmless } from '../../support/redaction/sentence.ts';
 import { shownScript } from '../../support/redaction/shell.ts';
 
@@ -28,9 +29,16 @@ function shownLine(line: string): string {
 /** Keeps the blanks around them. */
 const shownWords = (text: string): string => text.replace(/\S(?:.*\S)?/, (words) => harmless(words) || '…');
 
-/** Makes the names in these texts known. @param texts that today's reports show, too */
-export const knowNamesIn = (texts: readonly string[]): void =>
+/**
+ * Until the result is disposed of, the filter knows the names in these texts and no others. `verify` has to get the same text as the command
+ * that wrote a report, whatever else either has read. And a terminal must not fill a gap in today's messages with an old password.
+ * @param texts that today's reports show, too
+ */
+export function knowOnlyNamesIn(texts: readonly string[]): Disposable {
+  const scopes = [setKnownAside(), discardLeftOut()];
   knowNames(texts.flatMap((text) => text.split(/[\s"'`,;(){}[\]]+|:(?=\s|$)/)));
+  return { [Symbol.dispose]: () => scopes.forEach((scope) => scope[Symbol.dispose]()) };
+}
 
 /** Earlier texts, and what stands in their place. */
 export type Replacements = Map<string, string>;
@@ -48,12 +56,4 @@ export function replacing(replacements: Replacements): (text: string) => string 
   const longestFirst = [...replacements].sort(([a], [b]) => b.length - a.length);
   return (text) =>
     longestFirst.reduce((changed, [earlier, now]) => changed.replaceAll(earlier, () => now), text);
-}
-
-/** Returns the texts in which two values of the same shape differ. */
-export function differingTexts(earlier: unknown, now: unknown): [earlier: string, now: string][] {
-  if (typeof earlier === 'string') return typeof now === 'string' && now !== earlier ? [[earlier, now]] : [];
-  if (typeof earlier !== 'object' || earlier === null) return [];
-  const fields = (now ?? {}) as Readonly<Record<string, unknown>>;
-  return Object.entries(earlier).flatMap(([name, one]) => differingTexts(one, fields[name]));
 }

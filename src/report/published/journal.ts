@@ -2,19 +2,21 @@
 import type { JournalEvent } from '../../drill/events.ts';
 import { digestOfFile, recordedText, shown } from '../../drill/shown-text.ts';
 import type { CheckResult } from '../../model/check.ts';
-import { type EventOf, parseJournal, selectEvents } from '../../report/journal-reader.ts';
+import { type EventOf, parseJournal, selectEvents } from '../journal-reader.ts';
 import { isOfKind } from '../../model/released-words.ts';
 import { parseLoosely } from '../../support/parse-loosely.ts';
 import { harmless } from '../../support/redaction/sentence.ts';
 import { shownScript } from '../../support/redaction/shell.ts';
 import { sha256 } from '../../support/sha256.ts';
 import { salvageYaml } from '../../support/yaml.ts';
-import { knowNamesIn, replacing, shownAgain, withTexts } from './texts.ts';
+import { knowOnlyNamesIn, type Replacements, replacing, shownAgain, withTexts } from './texts.ts';
 
 export interface CleanedJournal {
   readonly text: string;
   /** Each place that may have shown a secret, as it reads without it: `line 5 of restore.sh: unzip -P … uploads.zip`. */
   readonly found: readonly string[];
+  /** The names of checks that repeated the values of an expectation. */
+  readonly names: Replacements;
 }
 
 /** Returns undefined for a journal that has nothing of a user's: one of today's program, and one of a drill that seeds its own data. */
@@ -23,10 +25,17 @@ export function cleanJournal(journal: string): CleanedJournal | undefined {
   if (journal.includes('"onlyHarmless":true')) return undefined;
   const { events } = parseJournal(journal);
   const [plan] = selectEvents(events, 'plan');
-  if (!plan || !isOfUser(plan)) return undefined;
-  const text = isWhole(plan) ? recordedText(plan.file, plan.text, plan.stored === true) : plan.text;
-  const renamed = replacing(text === plan.text ? new Map() : shownNames(plan, events));
-  knowNamesIn([plan.name, text, ...events.flatMap(namesIn).map(renamed)]);
+  if (typeof plan?.text !== 'string' || !isOfUser(plan)) return undefined;
+  const text = isWhole(plan)
+    ? unlessDamaged(() => recordedText(plan.file, plan.text, plan.stored === true), '…')
+    : plan.text;
+  const names = unlessDamaged<Replacements>(
+    () => (text === plan.text ? new Map() : shownNames(plan, events)),
+    new Map(),
+  );
+  const renamed = replacing(names);
+  const known = events.flatMap((event) => unlessDamaged(() => namesIn(event), []));
+  using _names = knowOnlyNamesIn([text, ...[plan.name, ...known].map(String).map(renamed)]);
 
   const found = new Set<string>(text === plan.text ? [] : [`the text of ${plan.file}, with all its values`]);
   const lines = journal.split('\n').map((line) => {
@@ -34,9 +43,18 @@ export function cleanJournal(journal: string): CleanedJournal | undefined {
     // Half a line, which a crash has left, may have anything.
     if (typeof stored?.event !== 'string') return line.trim() === '' ? line : '…';
     if (stored.event === 'plan') return JSON.stringify({ ...stored, text, onlyHarmless: true });
-    return JSON.stringify(cleanEvent(withTexts(stored, renamed), found));
+    return unlessDamaged(() => JSON.stringify(cleanEvent(withTexts(stored, renamed), found)), '…');
   });
-  return { text: lines.join('\n'), found: [...found] };
+  return { text: lines.join('\n'), found: [...found], names };
+}
+
+/** An event of a damaged journal may lack any field. */
+function unlessDamaged<T>(read: () => T, otherwise: T): T {
+  try {
+    return read();
+  } catch {
+    return otherwise;
+  }
 }
 
 type Plan = EventOf<'plan'>;

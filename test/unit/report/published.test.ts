@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { cleanJournal } from '../../../src/report/published/journal.ts';
+import { shownReason } from '../../../src/report/published/run.ts';
+import { listLeftOut } from '../../../src/support/redaction/left-out.ts';
+import { forgetKnown, isKnownName, knowNames } from '../../../src/support/redaction/names.ts';
+import { drillResult } from '../../support/history/ledger.ts';
+
+const shown = (reason: string): string =>
+  shownReason('/no/such/run', drillResult({ verdict: 'not-recovered', reason }));
+
+test('keeps the name of a failed check in a reason of the ledger, and hides what the check found', () => {
+  expect(shown('check "rows match" failed: no row for Anna Sample')).toBe(
+    'check "rows match" failed: no row for …',
+  );
+});
+
+test('gives the same text whatever the process knows, and leaves nothing for a terminal to fill in', () => {
+  knowNames(['xq7-zebra']);
+  try {
+    expect(shown('the server refused xq7-zebra')).toBe('the server refused …');
+    expect([isKnownName('xq7-zebra'), isKnownName('total-loss')]).toEqual([true, false]);
+    expect(JSON.stringify(listLeftOut())).not.toContain('xq7-zebra');
+  } finally {
+    forgetKnown();
+  }
+});
+
+test('hides all of a damaged event', () => {
+  const events = [
+    { t: 0, event: 'plan', name: 'shop', file: 'shop.drill.yml', text: '', stored: true },
+    { t: 1, event: 'failed', raisin: 'xq7-zebra' },
+    { t: 2, event: 'check', cheque: 'xq7-zebra' },
+  ];
+  const cleaned = cleanJournal(events.map((event) => `${JSON.stringify(event)}\n`).join(''));
+  expect(cleaned?.text.split('\n').slice(1)).toEqual(['…', '…', '']);
+});
