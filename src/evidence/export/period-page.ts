@@ -1,18 +1,12 @@
 // The printable page about a period: the population of drills, the runs, findings with their remediation, and what is missing.
 import { describeProgress } from '../../drill/describe-part.ts';
-import { dateOf } from '../../nights/overview/page/calendar.ts';
 import { buildTrend } from '../../nights/overview/page/trend.ts';
 import { resultsByDrill, type RunState } from '../../history/past-run.ts';
 import { summarize } from '../../history/percentile.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { EVIDENCE_LIMITS } from '../format/limits.ts';
-import { statusOf } from '../../report/check-status.ts';
 import { formatLongDate, formatObjective, formatTime, pluralize } from '../../report/view/format.ts';
 import { VERDICT_SIGNS } from '../../report/view/verdict-view.ts';
-import { count } from '../../support/count.ts';
-import { drillsOfRule, findGaps } from '../format/duration.ts';
-import type { Frequency } from '../format/facts.ts';
-import { countedTime, describePause, type Pause } from '../format/pauses.ts';
 import type { AttestationRole } from '../../model/approval.ts';
 import type { DrillResult } from '../format/ledger.ts';
 import type { EvidencePredicate } from '../format/predicate.ts';
@@ -20,11 +14,11 @@ import { describeRemoval } from '../format/removal.ts';
 import { buildTrust } from './period-trust.ts';
 import type { PeriodEvidence, PeriodRun } from './period.ts';
 import { buildDrills, listStated } from './drill-sheet.ts';
-import { describeRule, listIdentity } from './identity.ts';
+import { listIdentity } from './identity.ts';
 import { abbreviate } from './lists.ts';
 import { renderTemplate } from './run-page.ts';
+import { listUnproven } from './unproven.ts';
 
-const DAY_MS = 86_400_000;
 /** How many runs a sentence about several of them names. */
 const NAMED_RUNS = 4;
 
@@ -32,16 +26,14 @@ export const renderPeriodPage = (period: PeriodEvidence): string =>
   renderTemplate('period.mustache', buildPage(period));
 
 function buildPage(period: PeriodEvidence) {
-  const { to, at, runs } = period;
-  const [now, last] = [Date.parse(at), Date.parse(to) + DAY_MS];
-  const isOver = now >= last;
+  const { at, isOver, runs } = period;
   const newest = runs.findLast(({ view }) => view)?.view;
   const findings = runs.flatMap((run) => run.findings.map((finding) => ({ run: run.directory, ...finding })));
   const { identity } = newest?.predicate ?? {};
   // A night that could not start has tested nothing.
   const { scope } =
     (runs.findLast(({ view }) => view?.predicate.scope.objects.length)?.view ?? newest)?.predicate ?? {};
-  const missing = listMissing(period, findings, identity?.frequency ?? [], Math.min(now, last));
+  const missing = listMissing(period, findings);
   const ended = runs.filter((run) => run.end);
   const recovered = ended.filter(({ verdict }) => verdict === 'recovered').length;
   return {
@@ -58,17 +50,14 @@ function buildPage(period: PeriodEvidence) {
     findings,
     identity: identity ? listIdentity(identity) : [],
     ...buildDrills(listLast(runs), 'Last result of'),
-    pauses: period.pauses
-      .filter(({ from, until = to }) => from <= to && until >= period.from)
-      .map(
-        (pause) =>
-          describePause(pause) +
-          (pause.recordedOn > pause.from ? `, added afterwards, on ${pause.recordedOn}` : ''),
-      ),
     inconclusive: listInconclusive(runs),
     trust: buildTrust(period),
     untested: scope ? listUntested(scope) : [],
-    unproven: listUnproven(runs),
+    unproven: listUnproven(
+      runs.flatMap(({ view }) => view ?? []),
+      { namesRuns: true },
+    ),
+    unread: describeUnread(ended.filter(({ view }) => !view).length),
     compared: scope
       ? describeScope(scope)
       : runs.length === 0
@@ -104,17 +93,10 @@ function listUntested({ uncovered, exclusions }: EvidencePredicate['scope']) {
   return [...open.map(({ object, reason }) => ({ object, why: reason })), ...accepted];
 }
 
-/** Checks that could not be made, in the last run of each drill that made any. */
-function listUnproven(runs: readonly PeriodRun[]) {
-  const reports = runs
-    .flatMap(({ view }) => view?.run.drills ?? [])
-    .filter(({ checks }) => checks.length > 0);
-  return [...new Map(reports.map(({ name, checks }) => [name, checks]))].flatMap(([drill, checks]) =>
-    checks
-      .filter(({ result }) => result === 'unproven')
-      .map((check) => ({ drill, check: check.name, status: statusOf(check), why: check.detail })),
-  );
-}
+const describeUnread = (runs: number): string | null =>
+  runs > 0
+    ? `This page cannot list the unproven checks of ${pluralize(runs, 'run')} whose files are missing or have changed.`
+    : null;
 
 /** Why nights proved nothing, where nobody has made a finding of it: each reason once. */
 function listInconclusive(runs: readonly PeriodRun[]) {
@@ -169,12 +151,9 @@ function listDrills(runs: readonly PeriodRun[]) {
     });
 }
 
-/** @param end of the period, or the present: milliseconds since the epoch */
 function listMissing(
-  { runs, from, begins, damaged, firstStarts, pauses }: PeriodEvidence,
+  { runs, from, begins, damaged, missingRecoveries }: PeriodEvidence,
   findings: PeriodRun['findings'],
-  rules: readonly Frequency[],
-  end: number,
 ): string[] {
   const say = (those: readonly PeriodRun[], what: string): string[] =>
     those.length === 0
@@ -192,16 +171,8 @@ function listMissing(
   const open = findings.filter(({ isClosed }) => !isClosed);
   return [
     ...(runs.length === 0 ? ['any run in this period'] : []),
-    ...(rules.length === 0 ? ['a required frequency: no run with files states one'] : []),
     ...(begins > from ? [`any run before ${begins}: the ledger begins on this day`] : []),
-    ...rules.flatMap((rule) =>
-      describeGaps(rule, runs, {
-        from: Date.parse(begins > from ? begins : from),
-        to: end,
-        firstStarts,
-        pauses,
-      }),
-    ),
+    ...missingRecoveries,
     ...say(inState('did not end'), 'started and did not end'),
     ...say(inState('running'), 'still running'),
     ...say(
@@ -226,44 +197,6 @@ function listMissing(
     ...(damaged > 0 ? [`${pluralize(damaged, 'line')} of the ledger damaged`] : []),
   ];
 }
-
-/** Returns a sentence for each time between two recoveries that was longer than a rule allows. */
-function describeGaps(
-  rule: Frequency,
-  runs: readonly PeriodRun[],
-  {
-    from,
-    to,
-    firstStarts,
-    pauses,
-  }: Pick<PeriodEvidence, 'firstStarts'> & {
-    readonly from: number;
-    readonly to: number;
-    readonly pauses: readonly Pause[];
-  },
-): string[] {
-  const drills = drillsOfRule(
-    rule,
-    runs.flatMap((run) => run.drills),
-  );
-  return (drills.length > 0 ? drills : ['any drill']).flatMap((drill) => {
-    const recoveries = runs
-      .filter((run) => hasRecovered(run, drill))
-      .map(({ endedAt }) => Date.parse(endedAt ?? ''))
-      .filter((time) => time <= to)
-      .sort((a, b) => a - b);
-    // A rule that names a drill holds before its first run. A rule for a tag holds from the first run on.
-    const begins = 'tag' in rule ? Math.max(from, firstStarts.get(drill) ?? from) : from;
-    return findGaps(rule, [begins, ...recoveries, to], (time) => countedTime(pauses, drill, time)).map(
-      (gap) =>
-        `${count(gap.due, 'due recovery', 'due recoveries')} of ${drill} between ${dateOf(gap.from)} and ${dateOf(gap.to)}: ${describeRule(rule)}`,
-    );
-  });
-}
-
-/** A night also counts as recovered if a person closed its finding. */
-const hasRecovered = ({ drills, closed }: PeriodRun, name: string): boolean =>
-  closed.includes(name) || drills.some(({ drill, verdict }) => drill === name && verdict === 'recovered');
 
 const NO_ONE = 'no one';
 

@@ -13,8 +13,11 @@ import { listRemovals } from '../format/removal.ts';
 import { describeOutcome, listFindings } from '../format/findings.ts';
 import { findIn, withUnpushedEnds } from '../format/unpushed-ends.ts';
 import { describeAbsence } from '../verify/red-runs.ts';
-import { readPauses } from './stated-pauses.ts';
+import { readReports } from '../verify/reports.ts';
+import { describePauses, listMissingRecoveries } from './period-frequency.ts';
 import { readRunView } from './view.ts';
+
+const DAY_MS = 86_400_000;
 
 export type PeriodEvidence = Awaited<ReturnType<typeof readPeriod>>;
 export type PeriodRun = PeriodEvidence['runs'][number];
@@ -80,10 +83,6 @@ export async function readPeriod(reports: string, from: string, to: string, at =
       };
     }),
   );
-  /** When each drill was first started, in ms since 1970: nothing was due before. */
-  const firstStarts = new Map<string, number>();
-  for (const { planned, startedAt } of all)
-    for (const drill of planned) if (!firstStarts.has(drill)) firstStarts.set(drill, Date.parse(startedAt));
   const views = new Map(read.map(({ directory, view }) => [directory, view]));
   // The first run of the period is compared with the one before it.
   const circumstances = listCircumstances(
@@ -93,14 +92,17 @@ export async function readPeriod(reports: string, from: string, to: string, at =
     }),
     entries,
   );
+  const stored = readReports(reports);
+  const endsAt = Date.parse(to) + DAY_MS;
   return {
     /** Dates in UTC, both included. */
     from,
     to,
-    /** The present, UTC: the period may not be over. */
+    /** The present, UTC. */
     at,
-    firstStarts,
-    pauses: await readPauses(reports, all),
+    isOver: Date.parse(at) >= endsAt,
+    missingRecoveries: listMissingRecoveries(stored, Date.parse(from), Math.min(Date.parse(at), endsAt)),
+    pauses: describePauses(stored, from, to),
     /** Day of the first entry of the ledger, UTC. */
     begins: entries[0]?.at.slice(0, 10) ?? from,
     /** Hash of the last line of the ledger. */

@@ -1,4 +1,5 @@
-// The auditor's page about one run. It is meant to fit on two A4 pages, so long lists are truncated, and say by how much.
+// The auditor's page about one run. It is meant to fit on two A4 pages, so long lists are truncated, and say by how much. Only
+// the list of unproven checks is always complete.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeProgress } from '../../drill/describe-part.ts';
@@ -14,14 +15,17 @@ import { describeOutsideTime } from '../time-stamp.ts';
 import { buildDrills, listStated } from './drill-sheet.ts';
 import { listIdentity } from './identity.ts';
 import { abbreviate, sayMore, shorten, toList } from './lists.ts';
+import { listUnproven } from './unproven.ts';
 import type { RunView } from './view.ts';
 
-const MOST = { findings: 5, tried: 2, notChecked: 4, uncovered: 4, limits: 3 };
+const MOST = { findings: 5, tried: 2, limits: 3 };
 
 /** Renders a template of this folder with the look of the reports. */
 export const renderTemplate = (name: string, view: object): string =>
   renderPage(
-    readTemplate(name).replace('{{>drills}}', () => readTemplate('drills.mustache')),
+    readTemplate(name).replaceAll(/\{\{>(drills|unproven)\}\}/g, (_, part: string) =>
+      readTemplate(`${part}.mustache`),
+    ),
     view,
   );
 
@@ -31,7 +35,7 @@ const readTemplate = (name: string): string =>
 export const renderRunPage = (view: RunView): string => renderTemplate('run.mustache', buildPage(view));
 
 function buildPage(view: RunView) {
-  const { predicate, attestations, tried, notChecked } = view;
+  const { predicate, attestations, tried } = view;
   const { identity, results, plan, scope, exceptions } = predicate;
   const sorted = listStated(view).sort(
     (a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict),
@@ -45,6 +49,14 @@ function buildPage(view: RunView) {
     ...one,
     ...scope.exclusions.find(({ object }) => object === one.object),
   }));
+  const notCompared = [
+    ...results.drills.flatMap(({ drill, parts = [] }) =>
+      parts.map((part) => `${drill}: ${describeProgress(part)}`),
+    ),
+    ...uncovered.filter((one) => 'accepted-by' in one).map(describeExclusion),
+    ...describeUncovered(uncovered.filter((one) => !('accepted-by' in one)).map(({ object }) => object)),
+  ];
+  const unproven = listUnproven([view]);
   return {
     ...view,
     verdict: VERDICT_SIGNS[results.verdict],
@@ -61,15 +73,9 @@ function buildPage(view: RunView) {
       ),
     })),
     moreFindings: sayMore(findings.length - MOST.findings, 'finding'),
-    notChecked: [
-      ...results.drills.flatMap(({ drill, parts = [] }) =>
-        parts.map((part) => `${drill}: ${describeProgress(part)}`),
-      ),
-      ...uncovered.filter((one) => 'accepted-by' in one).map(describeExclusion),
-      ...describeUncovered(uncovered.filter((one) => !('accepted-by' in one)).map(({ object }) => object)),
-      ...notChecked.slice(0, MOST.notChecked).map((text) => shorten(text, 160)),
-    ],
-    moreNotChecked: sayMore(notChecked.length - MOST.notChecked, 'check'),
+    unproven,
+    notCompared,
+    hasUnchecked: unproven.length + notCompared.length > 0,
     context: listContext(view),
     negativeTests: tried.tests.slice(0, MOST.tried).map(({ text }) => shorten(text)),
     moreTried: sayMore(tried.tests.length - MOST.tried, 'negative test'),

@@ -11,8 +11,8 @@ export interface Pause {
   readonly until?: string | undefined;
 }
 
-/** Returns the pauses of a drill in ms since 1970, in order and without overlap. */
-function listPauses(pauses: readonly Pause[], drill: string): [number, number][] {
+/** Returns the pauses of a drill in ms since 1970, in order and without overlap. @param drill null for the pauses of all drills */
+function listPauses(pauses: readonly Pause[], drill: string | null): [number, number][] {
   const own = pauses
     .filter((pause) => pause.drill === undefined || pause.drill === drill)
     .map(({ from, until }): [number, number] => [
@@ -32,7 +32,7 @@ function listPauses(pauses: readonly Pause[], drill: string): [number, number][]
 /** Returns how many ms of the time between `from` and `to` count against a drill: those of its pauses don't. */
 export function countedTime(
   pauses: readonly Pause[],
-  drill: string,
+  drill: string | null,
   { from, to }: Readonly<Record<'from' | 'to', number>>,
 ): number {
   const paused = listPauses(pauses, drill).map(([begin, end]) =>
@@ -49,7 +49,7 @@ export function endOfCounted(pauses: readonly Pause[], drill: string, from: numb
   return end;
 }
 
-export const isPaused = (pauses: readonly Pause[], drill: string, at: number): boolean =>
+export const isPaused = (pauses: readonly Pause[], drill: string | null, at: number): boolean =>
   listPauses(pauses, drill).some(([begin, end]) => begin <= at && at < end);
 
 /** Says it next to the results, e.g. `wiki need not recover from 2026-12-24 to 2026-12-26: the machine moved (Cleo Chen)`. */

@@ -153,7 +153,7 @@ function renderPoint(
     return [...groupBy(all, ({ line }) => line)].map(([line, same]) => {
       const [first, last] = [same[0]?.run, same.at(-1)?.run];
       const place = same.length > 1 ? `${same.length} runs, ${first} to ${last}` : first;
-      return several ? `${place}: ${line}` : line;
+      return several && first !== null ? `${place}: ${line}` : line;
     });
   };
   const problems = lines((result) => result.problems.map(renderProblem));

@@ -77,6 +77,11 @@ export class Findings {
     this.see(reason);
   }
 
+  /** Returns whether nothing has failed or stayed unproven so far. */
+  isClear(): boolean {
+    return this.#problems.length + this.#notShown.length === 0;
+  }
+
   /** Adds what was found in a part of the run, with its place in front. */
   include(place: string, part: Findings): void {
     this.#seen.push(...part.#seen.map((line) => `${place}/${line}`));

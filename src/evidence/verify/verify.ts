@@ -9,13 +9,13 @@ import { listAbsent } from './absent.ts';
 import { endOf, mayBeRunning } from './ledger.ts';
 import type { Pinned } from './pinned.ts';
 import { checkArtifacts } from './points/artifacts.ts';
-import { checkCadence, requiresFrequency } from './points/cadence.ts';
+import { checkCadence } from './points/cadence.ts';
 import { checkCoverage } from './points/coverage.ts';
 import { checkFiles, checkMergedFiles } from './points/files.ts';
 import { checkFindings } from './points/findings.ts';
 import { checkLedger } from './points/ledger.ts';
-import { checkReviewer } from './points/reviewer.ts';
-import { checkSignatures } from './points/signature.ts';
+import { checkAbsentReviews, checkReviewer } from './points/reviewer.ts';
+import { checkAnySignature, checkSignatures } from './points/signature.ts';
 import { checkOrder, checkTimeStamps } from './points/time-stamps.ts';
 import { checkVerdicts } from './points/verdicts.ts';
 import { render } from './render.ts';
@@ -46,20 +46,28 @@ export async function verifyEvidence(target: string, pinned: Pinned, program?: s
   const check = judgeAbout(null);
   const artifacts = new Findings();
   await checkArtifacts(reports, pinned, artifacts);
+  const cadence = new Findings();
+  const isCadenceEssential = checkCadence(all, cadence);
+  const ofRuns = reports.runs.flatMap(resultsOf);
+  const noRun =
+    reports.runs.length === 0
+      ? 'the directory contains no runs, so there is nothing to check'
+      : 'no run here has ended, so there is nothing to check';
+  const unchecked = ABOUT_RUNS.filter((one) => !ofRuns.some(({ point }) => point === one));
   const points = [
-    ...(reports.runs.length === 0
-      ? [
-          check(1, (own) =>
-            own.cannotShow('the directory contains no runs, so there are no signatures to check'),
-          ),
-        ]
-      : reports.runs.flatMap(resultsOf)),
+    ...ofRuns,
+    ...unchecked.map((point) => check(point, (findings) => findings.cannotShow(noRun))),
+    // What the runs lack as a whole.
+    ...[
+      check(1, (findings) => checkAnySignature(all, findings)),
+      check(11, (findings) => checkAbsentReviews(all, findings)),
+    ].filter(({ outcome }) => outcome !== 'passed'),
     check(7, (findings) => checkLedger(all, findings)),
-    check(8, (findings) => checkCadence(all, findings)),
+    cadence.result(8, null),
     check(10, (findings) => checkFindings(all, findings)),
     artifacts.result(12, null),
   ];
-  const essential = listEssential(pinned, reports);
+  const essential = listEssential(pinned, isCadenceEssential);
   const undecided = essential.filter((one) =>
     points.some(({ point, outcome }) => point === one && outcome === 'not shown'),
   );
@@ -166,15 +174,16 @@ function judgeParts(
 
 const isJournal = (file: string): boolean => /^[^/]+\/journal\.jsonl$/.test(file);
 
+const ABOUT_RUNS: readonly PointNumber[] = [1, 2, 3, 4, 5, 6, 9, 11];
 /** Points about what a run itself has. */
 const ABOUT_CONTENT: ReadonlySet<PointNumber> = new Set([1, 4, 5, 6]);
 const ABOUT_TIME: readonly PointNumber[] = [2, 3];
 
 /** Returns the points without which the others mean nothing, in their order. */
-function listEssential({ timeAuthority }: Pinned, reports: Reports): PointNumber[] {
+function listEssential({ timeAuthority }: Pinned, isCadenceEssential: boolean): PointNumber[] {
   const essential: PointNumber[] = [...ABOUT_CONTENT, 7];
   if (timeAuthority !== null) essential.push(...ABOUT_TIME);
-  if (requiresFrequency(reports)) essential.push(8);
+  if (isCadenceEssential) essential.push(8);
   return essential.sort((a, b) => a - b);
 }
 

@@ -1,67 +1,44 @@
-// Point 8: each drill that a rule of evidence.yml is about recovered as often as that requires. What counts is when the last drill of a run
-// ended: it may have been merged or sealed much later.
+// Point 8: each drill that a rule of evidence.yml is about recovered as often as that requires. A rule with no recovery to show for it does
+// not pass.
 import { count } from '../../../support/count.ts';
 import { findClockSteps } from '../../format/circumstances.ts';
-import { drillsOfRule, findGaps, nameOfRule } from '../../format/duration.ts';
-import type { Frequency } from '../../format/facts.ts';
+import { nameOfRule } from '../../format/duration.ts';
 import { LEDGER_FILE } from '../../format/files.ts';
-import { countedTime, type Pause } from '../../format/pauses.ts';
-import type { Plan } from '../../format/plan.ts';
-import { laterName } from '../../format/renames.ts';
-import { plansOf } from '../../format/run.ts';
-import { closedIn, endOf, type Ledger } from '../ledger.ts';
-import type { Reports } from '../reports.ts';
+import { type Gap, listObligations, listPlans, type Obligation } from '../frequency.ts';
+import { endOf, type Ledger } from '../ledger.ts';
 import type { Findings, Scene } from '../result.ts';
 
 const MINUTE_MS = 60_000;
 
-type Requirement = ReturnType<typeof listRequirements>[number];
-type Result = ReturnType<typeof listResults>[number];
-
-export function checkCadence(reports: Scene, findings: Findings): void {
-  const { ledger, pinned } = reports;
-  if (!ledger) return findings.cannotShow('no ledger: see point 7');
-  const requirements = listRequirements(reports);
-  if (requirements.length === 0)
-    return findings.cannotShow(
-      'no required frequency is recorded: set `frequency` in evidence.yml before the next run',
-    );
-  checkClock(ledger, findings);
-  const pauses = newestFacts(reports)?.pauses ?? [];
-  const [single] = reports.whole ? [] : reports.runs;
+/** @returns whether the point is essential: it is not without a rule, or if it is unproven only because no recovery is known to be due */
+export function checkCadence(reports: Scene, findings: Findings): boolean {
+  const { ledger, pinned, whole } = reports;
+  const plans = listPlans(reports);
+  const hasRule = (plans.at(-1)?.facts?.frequency ?? []).length > 0;
+  if (!ledger) {
+    findings.cannotShow('no ledger: see point 7');
+    return hasRule;
+  }
+  const [single] = whole ? [] : reports.runs;
   const end = single && endOf(ledger, single.name);
   const until = end ? Date.parse(end.endedAt) : pinned.now;
-  const results = listResults(ledger, reports.find).filter(({ at }) => at <= until);
-  // A drill counts also if it never had a result.
-  const planned = reports.runs
-    .flatMap(plansOf)
-    .flatMap(({ drills, recordedAt }) =>
-      drills.map(({ name, tags }) => ({ drill: laterName(ledger.renames, name, recordedAt), tags })),
+  const obligations = listObligations(reports, until);
+  if (obligations.length === 0) {
+    const isBeforeRuns =
+      whole && plans.length > 0 && plans.every(({ recordedAt }) => Date.parse(recordedAt) > until);
+    findings.cannotShow(
+      isBeforeRuns
+        ? `no run that is here had started by ${format(until)}: check the time that you pass with --at`
+        : 'no required frequency is recorded: set `frequency` in evidence.yml before the next run',
     );
-  for (const requirement of requirements)
-    for (const drill of drillsOfRule(requirement.rule, [...results, ...planned])) {
-      const own = results.filter((result) => result.drill === drill);
-      checkDrill(drill, { ...requirement, pauses }, own, until, ledger, findings);
-    }
-}
-
-/** Returns the results of all drills, oldest first. */
-function listResults(ledger: Ledger, find: Reports['find']) {
-  return ledger.ends
-    .flatMap(({ startedAt, endedAt, directory: run, drills }) => {
-      const closed = closedIn({ ledger, find }, run);
-      return drills
-        .filter(({ earlier }) => !earlier)
-        .map((result) => ({
-          ...result,
-          drill: laterName(ledger.renames, result.drill, startedAt),
-          run,
-          at: Date.parse(endedAt),
-          /** Whether it recovered, or a person closed its finding. */
-          counts: result.verdict === 'recovered' || closed.includes(result.drill),
-        }));
-    })
-    .toSorted((a, b) => a.at - b.at);
+    return hasRule && isBeforeRuns;
+  }
+  checkClock(ledger, findings);
+  for (const obligation of obligations) checkObligation(obligation, until, ledger, findings);
+  const excused = listExcused(obligations, whole);
+  const isEssential = excused.length === 0 || !findings.isClear();
+  for (const reason of excused) findings.cannotShow(reason);
+  return isEssential;
 }
 
 /**
@@ -79,57 +56,17 @@ function checkClock(ledger: Ledger, findings: Findings): void {
     );
 }
 
-const listPlans = ({ runs }: Reports): Plan[] =>
-  runs.flatMap(plansOf).toSorted((a, b) => a.recordedAt.localeCompare(b.recordedAt));
+const ADD_TAG = 'Add the tag to the drills that the rule is meant for, or correct the rule in evidence.yml.';
 
-/** Returns what the newest plan requires. What it requires less than the plans before stands next to the results. */
-const newestFacts = (reports: Reports) => listPlans(reports).at(-1)?.facts;
-
-/** Returns whether it has a rule about how often drills have to recover: without one, nobody can say whether some are missing. */
-export const requiresFrequency = (reports: Reports): boolean =>
-  (newestFacts(reports)?.frequency ?? []).length > 0;
-
-function listRequirements(reports: Reports) {
-  const { ledger, find } = reports;
-  const plans = listPlans(reports);
-  const starts = ledger?.entries.filter(({ event }) => event === 'start') ?? [];
-  return (newestFacts(reports)?.frequency ?? []).map((rule) => {
-    const hasRule = ({ facts }: Plan): boolean =>
-      facts?.frequency?.some((other) => nameOfRule(other) === nameOfRule(rule)) ?? false;
-    const first = plans.find(hasRule);
-    const before = starts[starts.findIndex(({ run }) => run === first?.run) - 1];
-    const planBefore = before && find(before.directory);
-    return {
-      rule,
-      /** Milliseconds since the epoch, when a plan first had it. */
-      since: Date.parse(first?.recordedAt ?? ''),
-      /** Whether it may be older: the plan of the run before that one is not here. */
-      older: before !== undefined && (!planBefore || plansOf(planBefore).some(hasRule)),
-    };
-  });
-}
-
-/** @param results of the drill */
-function checkDrill(
-  drill: string,
-  { rule, since, older, pauses }: Requirement & { readonly pauses: readonly Pause[] },
-  results: readonly Result[],
-  until: number,
-  ledger: Ledger,
-  findings: Findings,
-): void {
-  const where = 'tag' in rule ? `${nameOfRule(rule)}: ${drill}` : nameOfRule(rule);
-  const counted = results.filter(({ counts }) => counts);
-  const before = older ? counted.findLast(({ at }) => at <= since)?.at : undefined;
-  const first = 'tag' in rule ? Math.max(since, results[0]?.at ?? since) : since;
-  const times = [before ?? first, ...counted.map(({ at }) => at).filter((at) => at > since), until];
+function checkObligation(obligation: Obligation, until: number, ledger: Ledger, findings: Findings): void {
+  const { rule, drill, results, gaps, earlierGaps, state } = obligation;
+  const where = placeOf(obligation);
   // Who looks at an archive may not know that time went on for it.
   const hint =
     Math.abs(Date.now() - until) < MINUTE_MS ? ' (to verify a past period, pass its end with --at)' : '';
-  const gaps = findGaps(rule, times, (time) => countedTime(pauses, drill, time));
-  const isFirstPeriod = gaps.length === 0 && !older;
-  for (const { from, to, due } of gaps) {
-    if (to === until && isLeftOut(drill, rule, from, ledger)) {
+  for (const gap of gaps) {
+    const { from, to } = gap;
+    if (to === until && isLeftOut(obligation, from, ledger)) {
       findings.cannotShow(
         `${where}: not started since ${format(from)}, although other drills ran. If the drill was retired, record that in evidence.yml, under \`pauses\``,
       );
@@ -140,36 +77,65 @@ function checkDrill(
       .map(({ run, verdict }) => `${run}: ${verdict}`);
     findings.fail({
       where,
-      what: `${count(due, 'due recovery', 'due recoveries')} missing between ${format(from)} and ${format(to)}${to === until ? hint : ''}`,
+      what: describeGap(gap) + (to === until ? hint : ''),
       expected: `a recovery every ${rule.every}`,
-      got: vain.join(', ') || 'no result',
+      got: drill === null ? 'no run of a drill with this tag' : vain.join(', ') || 'no result',
+      ...(drill === null && to === until && { advice: ADD_TAG }),
     });
   }
-  const source = 'tag' in rule ? `the rule for its tag "${rule.tag}"` : 'the rule for this drill';
-  // What is due and missing has failed above.
-  if (counted.length === 0)
-    findings.see(
-      isFirstPeriod
-        ? `${drill}: no successful run yet; ${source} requires one every ${rule.every}, and the first one is not due yet`
-        : `${drill}: no recovery is recorded yet; ${source} requires one every ${rule.every}`,
-    );
-  else {
-    const recovered = counted.filter(({ verdict }) => verdict === 'recovered').length;
-    const closed = counted.length - recovered;
-    const more =
-      closed > 0
-        ? ` and ${count(closed, 'failed run')} that ${closed === 1 ? 'was' : 'were'} later marked as fixed`
-        : '';
-    findings.see(
-      `${drill}: ${count(recovered, 'recovery', 'recoveries')}${more}; ${source} requires a recovery every ${rule.every}`,
-    );
+  if (drill === null) {
+    if (gaps.length === 0)
+      findings.cannotShow(`${where}: no drill with this tag has run\nwhat to do: ${ADD_TAG}`);
+    return;
   }
+  if (state !== 'waiting' || gaps.length > 0) findings.see(describeRecoveries(obligation));
+  else if (earlierGaps.length > 0)
+    findings.cannotShow(`${describeRecoveries(obligation)}, and these runs do not show since when`);
 }
 
+/** Returns why the point does not pass, even if no recovery is known to be missing. @param isWhole false if only one run is verified */
+function listExcused(obligations: readonly Obligation[], isWhole: boolean): string[] {
+  const reasons = obligations.flatMap((obligation) => {
+    const { drill, state, gaps, earlierGaps } = obligation;
+    if (state === 'waiting')
+      return drill !== null && gaps.length + earlierGaps.length === 0
+        ? `${describeRecoveries(obligation)}, and the first one is not due yet`
+        : [];
+    return (isWhole ? earlierGaps : []).map(
+      (gap) =>
+        `${placeOf(obligation)}: ${describeGap(gap)}, if the rule applied then: the plans of that time are not here`,
+    );
+  });
+  return obligations.every(({ state }) => state === 'paused')
+    ? [...reasons, 'every drill that has a rule is paused or retired, and none has recovered recently']
+    : reasons;
+}
+
+function describeRecoveries({ rule, drill, results, state }: Obligation): string {
+  const source = 'tag' in rule ? `the rule for its tag "${rule.tag}"` : 'the rule for this drill';
+  const recovered = results.filter(({ verdict, isCopy }) => verdict === 'recovered' && !isCopy).length;
+  const closed = results.filter(({ verdict, counts }) => counts && verdict !== 'recovered').length;
+  if (state === 'paused') return `${drill}: paused or retired, so ${source} does not apply at present`;
+  if (state === 'waiting')
+    return `${drill}: no recovery is recorded ${recovered + closed === 0 ? 'yet' : 'since the rule was added'}; ${source} requires one every ${rule.every}`;
+  const more =
+    closed > 0
+      ? ` and ${count(closed, 'failed run')} that ${closed === 1 ? 'was' : 'were'} later marked as fixed`
+      : '';
+  return `${drill}: ${count(recovered, 'recovery', 'recoveries')}${more}; ${source} requires a recovery every ${rule.every}`;
+}
+
+const placeOf = ({ rule, drill }: Obligation): string =>
+  'tag' in rule && drill !== null ? `${nameOfRule(rule)}: ${drill}` : nameOfRule(rule);
+
+const describeGap = ({ due, from, to }: Gap): string =>
+  `${count(due, 'due recovery', 'due recoveries')} missing between ${format(from)} and ${format(to)}`;
+
 /** Returns whether later runs with the tag of a rule were not even started with this drill. */
-function isLeftOut(drill: string, rule: Frequency, since: number, { entries, ends }: Ledger): boolean {
+function isLeftOut({ drill, rule }: Obligation, since: number, { entries, ends }: Ledger): boolean {
   const isLater = (at: string): boolean => Date.parse(at) > since;
   return (
+    drill !== null &&
     'tag' in rule &&
     ends.some(
       ({ startedAt, drills }) => isLater(startedAt) && drills.some(({ tags }) => tags.includes(rule.tag)),

@@ -7,18 +7,24 @@ export function checkCoverage(run: StoredRun, drills: readonly RenderedDrill[], 
   const started = drills.map(({ report }) => report.startedAt).sort()[0];
   const covered = new Set<string>();
   const open = new Map<string, string>();
-  for (const { report } of drills) {
-    if (report.verdict === 'inconclusive') continue;
-    for (const { object, count, checkedBy, reason } of report.coverage)
-      if (checkedBy.length > 0) covered.add(object);
-      else if (count !== 0) open.set(object, reason);
-  }
+  const unknown: string[] = [];
+  for (const { report } of drills)
+    if (report.verdict === 'inconclusive' || report.coverage.length === 0) unknown.push(report.name);
+    else
+      for (const { object, count, checkedBy, reason } of report.coverage)
+        if (checkedBy.length > 0) covered.add(object);
+        else if (count !== 0) open.set(object, reason);
   for (const object of covered) open.delete(object);
   if (covered.size + open.size === 0)
     return findings.cannotShow(
       'it is not known which data was checked, because the drills of the run were inconclusive or did not record it',
     );
-  findings.see(`${covered.size} kinds of objects compared`);
+  if (unknown.length > 0)
+    findings.cannotShow(
+      `it is not known which data these drills checked, because they were inconclusive or did not record it: ${unknown.join(', ')}`,
+    );
+  if (covered.size === 0) findings.cannotShow('no check compared any kind of object');
+  else findings.see(`${covered.size} kinds of objects compared`);
   const facts = run.statement && factsOf(run);
   const uncovered = [...open].filter(([object]) => {
     const exclusion = facts?.exclusions?.find((one) => one.object === object);

@@ -18,12 +18,35 @@ export function checkFindings(all: Scene, findings: Findings): void {
   });
   for (const { end, result, about = [] } of open) judgeFinding(end, result, about, all, findings);
   // Of runs whose files are not here, the ledger has the verdict, and which attestations there were.
-  for (const { run, findings: drills } of all.whole ? all.absent : [])
-    for (const drill of drills.filter((one) => !closedIn(all, run).includes(one)))
+  const absent = all.whole
+    ? all.absent.flatMap(({ run, findings: drills }) => drills.map((drill) => ({ run, drill })))
+    : [];
+  for (const { run, drill } of absent)
+    if (closedIn(all, run).includes(drill))
+      findings.see(
+        `${run}/${drill}: marked as fixed according to the ledger; the files of the run are not here`,
+      );
+    else
       findings.cannotShow(
         `${run}/${drill}: did not recover. The files of the run are not here, and no one linked a later run`,
       );
-  if (open.length === 0) findings.see('no drill has the verdict "not recovered"');
+  for (const { name, statement } of runs)
+    if (!endOf(ledger, name) && statement?.predicate.results.verdict !== 'recovered')
+      findings.cannotShow(`${name}: the ledger has no result of this run, so its findings are not known`);
+  if (runs.length + ledger.ends.length === 0) findings.cannotShow('no run has a result');
+  if (open.length + absent.length === 0 && findings.isClear())
+    findings.see('no drill has the verdict "not recovered"');
+}
+
+/** What a person signed settles a finding only if the auditor has that person's key. */
+function checkSigner(
+  { directory }: End,
+  { file, bundle }: Attestation,
+  { pinned }: Scene,
+  findings: Findings,
+): void {
+  if (verifySignature(bundle, pinned.persons) !== 'valid')
+    findings.cannotShow(`${directory}/${file}: its signature was not verified: see point 1`);
 }
 
 /** @param about what people signed about the finding */
@@ -37,8 +60,10 @@ function judgeFinding(
   const { ledger, pinned } = all;
   const where = `${end.directory}/${result.drill}`;
   const closing = about.findLast(({ role }) => role === 'closed-by');
-  if (closing) return judgeClosing(end, result, closing, all, findings);
   const exception = about.findLast(({ role }) => role === 'exception');
+  const settling = closing ?? exception;
+  if (settling) checkSigner(end, settling, all, findings);
+  if (closing) return judgeClosing(end, result, closing, all, findings);
   const due = exception?.suppressedUntil ?? exception?.dueDate;
   if (due && due >= new Date(pinned.now).toISOString().slice(0, 10))
     return findings.see(`${where}: open, due ${due}`);

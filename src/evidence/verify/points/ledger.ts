@@ -26,6 +26,7 @@ export function checkLedger(reports: Scene, findings: Findings): void {
     return;
   }
   findings.fail(...ledger.problems);
+  if (ledger.entries.length === 0) findings.cannotShow(`${LEDGER_FILE} lists no run`);
   for (const { torn, entry } of ledger.entries)
     if (torn !== undefined)
       findings.see(

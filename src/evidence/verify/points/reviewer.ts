@@ -1,17 +1,20 @@
 // Point 11: the reviewer of a run did not run it. People are told apart by their keys.
+import { count } from '../../../support/count.ts';
 import type { Attestation } from '../../format/attestation.ts';
 import { verifySignature } from '../../format/bundle.ts';
 import { findOtherTime } from '../../format/facts.ts';
 import { shortId } from '../../format/keys.ts';
 import { factsOf, plansOf, type StoredRun } from '../../format/run.ts';
 import type { Pinned } from '../pinned.ts';
-import type { Findings } from '../result.ts';
+import type { Findings, Scene } from '../result.ts';
 
 export function checkReviewer(run: StoredRun, pinned: Pinned, findings: Findings): void {
   const reviews = run.attestations.filter(({ role }) => role === 'reviewer');
   const approvals = run.attestations.filter(({ role }) => role === 'approver');
   if (reviews.length === 0)
     findings.cannotShow('not reviewed: a reviewer signs a run with `swarm-drill attest --as reviewer`');
+  else if (!run.statement?.bundle)
+    findings.cannotShow('the run is unsigned, so nothing shows that its reviewer did not run it');
   if (approvals.length === 0) findings.see('no approval was signed; this point does not require one');
   const operators = operatorsOf(run, pinned);
   for (const review of reviews) {
@@ -27,6 +30,20 @@ export function checkReviewer(run: StoredRun, pinned: Pinned, findings: Findings
   }
   for (const approval of approvals) findings.see(describe('approved', approval));
   for (const attestation of run.attestations) checkRole(attestation, pinned, findings);
+}
+
+/** Of a run whose files are not here, only the ledger says whether it was reviewed. */
+export function checkAbsentReviews({ whole, absent, ledger }: Scene, findings: Findings): void {
+  const reviewed = new Set(
+    ledger?.entries.flatMap((one) =>
+      one.event === 'attest' && one.role === 'reviewer' ? one.directory : [],
+    ),
+  );
+  const others = absent.filter(({ run, verdict }) => verdict !== 'did not end' && !reviewed.has(run));
+  if (whole && others.length > 0)
+    findings.cannotShow(
+      `the ledger has no review of ${count(others.length, 'run')} whose files are not here`,
+    );
 }
 
 const describe = (what: string, { person, at, bundle }: Attestation): string =>
@@ -82,4 +99,6 @@ function checkRole(
     });
   else if (verifySignature(bundle, pinned.persons) === 'unknown key')
     findings.cannotShow(`${file}: the list of people has only the id of the key ${id}, not the key`);
+  else if (verifySignature(bundle, pinned.persons) === 'invalid')
+    findings.cannotShow(`${file}: the signature is not valid: see point 1`);
 }

@@ -8,7 +8,7 @@ import { factsOf, type StoredRun } from '../../format/run.ts';
 import type { Statement } from '../../format/statement.ts';
 import { endOf, isBeforeSigning, type Ledger } from '../ledger.ts';
 import type { Pinned } from '../pinned.ts';
-import type { Findings } from '../result.ts';
+import type { Findings, Scene } from '../result.ts';
 import { ACTS } from './reviewer.ts';
 
 export function checkSignatures(
@@ -27,7 +27,7 @@ export function checkSignatures(
     });
   if (statement?.bundle) checkSignature(statement.bundle, BUNDLE_FILE, pinned, findings);
   else if (statement && isBeforeSigning(ledger, run.name))
-    findings.see(`${STATEMENT_FILE}: unsigned, from before the first signed run`);
+    findings.skip(`${STATEMENT_FILE}: unsigned, from before the first signed run`);
   else if (statement) checkUnsigned(pinned, findings);
   else if (!unreadable.some(({ where }) => [BUNDLE_FILE, STATEMENT_FILE].includes(where)))
     findings.fail({
@@ -56,6 +56,12 @@ export function checkSignatures(
     findings.cannotShow(`${file}: ${claim}, but ${describeUntrusted(shortId(bundle.keyId), advice)}`);
   }
   checkKeyTime(run, ledger, pinned, findings);
+}
+
+/** Runs from before the first signed run need no signature, but they alone prove nothing. */
+export function checkAnySignature({ runs, ledger }: Scene, findings: Findings): void {
+  if (runs.length > 0 && runs.every(({ name }) => isBeforeSigning(ledger, name)))
+    findings.cannotShow('nothing that was verified is signed: it is older than the first signed run');
 }
 
 const subjectsOf = ({ subjects, artifacts }: Statement<unknown>) => ({ subjects, artifacts });

@@ -52,12 +52,12 @@ export function checkOrder(
   findings: Findings,
 ): void {
   const { plan, end } = readTimes(run, pinned);
-  const drills = all.filter(
-    ({ directory, otherVersion }) =>
-      otherVersion === null && run.statement?.subjects.has(`${directory}/journal.jsonl`),
-  );
+  const own = all.filter(({ directory }) => run.statement?.subjects.has(`${directory}/journal.jsonl`));
+  const drills = own.filter(({ otherVersion }) => otherVersion === null);
   if (!plan?.ok && !end?.ok) return findings.cannotShow('no verified time-stamp: see point 2');
   if (drills.length === 0) return findings.cannotShow('no journal has a time');
+  if (drills.length < own.length)
+    findings.cannotShow('the times in a journal of another version cannot be read: see point 5');
   const firstStep = Math.min(...drills.map(({ report }) => Date.parse(report.startedAt)));
   const lastStep = Math.max(...drills.map(({ report }) => Date.parse(report.endedAt)));
   if (run.merged.length > 0) findings.see('merged: its plans are in the runs that it was merged from');

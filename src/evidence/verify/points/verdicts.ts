@@ -18,6 +18,7 @@ export function checkVerdicts(
   recorded: End | undefined,
   findings: Findings,
 ): void {
+  if (drills.length === 0) findings.cannotShow('no drill of the run has a journal: see point 5');
   const verdicts = drills.map(({ report, directory }) => {
     const { verdict, because } = deriveVerdict(report);
     const what = `the verdict does not follow from the checks: ${because}`;

@@ -20,7 +20,7 @@ import {
 import { named, SampleReports, withTriedCheck } from '../../../support/evidence/signed-run.ts';
 import { addAttestation } from '../../../support/evidence/verified.ts';
 import { inconclusiveSample, notRecoveredSample, recoveredSample } from '../../../support/report/samples.ts';
-import { countedSample } from '../../../support/report/stored.ts';
+import { countedSample, storedSampleWith } from '../../../support/report/stored.ts';
 
 /** Returns the text of a page without its markup. */
 const textOf = (html: string): string =>
@@ -88,6 +88,54 @@ test('says on both pages which backup was restored, how, and what was expected a
       expect(page).toContain(expected);
     expect(page).not.toMatch(/hunter2|token/);
   }
+});
+
+/** A drill with so many checks that proved nothing, every second one because it did not apply. */
+const withUnproven = (name: string, checks: number, reason: string) =>
+  named(storedSampleWith({}), name).flatMap((event, index, all) =>
+    event.event === 'check' && index === all.findLastIndex((one) => one.event === 'check')
+      ? Array.from({ length: checks }, (_, number) => ({
+          ...event,
+          check: {
+            ...event.check,
+            name: `check ${number}`,
+            result: 'unproven' as const,
+            required: false,
+            detail: `${reason} ${number}`,
+            ...(number % 2 === 1 && { notChecked: true as const }),
+          },
+        }))
+      : event,
+  );
+
+test('lists every unproven check of a run with its whole reason', async () => {
+  await using reports = await SampleReports.create();
+  const reason = 'a long reason, '.repeat(20).trim();
+  const drills = ['shop', 'wiki'].map((name) => withUnproven(name, 12, reason));
+  const page = textOf(renderRunPage(await readRunView((await reports.addRun({ drills })).directory)));
+  for (let number = 0; number < 12; number++)
+    expect(page).toContain(
+      `${number % 2 === 1 ? 'Not checked' : 'Unproven'}: check ${number}: ${reason} ${number} (shop, wiki)`,
+    );
+});
+
+test('lists the unproven checks of every run of a period, and says of how many runs it cannot', async () => {
+  await using reports = await SampleReports.create();
+  const add = (day: number, checks: number) =>
+    reports.addRun({
+      drills: [withUnproven('shop', checks, 'why')],
+      startedAt: `2026-11-${day}T02:15:07.120Z`,
+    });
+  await rm((await add(22, 3)).directory, { recursive: true });
+  await add(23, 2);
+  await add(24, 1);
+  await add(25, 0);
+  const page = textOf(renderPeriodPage(await readPeriod(reports.path, '2026-11-01', '2026-11-30')));
+  expect(page).toContain(
+    'Unproven: check 0: why 0 (shop; 2 runs: 2026-11-24T02-15-07Z, 2026-11-23T02-15-07Z)',
+  );
+  expect(page).toContain('Not checked: check 1: why 1 (shop; 1 run: 2026-11-23T02-15-07Z)');
+  expect(page).toContain('cannot list the unproven checks of 1 run whose files are missing');
 });
 
 test('says once why the only drill of a run did not recover', async () => {

@@ -78,19 +78,14 @@ test('point 8: a drill that a rule names has to recover, also if it never ran', 
   await reports.addRun({ facts });
   const { directory } = await reports.addRun({ facts, startedAt: '2026-11-24T02:15:07.120Z' });
   const required = 'quorum-loss: no recovery is recorded yet; the rule for this drill requires one every 26h';
-  // A single run does not show since when the rule has applied.
-  expect(await pointOf(8, directory, await pin(reports))).toMatchObject({
-    problems: [],
-    notShown: [],
-    seen: [required],
-  });
+  const notDue = {
+    exitCode: 0,
+    outcomes: ['not shown'],
+    notShown: [`${required}, and the first one is not due yet`],
+  };
+  expect(await pointOf(8, directory, await pin(reports))).toMatchObject(notDue);
   const inFirstPeriod = { now: Date.parse('2026-11-24T03:00:00Z') };
-  expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject({
-    problems: [],
-    seen: [
-      'quorum-loss: no successful run yet; the rule for this drill requires one every 26h, and the first one is not due yet',
-    ],
-  });
+  expect(await pointOf(8, reports.path, await pin(reports, inFirstPeriod))).toMatchObject(notDue);
   const now = NOW + 86_400_000;
   expect(await pointOf(8, reports.path, await pin(reports, { now }))).toMatchObject({
     problems: [{ where: 'drill quorum-loss', got: 'no result' }],
