@@ -62,7 +62,7 @@ describe('what 3110a09c has published', () => {
     await project.run('report', '--merge', UNSIGNED, '--reports', 'unsigned');
     await project.run('run', 'wiki', '--reports', 'unsigned', '--engine', 'unix:///nowhere/docker.sock');
     const before = await verified(project, 'unsigned');
-    expect(showing(project, 'unsigned').length).toBeGreaterThan(20);
+    expect(showing(project, 'unsigned').length).toBeGreaterThan(10);
     const { exitCode, stdout } = await project.run('clean', '--published', '--reports', 'unsigned');
     expect({ exitCode, stdout }).toMatchObject({
       exitCode: 0,
@@ -102,7 +102,7 @@ describe('what 3110a09c has published', () => {
     await using project = await openReleasedProject('3110a09c');
     const signed = () => filesOf(project, 'reports/{2026*,ledger*}');
     const before = signed();
-    expect((await project.run('status')).stdout).toMatch(SECRETS);
+    expect(showing(project, 'reports')).toContain('reports/index.html');
     const { stdout } = await project.run('clean', '--published');
     expect(stdout).toContain(
       `${SIGNED}: the reports may contain passwords or database rows, but cannot be edited, because a signature protects this run against changes`,

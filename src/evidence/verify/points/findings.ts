@@ -38,17 +38,6 @@ export function checkFindings(all: Scene, findings: Findings): void {
     findings.see('no drill has the verdict "not recovered"');
 }
 
-/** What a person signed settles a finding only if the auditor has that person's key. */
-function checkSigner(
-  { directory }: End,
-  { file, bundle }: Attestation,
-  { pinned }: Scene,
-  findings: Findings,
-): void {
-  if (verifySignature(bundle, pinned.persons) !== 'valid')
-    findings.cannotShow(`${directory}/${file}: its signature was not verified: see point 1`);
-}
-
 /** @param about what people signed about the finding */
 function judgeFinding(
   end: End,
@@ -60,10 +49,11 @@ function judgeFinding(
   const { ledger, pinned } = all;
   const where = `${end.directory}/${result.drill}`;
   const closing = about.findLast(({ role }) => role === 'closed-by');
-  const exception = about.findLast(({ role }) => role === 'exception');
-  const settling = closing ?? exception;
-  if (settling) checkSigner(end, settling, all, findings);
   if (closing) return judgeClosing(end, result, closing, all, findings);
+  const exception = about.findLast(({ role }) => role === 'exception');
+  // An exception consists of nothing but its signature, whereas a closing has the later run to show.
+  if (exception && verifySignature(exception.bundle, pinned.persons) !== 'valid')
+    findings.cannotShow(`${where}: the signature of its exception was not verified: see point 1`);
   const due = exception?.suppressedUntil ?? exception?.dueDate;
   if (due && due >= new Date(pinned.now).toISOString().slice(0, 10))
     return findings.see(`${where}: open, due ${due}`);

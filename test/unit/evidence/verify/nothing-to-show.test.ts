@@ -78,13 +78,11 @@ test('point 10: having no findings is a pass, but a run without a recorded resul
   expect(await pointOf(10, reports.path, pinned)).toMatchObject({ outcomes: ['not shown'], seen: [] });
 });
 
-test.each(['exception', 'closed-by'] as const)('point 10: %s needs a verified signature', async (role) => {
+test('point 10: an exception needs a verified signature', async () => {
   await using reports = await SampleReports.create();
   const key = createKeyPair();
   const { directory } = await reports.addRun({ drills: [notRecoveredSample()] });
-  const { directory: retest } = await reports.addRun({ startedAt: LATER });
-  const stated = role === 'exception' ? { dueDate: '2099-01-01' } : { retest };
-  await addAttestation(reports, directory, { role, key, finding: 'total-loss', ...stated });
+  await addAttestation(reports, directory, { role: 'exception', key, dueDate: '2099-01-01' });
   expect((await pointOf(10, reports.path, await pin(reports))).outcomes).toEqual(['not shown']);
   const pinned = await pin(reports, { people: { operators: [], approvers: [key], reviewers: [] } });
   expect((await pointOf(10, reports.path, pinned)).outcomes).toEqual(['passed']);
