@@ -83,8 +83,12 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
   /** A request that was wrong. If it had no plan yet, the ledger has nothing else of it. */
   const isWithdrawn = (directory: string): boolean =>
     removals.get(directory)?.reason.startsWith(NOTHING_STARTED) ?? false;
+  const describeRemoval = (directory: string): string | null => {
+    const reason = removals.get(directory)?.reason ?? null;
+    return reason !== null && filter && olderRuns.has(directory) ? filter.shownRemoval(reason) : reason;
+  };
   const describeLater = (directory: string) => ({
-    removed: removals.get(directory)?.reason ?? null,
+    removed: describeRemoval(directory),
     mergedInto: merged.get(directory) ?? null,
   });
   /** Its times are those of its drills: it may have been merged or sealed much later. */
@@ -151,8 +155,12 @@ async function listRuns(ledger: string, damaged: Set<number>, reports: string) {
     reports,
   );
   const harmless = listHarmlessRuns(entries);
-  const harmlessIds = new Set(started.flatMap(({ run, directory }) => (harmless.has(directory) ? run : [])));
+  const harmlessIds = new Set(started.flatMap(({ run, onlyHarmless }) => (onlyHarmless ? run : [])));
+  const olderRuns = new Set(
+    started.flatMap(({ directory, onlyHarmless }) => (onlyHarmless ? [] : directory)),
+  );
   const needsFilter =
+    [...olderRuns].some(isWithdrawn) ||
     [...ends].some(([run, index]) => !harmlessIds.has(run) && NOT_RECOVERED.test(lines[index] ?? '')) ||
     [...unpushed.values(), ...entries.filter(({ event }) => event === 'merge')].some(
       ({ directory }) => !harmless.has(directory),

@@ -1,4 +1,5 @@
 // Runs that the ledger has and the directory lacks: `clean` removed them, another machine has their files, or someone hid them.
+import { shownRemoval } from '../../report/published/run.ts';
 import { failedIn } from '../format/closings.ts';
 import { FILES_HERE } from '../format/files.ts';
 import { isEnd, type LedgerEntry, type StartEntry } from '../format/ledger.ts';
@@ -28,6 +29,7 @@ export function listAbsent(reports: Reports) {
       const first = start ?? end ?? removed;
       if (!first || (end && merged.has(end.statement))) return [];
       const state = removed ? 'removed' : isHidden(start, places) ? 'hidden' : 'elsewhere';
+      const why = removed && start && !start.onlyHarmless ? shownRemoval(removed.reason) : removed?.reason;
       return {
         run: first.directory,
         /** UTC. */
@@ -37,7 +39,7 @@ export function listAbsent(reports: Reports) {
         findings: failedIn(end?.drills),
         state,
         /** Why they were removed, or where they are. */
-        files: removed?.reason ?? (state === 'hidden' || !start ? 'gone' : placeOf(start)),
+        files: why ?? (state === 'hidden' || !start ? 'gone' : placeOf(start)),
       };
     })
     .toSorted(

@@ -29,10 +29,8 @@ export function cleanJournal(journal: string): CleanedJournal | undefined {
   const text = isWhole(plan)
     ? unlessDamaged(() => recordedText(plan.file, plan.text, plan.stored === true), '…')
     : plan.text;
-  const names = unlessDamaged<Replacements>(
-    () => (text === plan.text ? new Map() : shownNames(plan, events)),
-    new Map(),
-  );
+  const none: Replacements = new Map();
+  const names = text === plan.text ? none : unlessDamaged(() => shownNames(plan, events), none);
   const renamed = replacing(names);
   const known = events.flatMap((event) => unlessDamaged(() => namesIn(event), []));
   using _names = knowOnlyNamesIn([text, ...[plan.name, ...known].map(String).map(renamed)]);

@@ -2,6 +2,7 @@
 // Nothing is written here.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { NOTHING_STARTED } from '../../model/released-words.ts';
 import { globSync } from '../../support/backports/backports.ts';
 import { parseJournal } from '../journal-reader.ts';
 import { buildReadableReport } from '../readable-report.ts';
@@ -67,6 +68,13 @@ export function shownReason(
   using _names = knowOnlyNamesIn([drill, method, ...(expected ?? [])]);
   const [start = ''] = FAILED_CHECK.exec(reason) ?? [];
   return start + shownAgain(reason.slice(start.length));
+}
+
+/** Returns what may be shown of why a run was removed. If the run could not start, the ledger quotes the error. */
+export function shownRemoval(reason: string): string {
+  if (!reason.startsWith(NOTHING_STARTED)) return reason;
+  using _names = knowOnlyNamesIn([]);
+  return NOTHING_STARTED + shownAgain(reason.slice(NOTHING_STARTED.length));
 }
 
 /** Returns undefined for a journal that is missing, empty or unreadable. */

@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
+import { listAbsent } from '../../../src/evidence/verify/absent.ts';
+import { readReports } from '../../../src/evidence/verify/reports.ts';
+import { readHistory } from '../../../src/history/history.ts';
+import { NOTHING_STARTED } from '../../../src/model/released-words.ts';
 import { cleanJournal } from '../../../src/report/published/journal.ts';
 import { shownReason } from '../../../src/report/published/run.ts';
 import { listLeftOut } from '../../../src/support/redaction/left-out.ts';
 import { forgetKnown, isKnownName, knowNames } from '../../../src/support/redaction/names.ts';
-import { drillResult } from '../../support/history/ledger.ts';
+import { drillResult, reportsWith, startOf } from '../../support/history/ledger.ts';
 
 const shown = (reason: string): string =>
   shownReason('/no/such/run', drillResult({ verdict: 'not-recovered', reason }));
@@ -33,4 +37,17 @@ test('hides all of a damaged event', () => {
   ];
   const cleaned = cleanJournal(events.map((event) => `${JSON.stringify(event)}\n`).join(''));
   expect(cleaned?.text.split('\n').slice(1)).toEqual(['…', '…', '']);
+});
+
+test('filters the error that kept a run of an older release from starting', async () => {
+  const start = startOf('2026-11-23T02:00:00.000Z', {});
+  const { at, run, directory } = start;
+  const reason = `${NOTHING_STARTED}the server refused xq7-zebra`;
+  await using reports = await reportsWith([
+    start,
+    { event: 'removed', at, run, directory, statement: null, reason },
+  ]);
+  const filtered = `${NOTHING_STARTED}the server refused …`;
+  expect((await readHistory(reports.path)).runs().toArray()).toMatchObject([{ removed: filtered }]);
+  expect(listAbsent(readReports(reports.path))).toMatchObject([{ files: filtered }]);
 });
