@@ -156,8 +156,12 @@ describe.for(RELEASES)('what $commit stored:', ({ commit, drill, run, then, runs
     const { exitCode, stdout, stderr } = await project.run('report', rebuilt);
     expect(exitCode, stderr).toBe(0);
     expect(stdout).toContain(`recovered: ${drill}: `);
+    // 31c85e4 recorded all values of the drill file, also in the names of checks. They may be passwords.
+    const hidden = commit === '31c85e4' ? ['text', 'name', 'checkedBy', 'what'] : [];
     const read = async (directory: string): Promise<object> =>
-      JSON.parse(await readFile(join(directory, 'report.json'), 'utf8')) as object;
+      JSON.parse(await readFile(join(directory, 'report.json'), 'utf8'), (key, value: unknown) =>
+        hidden.includes(key) ? typeof value : value,
+      ) as object;
     expect(await read(rebuilt)).toMatchObject(await read(old));
     expect(await readdir(rebuilt)).toContain('report.html');
 

@@ -125,3 +125,29 @@ test('point 11: a review with a forged signature is none', async () => {
     expect.stringContaining('the signature is not valid'),
   ]);
 });
+
+test('point 11: the review of an unsigned run does not show that somebody else ran it', async () => {
+  await using reports = await SampleReports.create();
+  const key = createKeyPair();
+  const { directory } = await reports.addRun();
+  await addAttestation(reports, directory, { role: 'reviewer', key });
+  const signed = join(directory, 'evidence.sigstore.json');
+  const { dsseEnvelope } = JSON.parse(await readFile(signed, 'utf8')) as {
+    dsseEnvelope: { payload: string };
+  };
+  await writeFile(join(directory, 'evidence.json'), Buffer.from(dsseEnvelope.payload, 'base64'));
+  await rm(signed);
+  const pinned = await pin(reports, { people: { operators: [], approvers: [], reviewers: [key] } });
+  expect((await pointOf(11, directory, pinned)).notShown).toEqual([
+    expect.stringContaining('the run is unsigned'),
+  ]);
+});
+
+test('point 6: a run without a journal has no verdict that could follow from checks', async () => {
+  await using reports = await SampleReports.create();
+  const { directory } = await reports.addRun();
+  await rm(join(directory, 'total-loss/journal.jsonl'));
+  expect((await pointOf(6, directory, await pin(reports))).notShown).toEqual([
+    expect.stringContaining('no drill of the run has a journal'),
+  ]);
+});
