@@ -80,7 +80,7 @@ async function unlessRepartitioned(
 ): Promise<Rows> {
   if (!table.isPartitioned || counted.estimated !== undefined) return counted;
   const now = await readWithRetries(() => listPartitions(session, server, table));
-  const namesOf = (parts: Listed['parts']) => String(parts?.map(({ from }) => from).sort());
+  const namesOf = (parts: Listed['parts']) => String(parts?.map(({ from }) => from));
   if (namesOf(now) === namesOf(table.parts)) return counted;
   const rows = Math.max(counted.rows ?? 0, table.estimate ?? 0);
   return { rows, estimated: now ? 'its partitions changed while it was counted' : LOCKED };

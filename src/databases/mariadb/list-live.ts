@@ -75,6 +75,9 @@ export async function listTables(session: LiveSession, server: MariadbServer): P
   );
 }
 
+/** MariaDB visits all partitions for a statement about one, so counting thousands one by one would occupy a processor for a minute. */
+const MOST_COUNTS = 100;
+
 /** Returns undefined if the table is locked, or has no partitions any more. */
 export async function listPartitions(
   session: LiveSession,
@@ -83,15 +86,23 @@ export async function listPartitions(
 ): Promise<TablePart[] | undefined> {
   const select = `SELECT hex(table_schema), hex(table_name), hex(coalesce(subpartition_name, partition_name)), table_rows
     FROM information_schema.partitions WHERE partition_name IS NOT NULL AND ${isTable(table)}`;
-  const parts = (await queryWhole(session, server, select))?.flatMap((line) => {
-    const [database = '', name = '', partition = '', rows] = line.split('\t');
-    if (fromHex(database) !== table.database || fromHex(name) !== table.name) return [];
-    return {
-      from: `${qualify(table)} PARTITION (${quoteName(fromHex(partition))})`,
-      estimate: toNumber(rows),
-    };
-  });
-  return parts?.length ? parts : undefined;
+  const partitions = ((await queryWhole(session, server, select)) ?? [])
+    .map((line) => line.split('\t'))
+    .filter(
+      ([database = '', name = '']) => fromHex(database) === table.database && fromHex(name) === table.name,
+    )
+    .map(([, , name = '', rows]) => ({ name: quoteName(fromHex(name)), rows: Number(rows) || 0 }))
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  const size = Math.ceil(partitions.length / MOST_COUNTS);
+  const parts: TablePart[] = [];
+  while (partitions.length > 0) {
+    const group = partitions.splice(0, size);
+    parts.push({
+      from: `${qualify(table)} PARTITION (${group.map(({ name }) => name).join(', ')})`,
+      estimate: group.reduce((sum, { rows }) => sum + rows, 0),
+    });
+  }
+  return parts.length > 0 ? parts : undefined;
 }
 
 /** The server may ignore the case of the names here. */
@@ -100,7 +111,6 @@ const isTable = ({ database, name }: TableName): string =>
 
 const qualify = ({ database, name }: TableName): string => `${quoteName(database)}.${quoteName(name)}`;
 const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString();
-const toNumber = (text = 'NULL'): number | null => (text === 'NULL' ? null : Number(text));
 
 function parseTable(line: string): Listed {
   const [database = '', name = '', engine = '', rows, nextId, isPartitioned] = line.split('\t');
@@ -108,7 +118,7 @@ function parseTable(line: string): Listed {
     database: fromHex(database),
     name: fromHex(name),
     engine,
-    estimate: HAS_ROW_COUNT.test(engine) ? toNumber(rows) : null,
+    estimate: HAS_ROW_COUNT.test(engine) && rows !== 'NULL' ? Number(rows) : null,
     lastId: Number(nextId) - 1,
     isPartitioned: isPartitioned === '1',
   };

@@ -105,6 +105,15 @@ describe('MariaDB', needs('MariaDB', 'root'), () => {
     );
   });
 
+  test('counts many partitions in at most 100 statements', async () => {
+    database.run(
+      `CREATE TABLE parts (n int) PARTITION BY HASH (n) PARTITIONS 250; INSERT INTO parts SELECT seq FROM seq_1_to_600;`,
+    );
+    let counts = 0;
+    const live = await database.count({ onStatement: (sql) => (counts += Number(sql.includes('count(*)'))) });
+    expect({ ...tablesOf(live), counts }).toEqual({ parts: { rows: 600 }, counts: 84 });
+  });
+
   test('a count is an estimate if a migration moves rows into a new partition meanwhile', async () => {
     database.run(`${PARTS} ANALYZE TABLE parts;`);
     const migrate = () => database.run('ALTER TABLE parts ADD PARTITION PARTITIONS 3');
