@@ -64,6 +64,18 @@ run clear --attempt=1 || echo $?; run put-back --attempt=2 --since=1; stat --for
     expect(said).toMatch(/^data: a copy needs 3 MB, .*\n3\n3145728$/);
   });
 
+  test('keeps an original whose extended attributes the other disk cannot store', async () => {
+    const said = await inSandbox(`mount --bind data data; mount -t ramfs ramfs state; echo abc >data/a
+python3 -c 'import os; os.setxattr("data/a", "user.owner", b"ann")'; run clear --attempt=1 || echo $?; cat data/a`);
+    expect(said).toBe('data: could not copy an extended attribute: Operation not supported\n3\nabc');
+  });
+
+  test('keeps an original whose copy has not reached the disk', async () => {
+    const said = await inSandbox(`${ON_OTHER_DISK}; echo abc >data/a
+patched 'os.fsync(second.fileno())' 'raise OSError(errno.EIO, "write failed")' clear --attempt=1 || cat data/a`);
+    expect(said).toBe('data: write failed\nabc');
+  });
+
   test('refuses a rollback without space for a copy, and needs none for a rename', async () => {
     const prepare = `mount -t tmpfs -o size=1m tmpfs state; echo old >data/a; run clear --attempt=1; head -c 3M /dev/urandom >data/a
 check() { run check-rollback --since=1 --item="$PWD/data"; }`;

@@ -16,10 +16,12 @@ import stat
 import sys
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
-from os.path import basename, dirname, join, lexists, realpath
+from os.path import basename, dirname, join, realpath
 
 NETWORK = re.compile(r"nfs|cifs|smb|ceph|fuse|gfs|ocfs|lustre|afs|gpfs")
 TOKEN = "user.swarm-drill."
+# Extended attributes that a copy must have. Others, such as an SELinux label, belong to the file system or the machine.
+OWNERS_ATTRIBUTE = re.compile(r"user\.|trusted\.|system\.posix_acl_|security\.(capability|NTACL)")
 COPYING = ".swarm-drill-copying"
 CHUNK = 1 << 20
 # Exit code: only the owner can make room for the restore.
@@ -31,6 +33,15 @@ class Refusal(Exception):
 
 
 # --- Directory trees. `keep` has absolute paths that stay where they are.
+
+
+def lexists(path: str) -> bool:
+    """Unlike os.path.lexists, does not take an I/O error for a missing file."""
+    try:
+        os.lstat(path)
+    except (FileNotFoundError, NotADirectoryError):
+        return False
+    return True
 
 
 def is_directory(path: str) -> bool:
@@ -63,7 +74,9 @@ def walk(directory: str, keep: list[str]) -> Iterator[str]:
 def attributes(path: str) -> list[str]:
     try:
         return [name for name in os.listxattr(path, follow_symlinks=False) if not name.startswith(TOKEN)]
-    except OSError:
+    except OSError as error:
+        if error.errno != errno.ENOTSUP:
+            raise
         return []
 
 
@@ -72,12 +85,14 @@ def copy_metadata(source: str, copy: str) -> None:
     os.chown(copy, info.st_uid, info.st_gid, follow_symlinks=False)
     names = attributes(source)
     for name in {*names, *attributes(copy)}:
-        # Not every file system has extended attributes.
-        with contextlib.suppress(OSError):
+        try:
             if name in names:
                 os.setxattr(copy, name, os.getxattr(source, name, follow_symlinks=False), follow_symlinks=False)
             else:
                 os.removexattr(copy, name, follow_symlinks=False)
+        except OSError as error:
+            if OWNERS_ATTRIBUTE.match(name):
+                raise OSError(error.errno, f"could not copy an extended attribute: {error.strerror}") from error
     if not stat.S_ISLNK(info.st_mode):
         os.chmod(copy, stat.S_IMODE(info.st_mode))
     os.utime(copy, ns=(info.st_atime_ns, info.st_mtime_ns), follow_symlinks=False)
@@ -139,6 +154,8 @@ def is_copy(original: str, copy: str) -> bool:
     if not stat.S_ISREG(one.st_mode):
         return True
     with open(original, "rb") as first, open(copy, "rb") as second:
+        # os.sync reports no write error, and the comparison may read from the page cache.
+        os.fsync(second.fileno())
         while (chunk := first.read(CHUNK)) == second.read(CHUNK):
             if not chunk:
                 return os.lstat(original).st_ctime_ns == one.st_ctime_ns
@@ -510,7 +527,7 @@ def main() -> None:
     except OSError as error:
         # The names of users' files belong in no report.
         print(f"{args.name or args.state}: {error.strerror}", file=sys.stderr)
-        sys.exit(CANNOT_SET_ASIDE if error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EREMOTE) else 1)
+        sys.exit(CANNOT_SET_ASIDE if error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EREMOTE, errno.ENOTSUP) else 1)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import { adviseRemoval } from '../plan/removal.ts';
 
 export const readProgram = (): string => readFileSync(join(import.meta.dirname, 'move-data.py'), 'utf8');
 
-/** Exit code for a full disk or a network share. */
+/** Exit code for a full disk, a network share, or a disk without extended attributes. */
 const CANNOT_SET_ASIDE = 3;
 
 type Options = Readonly<Record<string, string | boolean | undefined | readonly string[]>>;
