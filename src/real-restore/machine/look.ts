@@ -36,7 +36,8 @@ stat --printf='identity %d:%i\0' $marked
 awk '$5 == "/place" && $4 == "/" { print "top " } $5 ~ "^/place/" { print "mount " substr($5, 8) }' /proc/self/mountinfo | tr '\n' '\0'
 kept=("$@")
 list() { find /place -xdev -ignore_readdir_race '(' -path /place/lost+found "${'$'}{kept[@]}" ')' -prune -o "$@"; }
-[ -n "$(list '(' ! -path /place -o -type f ')' -printf x -quit)" ] || exit 0
+first=$(list '(' ! -path /place -o -type f ')' -printf x -quit) || [ -n "$first" ]
+[ -n "$first" ] || exit 0
 printf 'bytes %s\0' "$(timeout 10 du --summarize --one-file-system --block-size=1 /place 2>/dev/null | cut -f 1)"
 list ! -type d -printf 'file %s %P\0' | head --zero-terminated --lines="$most" || [ $? = 141 ]
 [ -n "$dated" ] || exit 0
