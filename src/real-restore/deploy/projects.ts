@@ -31,7 +31,7 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
     );
   };
   const composeUp: ComposeUp = (stack, mode, services) =>
-    up(stack, [mode, '--no-recreate', ...withDependencies(job, services)]).then(
+    up(stack, [mode, '--no-recreate', ...namesOf(withDependencies(job, services))]).then(
       () => undefined,
       (error: unknown) => {
         if (error instanceof DrillError && error.code === 'command-failed') return error.output ?? '';
@@ -52,18 +52,23 @@ export function realProjects(plan: Plan, session: Session): RealDeployment {
     describeChanges: async () => [],
     hold: () => projectDeployment({ ...session, leftOut: notLoading(job, survey) }).hold(),
     discard: async () => {},
-    unmount: (server, volume) =>
-      up(stackOf(server, job), ['--no-start', ...withDependencies(job, [server])], volume),
+    unmount(server, volume) {
+      // Compose may recreate each service that is named here. With `--only`, some still have the user's container, which was not saved.
+      const replaced = withDependencies(job, [server]).filter(({ fullName }) =>
+        survey.scope.replaced.has(fullName),
+      );
+      return up(stackOf(server, job), ['--no-start', ...namesOf(replaced)], volume);
+    },
     settle: async () => {},
   };
 }
 
-/** Returns their names, and those of the services that start before them. */
-function withDependencies(job: Job, services: readonly ServiceFacts[]): string[] {
+const namesOf = (services: readonly ServiceFacts[]): string[] => services.map(({ name }) => name);
+
+/** Adds the services that start before them. */
+function withDependencies(job: Job, services: readonly ServiceFacts[]): ServiceFacts[] {
   const wanted = services
     .flatMap((one) => [one, ...(one.inProject?.startsAfter ?? [])])
     .map(({ fullName }) => fullName);
-  return startedServices(job)
-    .filter(({ fullName }) => wanted.includes(fullName))
-    .map(({ name }) => name);
+  return startedServices(job).filter(({ fullName }) => wanted.includes(fullName));
 }
