@@ -50,7 +50,9 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
   // The engine answers "null" for an empty list.
   const list = async <T>(path: string, query?: object): Promise<T[]> => {
     const answer = await get<T[] | Buffer>(path, query);
-    return Array.isArray(answer) ? answer : [];
+    if (Array.isArray(answer)) return answer;
+    if (String(answer).trim() === 'null') return [];
+    throw new EngineError(500, `the answer to GET ${path} is not a list`);
   };
   const filtered = (filters?: api.Filters): object | undefined => filters && { filters };
   const post = async (path: string, body?: object, query?: object): Promise<void> => {
@@ -190,6 +192,9 @@ function callsOf(docker: Docker, limit: Seconds | undefined) {
       changes: (container: string) => list<api.LayerChange>(`/containers/${container}/changes`),
       /** Saves its file system, without mounts, as an image. @param repo the name, with its tag */
       commit: (container: string, repo: string) => post('/commit', {}, { container, repo }),
+      /** A tar of its file system, without mounts. Read it to the end or destroy it. */
+      export: (container: string) =>
+        docker.getContainer(container).export().catch(refused) as Promise<Readable>,
       /** Time that its programs have computed since it started, on all cores together. */
       cpuSeconds: async (container: string) => {
         const query = { stream: false, 'one-shot': true };

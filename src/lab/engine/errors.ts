@@ -40,5 +40,19 @@ export async function ignoreNotFound<T>(call: Promise<T>): Promise<T | undefined
   }
 }
 
+/** Ignores the failure of a call only if its container no longer exists. Status 404 does not prove that: it may be about the image. */
+export async function ignoreRemoved<T>(
+  { containers }: { readonly containers: { inspect(id: string): Promise<unknown> } },
+  id: string,
+  call: Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (await containers.inspect(id).then(() => false, isNotFound)) return undefined;
+    throw error;
+  }
+}
+
 /** Error code: the engine did not start a program in a running container. */
 export const NOT_STARTED = 'exec-not-started';

@@ -1,10 +1,8 @@
-// Stops containers, and saves the data that would be deleted with them: anonymous volumes and the writable layer.
-import { posix } from 'node:path';
+// Finds, describes and stops the containers that must not run during a restore.
 import { containerName } from '../../containers/volume.ts';
 import type { ContainerSummary } from '../../lab/engine/api.ts';
-import { ignoreNotFound, unlessNotModified } from '../../lab/engine/errors.ts';
+import { ignoreRemoved, unlessNotModified } from '../../lab/engine/errors.ts';
 import { isAlive } from '../../own-backup/deploy/containers.ts';
-import { isWithin } from '../../own-backup/places/project.ts';
 import { earlyServices } from '../../own-backup/drill-file/early-services.ts';
 import { serviceOf } from '../../swarm/service/containers.ts';
 import type { Machine } from '../machine/machine.ts';
@@ -39,33 +37,6 @@ export async function stopContainers(
   const isServer = (one: ContainerSummary): boolean => earlyServices(job).has(serviceOf(one));
   for (const group of [all.filter((one) => !isServer(one)), all.filter(isServer)])
     await Promise.all(
-      group.map(({ Id }) => ignoreNotFound(engine.containers.stop(Id)).catch(unlessNotModified)),
-    );
-}
-
-/** The repository of the images with the writable layers of removed containers. */
-export const LAYERS = 'swarm-drill-aside';
-
-/** Paths that no container expects to keep, and the engine's own. */
-export const TRANSIENT = ['/run', '/var/run', '/tmp', '/sbin/docker-init', '/usr/sbin/docker-init'];
-
-export const layerImageOf = (container: string, attempt: string): string =>
-  `${LAYERS}:${container.slice(0, 90)}-${attempt}`;
-
-/** Commits the container as an image if it has written files outside of its mounts. */
-export async function saveLayer(
-  { engine }: Machine,
-  attempt: string,
-  container: ContainerSummary,
-): Promise<void> {
-  const changes = (await ignoreNotFound(engine.containers.changes(container.Id))) ?? [];
-  const parents = new Set(changes.map(({ Path }) => posix.dirname(Path)));
-  const ignored = [...TRANSIENT, ...container.Mounts.map(({ Destination }) => Destination)];
-  const hasWritten = changes.some(
-    ({ Path }) => !parents.has(Path) && !ignored.some((one) => isWithin(Path, one)),
-  );
-  if (hasWritten)
-    await ignoreNotFound(
-      engine.containers.commit(container.Id, layerImageOf(containerName(container), attempt)),
+      group.map(({ Id }) => ignoreRemoved(engine, Id, engine.containers.stop(Id)).catch(unlessNotModified)),
     );
 }

@@ -1,5 +1,5 @@
 // Makes the restore targets as empty as those of a drill, by setting aside whatever they contain.
-import { ignoreNotFound, isConflict } from '../../lab/engine/errors.ts';
+import { ignoreNotFound, ignoreRemoved, isConflict } from '../../lab/engine/errors.ts';
 import { isOfSwarm } from '../../own-backup/deploy/containers.ts';
 import { labFailure } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
@@ -12,7 +12,8 @@ import { judgeImmovable } from '../plan/obstacles-targets.ts';
 import { describePlace } from '../plan/places.ts';
 import type { Plan } from '../plan/plan.ts';
 import { hasUserData, isDefined, type SeenMachine, type SeenPlace, takeSurvey } from '../plan/survey.ts';
-import { containersToStop, saveLayer, stopContainers } from './containers.ts';
+import { containersToStop, stopContainers } from './containers.ts';
+import { saveLayers } from './layers.ts';
 import { clear, pathOf } from './move-data.ts';
 
 /** @param helpers in the order of the plan's machines @returns for each of them, the targets whose restored files stay */
@@ -60,7 +61,7 @@ async function stopAndSave(plan: Plan, helper: Helper, seen: SeenMachine): Promi
     machine,
     containersToStop(seen).filter((one) => !isOfSwarm(one)),
   );
-  await Promise.all(replacedIn(plan, seen).map((one) => saveLayer(machine, attempt.id, one)));
+  await saveLayers(machine, attempt.id, replacedIn(plan, seen));
   if (!containers.some(isOfSwarm)) return;
   // Swarm removes the anonymous volumes of a task, unless another container mounts them.
   for (const volume of attempt.containers.flatMap(({ unnamed }) => Object.values(unnamed)))
@@ -86,7 +87,7 @@ async function removeReplaced(plan: Plan, helper: Helper, seen: SeenMachine): Pr
   }
   // Under another name, Compose would still take them for its own.
   for (const { Id } of replacedIn(plan, seen).filter((one) => !isOfSwarm(one)))
-    await ignoreNotFound(engine.containers.remove(Id, { keepVolumes: true }));
+    await ignoreRemoved(engine, Id, engine.containers.remove(Id, { keepVolumes: true }));
   if (emptied.length > 0) await helper.stopTools();
   for (const volume of emptied)
     await ignoreNotFound(engine.volumes.remove(volume)).catch((error: unknown) => {

@@ -40,10 +40,25 @@ export async function judgeUse(job: Job, survey: Survey, placement: Placement): 
       'belong to no active service, and will be stopped',
       containers.filter((one) => !defined.includes(one)),
     ),
+    ...list(
+      'their images no longer exist, so saving their own files may take as much disk space as their whole file systems',
+      (await Promise.all(machines.map((seen) => findWithoutImage(seen, replaced)))).flat(),
+    ),
     ...replaced.flatMap((one) => judgeUnselected(job, one)),
     ...(await Promise.all(machines.map((seen) => judgeUnstoppable(job, seen)))).flat(),
     ...(hasNodes ? await judgeStacks(job, survey, placement) : []),
   ];
+}
+
+async function findWithoutImage(
+  { machine, containers }: SeenMachine,
+  replaced: readonly ContainerSummary[],
+): Promise<ContainerSummary[]> {
+  const own = containers.filter((one) => replaced.includes(one));
+  const images = await Promise.all(
+    own.map(({ ImageID }) => ignoreNotFound(machine.engine.images.inspect(ImageID))),
+  );
+  return own.filter((_, index) => images[index] === undefined);
 }
 
 /** By path in the container. An earlier restore may have given a volume a name that the compose file lacks. */
@@ -82,7 +97,7 @@ function judgeUnselected(job: Job, container: ContainerSummary): Row[] {
 /** Docker deletes a container of `run --rm` when it stops, and Swarm replaces a task at once. */
 async function judgeUnstoppable(job: Job, { machine, containers, places }: SeenMachine): Promise<Row[]> {
   const others = new Set([
-    ...containers.filter((one) => !isDefined(one, job)),
+    ...containers.filter((one) => !(isDefined(one, job) && isOfSwarm(one))),
     ...places.flatMap(({ writers }) => writers),
   ]);
   const rows = [...others].map(async (one) => {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The fixed part of a rollback script. The script defines $subject, $program, $layers and $transient before it.
+# The fixed part of a rollback script. The script defines $subject, $program, $layers, $transient and $attempts before it.
 # shellcheck disable=SC2154
 set -euo pipefail
 now=$(date -u +%Y%m%dT%H%M%SZ)-rollback
@@ -38,6 +38,12 @@ containers() {
   docker ps --all --no-trunc --format "$format" | awk -v wanted=" $* " 'NF > 1 && index(wanted, " " $2 " ") { print $1 }'
 }
 
+# is_gone <container>: true only if the engine answers, and does not have it.
+is_gone() {
+  local found
+  found=$(docker ps --all --quiet --filter "id=$1") && [ -z "$found" ]
+}
+
 # needs_stop <mounted volume or path> <is writable> <target> <option>...: the rule by which the restore's plan finds writers.
 needs_stop() {
   local mount=$1 writable=$2 target=$3 option is_file=false
@@ -54,12 +60,17 @@ needs_stop() {
 
 # writers <volume or path> <option>...: prints the ids of the running containers that must stop while it changes.
 writers() {
-  local id writable mount
+  local ids mounts id writable mount
   local format='{{range .Mounts}}{{println $.ID .RW .Name}}{{println $.ID .RW .Source}}{{end}}'
+  ids=$(docker ps --quiet) || return
+  if ! mounts=$(xargs -r docker container inspect --format "$format" <<<"$ids"); then
+    # One may have been removed since it was listed.
+    ids=$(docker ps --quiet) && mounts=$(xargs -r docker container inspect --format "$format" <<<"$ids") || return
+  fi
   while read -r id writable mount; do
     # This script may run in a container that mounts the project.
     if [ "${id:0:12}" != "$HOSTNAME" ] && needs_stop "$mount" "$writable" "$@"; then echo "$id"; fi
-  done < <(docker ps --quiet | xargs -r docker container inspect --format "$format") | sort -u
+  done <<<"$mounts" | sort -u
 }
 
 # stop <container>...: first saves those that Docker deletes when they stop.
@@ -71,13 +82,14 @@ stop() {
   [ $# = 0 ] || docker stop "$@" >/dev/null
 }
 
+# Also true if the engine can't tell.
 has_written() {
   local mounts
-  mounts=$(docker inspect --format '{{range .Mounts}} {{.Destination}}{{end}}' "$1")
-  ! docker diff "$1" | awk -v ignored="$transient$mounts" '
+  mounts=$(docker inspect --format '{{range .Mounts}}{{println .Destination}}{{end}}' "$1") || return 0
+  ! docker diff "$1" | ignored=${transient// /$'\n'}${mounts:+$'\n'}$mounts awk '
     { path = substr($0, 3); all[path]; sub("/[^/]*$", "", path); parents[path] }
     END {
-      count = split(ignored, list, " ")
+      count = split(ENVIRON["ignored"], list, "\n")
       for (path in all) {
         isData = !(path in parents)
         for (i = 1; i <= count; i++) if (index(path "/", list[i] "/") == 1) isData = 0
@@ -90,15 +102,33 @@ anonymous_volumes() {
   docker inspect --format '{{range .Mounts}}{{println .Name}}{{end}}' "$1" | awk 'length == 64 && !/[^0-9a-f]/'
 }
 
-# save <container>: commits its writable layer, and keeps its anonymous volumes from being deleted with it.
-save() {
-  local name volume
-  name=$(docker inspect --format '{{.Name}}' "$1")
-  if has_written "$1"; then
-    docker commit "$1" "$layers:${name:1:90}-$now" >/dev/null
-    echo "set aside: image $layers:${name:1:90}-$now (from container ${name:1})"
+# save_layer <container> <image>: a commit needs the container's image, which the containerd image store may have deleted.
+save_layer() {
+  if docker commit "$1" "$2" >/dev/null 2>&1 || docker export "$1" | docker import - "$2" >/dev/null; then
+    docker image inspect "$2" >/dev/null && return
   fi
-  for volume in $(anonymous_volumes "$1"); do
+  # An import also accepts the empty stream of a failed export.
+  docker image rm "$2" >/dev/null 2>&1
+  return 1
+}
+
+# save <container>: saves its writable layer as an image, and keeps its anonymous volumes from being deleted with it.
+save() {
+  local name layer volumes volume
+  if ! name=$(docker inspect --format '{{.Name}}' "$1") || ! volumes=$(anonymous_volumes "$1"); then
+    is_gone "$1" || fail "could not inspect container $1. It was not removed."
+    return
+  fi
+  layer=$layers:${name:1:90}-$now
+  if has_written "$1"; then
+    if save_layer "$1" "$layer"; then
+      echo "set aside: image $layer (from container ${name:1})"
+    elif ! is_gone "$1"; then
+      fail "could not save the files that container ${name:1} wrote outside its mounts, so it was not removed." \
+        "Fix the error above, or copy what you need with 'docker cp' and remove the container. Then run this script again."
+    fi
+  fi
+  for volume in $volumes; do
     [[ " ${targets[*]} " == *" $volume "* ]] ||
       docker create --label "$holder" --label "$held_for=$1" --volume "$volume:/held" "$(tools)" true >/dev/null
   done
@@ -108,7 +138,10 @@ save() {
 stop_project() {
   local ids id
   ids=$(docker ps --all --quiet --filter "label=swarm-drill.restore=$subject")
+  # A removal fails if Docker has begun it already.
   for id in $ids; do docker rm --force "$id" >/dev/null 2>&1 || true; done
+  ids=$(docker ps --quiet --filter "label=swarm-drill.restore=$subject" --filter status=running)
+  [ -z "$ids" ] || fail "the restore has left containers that may still write to the data. Remove them first: ${ids//$'\n'/ }"
   ids=$(containers "$@")
   # shellcheck disable=SC2086
   stop $ids
@@ -138,7 +171,9 @@ remove_services() {
 }
 
 update_service() {
-  if docker service inspect "$1" >/dev/null 2>&1; then docker service update --detach "$@" >/dev/null; fi
+  local all
+  all=$(docker service ls --format '{{.Name}}')
+  if grep -qFx -e "$1" <<<"$all"; then docker service update --detach "$@" >/dev/null; fi
 }
 
 # hold_services <service>...: keeps their definitions, and lets no new task start.
@@ -153,7 +188,10 @@ release_service() {
 }
 
 await_tasks() {
-  while docker ps --format '{{.Label "com.docker.swarm.service.name"}}' | grep -Fx "${@/#/-e}" >/dev/null; do
+  local running
+  while true; do
+    running=$(docker ps --format '{{.Label "com.docker.swarm.service.name"}}')
+    grep -qFx "${@/#/-e}" <<<"$running" || return 0
     # Swarm may wait for a new task before it ends the old one, and removes containers meanwhile.
     containers "$@" | xargs docker stop >/dev/null 2>&1 || sleep 1
   done
@@ -174,9 +212,10 @@ path_of() {
 
 # Skips a volume that another container mounts. Saved containers don't count: Docker may not have removed them yet.
 set_held_volumes_aside() {
-  local id volume path saved others
+  local ids id volume path saved others
   saved=$(docker ps --all --no-trunc --filter "label=$holder" --format "{{.ID}} {{.Label \"$held_for\"}}" | xargs)
-  for id in $(docker ps --all --quiet --filter "label=$holder"); do
+  ids=$(docker ps --all --quiet --filter "label=$holder")
+  for id in $ids; do
     volume=$(anonymous_volumes "$id")
     others=$(docker ps --all --no-trunc --filter "volume=$volume" --format '{{.ID}} {{.Names}}' |
       awk -v saved="$saved" '!index(saved, $1) { print $2 }' | xargs)
@@ -202,6 +241,15 @@ put_back() {
   local path
   path=$(path_of "$1")
   data put-back --name="$1" --path="$path" "${@:2}"
+}
+
+# Also lists the images of the restore: one that was killed has not named them.
+show_aside() {
+  local id
+  data show
+  for id in "${attempts[@]}"; do
+    docker image ls --filter "reference=$layers:*-$id" --format 'set aside by the restore: image {{.Repository}}:{{.Tag}}'
+  done
 }
 
 # start_others <container>...: also starts those that stop_writers has stopped.

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { commandLine } from '../../support/program/shell.ts';
 import { createFile, replaceAtomically } from '../../support/write-file.ts';
-import { layerImageOf } from '../aside/containers.ts';
+import { layerImageOf, LAYERS } from '../aside/layers.ts';
 import { listMoves } from '../aside/move-data.ts';
 import type { Helper } from '../machine/helper.ts';
 import { stateDirectory } from '../machine/record.ts';
@@ -46,7 +46,7 @@ export async function describeAside(
     helpers.map(async (helper) => {
       const where = helpers.length > 1 ? ` on ${helper.machine.name}` : '';
       const listed = await listAside(helper).catch(() => [
-        `# Could not list it: look in ${stateDirectory(helper.machine)}, and for *.aside-* next to the bind mounts`,
+        `# Could not list it: look in ${stateDirectory(helper.machine)}, for *.aside-* next to the bind mounts, and for ${LAYERS} images`,
       ]);
       return listed.map((line) => line + where);
     }),

@@ -5,7 +5,7 @@ import { startConstraint } from '../../own-backup/deploy/adapt.ts';
 import { orchestratorOf } from '../../own-backup/deploy/orchestrator.ts';
 import { isOfHost } from '../../own-backup/places/data.ts';
 import { commandLine, quoteForShell } from '../../support/program/shell.ts';
-import { LAYERS, TRANSIENT } from '../aside/containers.ts';
+import { LAYERS, TRANSIENT } from '../aside/layers.ts';
 import { optionsOf, readProgram, toArguments } from '../aside/move-data.ts';
 import { overlayOf } from '../deploy/real-deployment.ts';
 import { typedCompose, typedDeploy } from '../deploy/users-docker.ts';
@@ -40,6 +40,7 @@ export async function rollbackScript(plan: Plan, helpers: readonly Helper[]): Pr
     `# Rolls back the restore of ${machine.subject}. It sets aside the restored data and all that was written since, and is safe to run twice.`,
     `# Its argument is the number of the attempt to return to. Default: ${usual}.`,
     `subject=${commandLine([machine.subject])} layers=${LAYERS} transient=${quoteForShell(TRANSIENT.join(' '))}`,
+    `attempts=(${call(...attempts.map(({ id }) => id))})`,
     '',
     ...procedures.flat(),
     functions.slice(functions.indexOf('set -euo')),
@@ -134,7 +135,7 @@ function stopWriters({ places }: Plan, { source, isFile, keep }: Cleared): strin
 
 function putBack(plan: Plan, { targets, containers }: EarlierState): string[] {
   return [
-    "trap 'data show' EXIT",
+    'trap show_aside EXIT',
     ...targets.map((target) => stopWriters(plan, target)),
     'set_held_volumes_aside',
     ...targets.flatMap((target) => {

@@ -51,6 +51,16 @@ for home in /root /home/ann; do
 done
 chown -R ann: /home/ann /srv`;
 
+/** Docker's two image stores. `containerd` is the default since Docker 29. */
+export const IMAGE_STORES = ['classic', 'containerd'] as const;
+export type ImageStore = (typeof IMAGE_STORES)[number];
+
+/** `IMAGE_STORE=containerd` runs any test of a restore on that store. */
+export const CHOSEN_STORE = IMAGE_STORES.find((one) => one === process.env['IMAGE_STORE']);
+
+const USE_CONTAINERD = `mkdir -p /etc/docker; echo '{"features":{"containerd-snapshotter":true}}' >/etc/docker/daemon.json
+systemctl restart docker; docker info | grep io.containerd.snapshotter`;
+
 export interface Ended {
   readonly exitCode: number;
   /** Both streams. `SHOW=1` prints them. */
@@ -134,7 +144,11 @@ export class Hoster implements AsyncDisposable {
   }
 
   /** @param number the end of its address */
-  async rent(name: string, number: number): Promise<NewMachine> {
+  async rent(
+    name: string,
+    number: number,
+    store: ImageStore = CHOSEN_STORE ?? 'classic',
+  ): Promise<NewMachine> {
     const { containers } = connect(this.#lab.host);
     const id = await containers.create({
       name,
@@ -146,7 +160,7 @@ export class Hoster implements AsyncDisposable {
         'SYSTEMD_PROC_CMDLINE=SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1',
         'SWARM_DRILL_OFFLINE=1',
       ],
-      Volumes: { '/var/lib/docker': {}, '/srv': {} },
+      Volumes: { '/var/lib/docker': {}, '/var/lib/containerd': {}, '/srv': {} },
       HostConfig: {
         Privileged: true,
         Binds: ['shared:/mnt'],
@@ -180,6 +194,7 @@ export class Hoster implements AsyncDisposable {
     await waitUntil('the machine', async () => ({ done: await root.ok('docker info >/dev/null 2>&1') }), {
       limit: seconds(180),
     });
+    if (store === 'containerd') await root.ok(USE_CONTAINERD);
     return { root, ann: shellOf('ann'), burn: () => containers.remove(id) };
   }
 

@@ -5,7 +5,7 @@ import { quoteForShell } from '../../../src/support/program/shell.ts';
 import { POSTGRES_IMAGE } from '../../applications/gitea/image.ts';
 import { PYTHON } from '../../compose/support/projects.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
-import type { Hoster, NewMachine } from './machines.ts';
+import type { Hoster, ImageStore, NewMachine } from './machines.ts';
 
 export const VOLUMES = '/var/lib/docker/volumes';
 export const DB = {
@@ -23,6 +23,17 @@ export const webWith = (...volumes: string[]) => ({
   volumes,
 });
 
+/** The same service with an image that the project builds from `WEB_SOURCE`. */
+export const builtWebWith = (...volumes: string[]) => ({
+  ...webWith(...volumes),
+  image: 'shop-web',
+  build: 'web',
+});
+export const WEB_SOURCE = { 'web/Dockerfile': `FROM ${PYTHON}\nCOPY version /\n`, 'web/version': '1' };
+
+/** The containerd image store then deletes the image of the existing container. */
+export const REBUILD = 'cd /srv/shop; date +%s%N >web/version; docker compose --progress quiet build web';
+
 export const drillWith = (restore: object, more: object = {}) => ({
   compose: '../compose.yml',
   from: { directory: '/srv/backup' },
@@ -31,9 +42,9 @@ export const drillWith = (restore: object, more: object = {}) => ({
   ...more,
 });
 
-export async function rentWithImages(hoster: Hoster): Promise<NewMachine> {
+export async function rentWithImages(hoster: Hoster, store?: ImageStore): Promise<NewMachine> {
   const [machine] = await Promise.all([
-    hoster.rent('new', 10),
+    hoster.rent('new', 10, store),
     hoster.addImages('shop.tar', [POSTGRES_IMAGE, { names: [PYTHON], base: toolsRecipe }]),
     hoster.write({
       'backup/shop.sql': dumpOfShop(),
@@ -53,7 +64,7 @@ export async function layOut({ root }: NewMachine, files: Record<string, string 
   );
   await root.ok(`while [ -n "$(docker ps -aq)" ]; do docker ps -aq | xargs -r docker rm --force --volumes >/dev/null || true; done
 docker volume ls -q | xargs -r docker volume rm >/dev/null; docker network prune --force >/dev/null
-docker images -q swarm-drill-aside | xargs -r docker rmi --force >/dev/null
+docker images --format '{{.Repository}}:{{.Tag}}' swarm-drill-aside | xargs -r docker rmi --force >/dev/null
 awk '$2 ~ "^/srv/" { print $2 }' /proc/mounts | tac | xargs -r umount --lazy
 rm -rf /var/lib/docker/swarm-drill /srv/*; cp -r /mnt/backup /srv; mkdir /srv/shop; cd /srv/shop
 ${writes.join('\n')}`);
