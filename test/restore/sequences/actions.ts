@@ -3,7 +3,18 @@ import fc from 'fast-check';
 import { expect } from 'vitest';
 import { commandsAfter, type NewMachine } from '../support/machines.ts';
 import { sql } from '../support/shop.ts';
-import { DB, drillWith, DUMP, FILES, layOut, VOLUMES, webWith } from '../support/small-project.ts';
+import {
+  builtWebWith,
+  DB,
+  drillWith,
+  DUMP,
+  FILES,
+  layOut,
+  REBUILD,
+  VOLUMES,
+  WEB_SOURCE,
+} from '../support/small-project.ts';
+import { findInContainers, findInImages, writeInContainer } from './container-files.ts';
 
 const LIVE = {
   './data/uploads': '/srv/shop/data/uploads',
@@ -32,14 +43,15 @@ export class Model {
 export type Action = fc.AsyncCommand<Model, NewMachine>;
 
 /** How often each kind of action has run, and how it has ended. */
-export const tally: Record<string, number> = {};
-const count = (what: string) => (tally[what] = (tally[what] ?? 0) + 1);
+export const tally = new Map<string, number>();
+const count = (what: string) => tally.set(what, (tally.get(what) ?? 0) + 1);
 
 export async function setUp(machine: NewMachine, hasDatabase: boolean): Promise<Model> {
   await layOut(machine, {
+    ...WEB_SOURCE,
     'compose.yml': {
       services: {
-        web: webWith('./data/uploads:/media', 'notes:/notes'),
+        web: builtWebWith('./data/uploads:/media', 'notes:/notes'),
         ...(hasDatabase && { db: { ...DB, volumes: ['db:/var/lib/postgresql/data'] } }),
       },
       volumes: { notes: {}, ...(hasDatabase && { db: {} }) },
@@ -52,7 +64,8 @@ export async function setUp(machine: NewMachine, hasDatabase: boolean): Promise<
   });
   // /under shows what a mounted disk hides.
   await machine.root.ok(`tar -cf /srv/notes.tar -C /srv/backup/files .; cp -p /srv/notes.tar /srv/backup
-mkdir -p /srv/disk /under; mountpoint -q /under || mount --bind --make-private /srv /under; mount --make-private -t tmpfs tmpfs /srv/disk`);
+mkdir -p /srv/disk /under; mountpoint -q /under || mount --bind --make-private /srv /under; mount --make-private -t tmpfs tmpfs /srv/disk
+${REBUILD}`);
   return Object.assign(new Model(), { hasDatabase });
 }
 
@@ -72,10 +85,14 @@ const writesIn = async (machine: NewMachine, directories: readonly string[] = Ob
 
 /** @param isTold false after a kill: the next command names what the killed one has moved */
 async function expectNothingLost(model: Model, machine: NewMachine, isTold: boolean): Promise<void> {
-  const found = await findWrites(machine, ['/under', '/srv/disk', VOLUMES, '/var/lib/docker/swarm-drill']);
+  const found = [
+    ...(await findWrites(machine, ['/under', '/srv/disk', VOLUMES, '/var/lib/docker/swarm-drill'])),
+    ...(await findInContainers(machine)),
+    ...(await findInImages(machine)),
+  ];
   const isKnown = (file: string): boolean => {
-    const [aside] = /[^/]+\.aside-[^/]+|aside-[^/]+\/[^/]+/.exec(file) ?? [];
-    const isOwners = [...Object.values(LIVE), '/srv/disk', '/srv/moved'].some((one) =>
+    const [aside] = /^swarm-drill-aside:.+|[^/]+\.aside-[^/]+|aside-[^/]+\/[^/]+/.exec(file) ?? [];
+    const isOwners = [...Object.values(LIVE), '/srv/disk', '/srv/moved', 'container'].some((one) =>
       file.startsWith(`${one}/`),
     );
     return isOwners || (aside !== undefined && model.output.includes(aside));
@@ -108,8 +125,30 @@ const byOwner = (
     check,
   );
 
+/** The owner gives up the writes that this action deletes. */
+const givingUp = (
+  name: string,
+  run: (machine: NewMachine) => Promise<unknown>,
+  find: (machine: NewMachine) => Promise<string[]>,
+): Action =>
+  byOwner(name, async (model, machine) => {
+    const before = await find(machine);
+    await run(machine);
+    const after = await find(machine);
+    for (const text of before.filter((one) => !after.includes(one))) model.written.delete(text);
+  });
+
+const writesInContainers = async (machine: NewMachine): Promise<string[]> =>
+  (await findInContainers(machine)).map(([text]) => text);
+
 const compose = (words: string): Action =>
-  byOwner(`compose ${words}`, (_, { root }) => root.sh(`cd /srv/shop; docker compose ${words}`));
+  givingUp(
+    `compose ${words}`,
+    ({ root }) => root.sh(`cd /srv/shop; docker compose ${words}`),
+    writesInContainers,
+  );
+
+export const rebuild = byOwner('rebuild an image', (_, { root }) => root.ok(REBUILD));
 
 export const up = compose('up --detach');
 
@@ -126,6 +165,8 @@ export const write = (kind: 'adds' | 'replaces'): Action =>
         (text) =>
           `cd ${directory}; name=${text}; if [ ${kind} = replaces ] && grep -qs picture 2.txt; then name=2.txt; fi; printf ${text} >$name`,
       );
+    await put((text) => writeInContainer('shop-web-1', text));
+    if (model.hasDatabase) await put((text) => writeInContainer('shop-db-1', text));
     if (model.hasDatabase)
       await put(
         (
@@ -158,13 +199,13 @@ const mount = swap('mount or unmount another disk', (model) =>
   (model.isMounted = !model.isMounted) ? 'mount --bind /srv/disk data/uploads' : 'umount --lazy data/uploads',
 );
 
-/** The owner gives up what the project's own volumes have, if no container uses them. */
-const prune = byOwner('prune', async (model, machine) => {
-  const before = await writesIn(machine);
-  await machine.root.ok('docker container prune --force; docker volume prune --all --force');
-  const after = await writesIn(machine);
-  for (const text of before.filter((one) => !after.includes(one))) model.written.delete(text);
-});
+/** Deletes stopped containers, untagged images, and the project's own volumes if no container uses them. */
+const prune = givingUp(
+  'prune',
+  ({ root }) =>
+    root.ok('docker container prune --force; docker volume prune --all --force; docker image prune --force'),
+  async (machine) => [...(await writesIn(machine)), ...(await writesInContainers(machine))],
+);
 
 interface Restore {
   setsAside: boolean;
@@ -284,6 +325,7 @@ export const anyAction: fc.Arbitrary<Action> = fc.oneof(
   { weight: 5, arbitrary: anyRestore },
   { weight: 4, arbitrary: fc.constantFrom(write('adds'), write('replaces')) },
   { weight: 3, arbitrary: fc.constant(rollBack) },
+  { weight: 3, arbitrary: fc.constant(rebuild) },
   { weight: 3, arbitrary: fc.constantFrom(up, up, compose('down'), compose('down web')) },
   { weight: 4, arbitrary: fc.constantFrom(move, move, mount, mount, prune) },
 );

@@ -1,43 +1,79 @@
-// Random sequences of restores, failures and actions of the owner, on a real engine. `SEQUENCES=100` runs more, and `SEED=n` repeats a run.
+// Random sequences of restores, failures and actions of the owner, on a real engine with each image store.
+// `SEQUENCES=30` runs that many on each store, `SEED=n` repeats a run, and `IMAGE_STORE=containerd` selects one store.
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { needs } from '../../support/needs.ts';
-import { Hoster, type NewMachine } from '../support/machines.ts';
+import { CHOSEN_STORE, Hoster, IMAGE_STORES, type NewMachine } from '../support/machines.ts';
 import { rentWithImages } from '../support/small-project.ts';
-import { type Action, anyAction, move, restore, setUp, tally, write } from './actions.ts';
+import {
+  type Action,
+  anyAction,
+  move,
+  rebuild,
+  restore,
+  rollBack,
+  setUp,
+  tally,
+  up,
+  write,
+} from './actions.ts';
 
-const SEQUENCES = Number(process.env['SEQUENCES'] ?? 4);
+const SEQUENCES = Number(process.env['SEQUENCES'] ?? 2);
 const SEED = Number(process.env['SEED'] ?? Math.floor(Date.now() / 1000));
 
-describe('no write is lost, and exit code 0 means that the backup is live', needs('root'), () => {
-  let hoster: Hoster;
-  let machine: NewMachine;
+/** How a sequence begins: on an empty machine, in production, or in production with a new image that is not deployed yet. */
+const anyStart = fc.constantFrom<Action[]>([], [up, write('adds')], [up, write('adds'), rebuild]);
 
-  beforeAll(async () => {
-    hoster = await Hoster.open();
-    machine = await rentWithImages(hoster);
-  });
-  afterAll(async () => {
-    console.log(tally);
-    await hoster[Symbol.asyncDispose]();
-  });
+describe.for(CHOSEN_STORE ? [CHOSEN_STORE] : IMAGE_STORES)(
+  'on the %s image store, no write is lost, and exit code 0 means that the backup is live',
+  needs('root'),
+  (store) => {
+    let hoster: Hoster;
+    let machine: NewMachine;
 
-  async function play(hasDatabase: boolean, actions: Action[]): Promise<void> {
-    const model = await setUp(machine, hasDatabase);
-    await fc.asyncModelRun(() => ({ model, real: machine }), actions);
-    if (model.isUnfinished) await restore({ setsAside: !model.isResumable }).run(model, machine);
-  }
+    beforeAll(async () => {
+      hoster = await Hoster.open();
+      machine = await rentWithImages(hoster, store);
+    });
+    afterAll(async () => {
+      console.log(store, Object.fromEntries(tally));
+      tally.clear();
+      await hoster[Symbol.asyncDispose]();
+    });
 
-  test('when a directory is moved back after a failed restore', () =>
-    play(false, [write('adds'), move, restore({ setsAside: false, trouble: 'damage' }), move]));
+    async function play(hasDatabase: boolean, actions: Action[]): Promise<void> {
+      const model = await setUp(machine, hasDatabase);
+      await fc.asyncModelRun(() => ({ model, real: machine }), actions);
+      if (model.isUnfinished) await restore({ setsAside: !model.isResumable }).run(model, machine);
+    }
 
-  test.for(Array.from({ length: SEQUENCES }, (_, index) => SEED + index))(
-    'in the sequence with SEED=%i',
-    (seed) =>
-      fc.assert(
-        fc.asyncProperty(fc.boolean(), fc.array(anyAction, { minLength: 7, maxLength: 10 }), play),
-        // Shrinking would take hours.
-        { seed, numRuns: 1, unbiased: true, endOnFailure: true },
-      ),
-  );
-});
+    test('when a directory is moved back after a failed restore', () =>
+      play(false, [write('adds'), move, restore({ setsAside: false, trouble: 'damage' }), move]));
+
+    test('when the image is rebuilt before a restore and before its rollback', () =>
+      play(false, [
+        up,
+        write('adds'),
+        rebuild,
+        restore({ setsAside: true }),
+        write('adds'),
+        rebuild,
+        rollBack,
+      ]));
+
+    test.for(Array.from({ length: SEQUENCES }, (_, index) => SEED + index))(
+      'in the sequence with SEED=%i',
+      (seed) =>
+        fc.assert(
+          fc.asyncProperty(
+            fc.boolean(),
+            anyStart,
+            fc.array(anyAction, { minLength: 7, maxLength: 10 }),
+            (hasDatabase, start, actions) => play(hasDatabase, [...start, ...actions]),
+          ),
+          // Shrinking would take hours.
+          { seed, numRuns: 1, unbiased: true, endOnFailure: true },
+        ),
+    );
+  },
+);
