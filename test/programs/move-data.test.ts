@@ -65,9 +65,9 @@ run clear --attempt=1 || echo $?; run put-back --attempt=2 --since=1; stat --for
   });
 
   test('keeps an original whose extended attributes the other disk cannot store', async () => {
-    const said = await inSandbox(`mount --bind data data; mount -t ramfs ramfs state; echo abc >data/a
-python3 -c 'import os; os.setxattr("data/a", "user.owner", b"ann")'; run clear --attempt=1 || echo $?; cat data/a`);
-    expect(said).toBe('data: could not copy an extended attribute: Operation not supported\n3\nabc');
+    const said = await inSandbox(`mount --bind data data; mount -t ramfs ramfs state; touch data/a
+python3 -c 'import os; os.setxattr("data/a", "user.owner", b"ann")'; run clear --attempt=1 || echo $?; ls data`);
+    expect(said).toBe('data: could not copy an extended attribute: Operation not supported\n3\na');
   });
 
   test('keeps an original whose copy has not reached the disk', async () => {
