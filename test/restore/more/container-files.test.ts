@@ -10,6 +10,7 @@ import {
   REBUILD,
   rentWithImages,
   WEB_SOURCE,
+  webWith,
 } from '../support/small-project.ts';
 
 const RESTORE = 'swarm-drill restore shop --yes --set-aside';
@@ -108,6 +109,24 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     });
   });
 
+  test('stay in a container that --only merely stops, although the restored server depends on it', async () => {
+    await layOut(machine, {
+      ...WEB_SOURCE,
+      'compose.yml': {
+        services: { web: builtWebWith(), store: { ...webWith('data:/media'), depends_on: ['web'] } },
+        volumes: { data: {} },
+      },
+      'drills/shop.drill.yml': drillWith(
+        { store: { load: '/files/1.txt', with: 'cp "$BACKUP" /media/1.txt' } },
+        { expect: [{ http: 'store:8080/1.txt' }] },
+      ),
+    });
+    await ok('docker compose up --detach');
+    await inWeb('echo precious >/opt/notes');
+    expect(await ok(`${REBUILD}; ${RESTORE} --only store`)).toContain('remove the copy of the backup');
+    expect(await inWeb('cat /opt/notes')).toBe('precious');
+  });
+
   test('are saved from a swarm task whose image was rebuilt', async ({ onTestFinished }) => {
     const { image, init, command, volumes } = builtWebWith('uploads:/media');
     const web = { image, init, command, volumes, deploy: { endpoint_mode: 'dnsrr' } };
@@ -120,7 +139,7 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
         { compose: undefined, stack: { shop: '../stack.yml' } },
       ),
     });
-    onTestFinished(async () => void (await ok('docker stack rm shop; docker swarm leave --force')));
+    onTestFinished(() => ok('docker stack rm shop; docker swarm leave --force').then(() => undefined));
     await ok(`docker swarm init; docker stack deploy --resolve-image never -c stack.yml shop
 timeout 60 sh -c 'until docker ps | grep shop_web; do sleep 0.5; done'
 docker exec $(docker ps -qf name=shop_web) sh -c 'echo precious >/opt/notes'`);
