@@ -6,6 +6,7 @@ now=$(date -u +%Y%m%dT%H%M%SZ)-rollback
 holder=swarm-drill.rollback=$subject
 held_for=swarm-drill.rollback.container
 paused=
+saved_ids=
 
 fail() {
   echo "rollback: $*" >&2
@@ -115,6 +116,9 @@ save_layer() {
 # save <container>: saves its writable layer as an image, and keeps its anonymous volumes from being deleted with it.
 save() {
   local name layer volumes volume
+  # A second save of a container that Docker is deleting would fail, and replace the image of the first.
+  [[ $saved_ids != *"$1"* ]] || return 0
+  saved_ids+=" $1"
   if ! name=$(docker inspect --format '{{.Name}}' "$1") || ! volumes=$(anonymous_volumes "$1"); then
     is_gone "$1" || fail "could not inspect container $1. It was not removed."
     return
@@ -154,7 +158,7 @@ remove_containers() {
   for id in $ids; do
     [[ $originals != *"$id"* ]] || continue
     save "$id"
-    docker rm "$id" >/dev/null
+    docker rm "$id" >/dev/null || is_gone "$id"
   done
 }
 

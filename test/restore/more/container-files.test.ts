@@ -109,6 +109,13 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     });
   });
 
+  test('are saved by a rollback before it stops a container that Docker then deletes', async () => {
+    const rollback = commandsAfter(await ok(RESTORE), 'old state back');
+    await ok(`docker commit shop-web-1 copy; docker run --detach --rm --init --name shop-web-copy copy sleep 600
+docker exec shop-web-copy sh -c 'echo later >/opt/notes'`);
+    expect(await readSaved(await ok(rollback))).toBe('later');
+  });
+
   test('stay in a container that --only merely stops, although the restored server depends on it', async () => {
     await layOut(machine, {
       ...WEB_SOURCE,
