@@ -4,6 +4,7 @@ import { COUNT_TIMEOUT } from '../../../src/databases/common/live-count.ts';
 import { mariadbImage } from '../../../src/lab/image/recipes.ts';
 import { Hoster } from '../../restore/support/machines.ts';
 import { DB } from '../../restore/support/small-project.ts';
+import { viewsThatInviteDeadlock } from '../../support/live-database.ts';
 import { needs } from '../../support/needs.ts';
 import { PSQL, rentWithPostgres, until } from '../support/production.ts';
 import { readRecorded, tablesOfService } from '../support/recorded.ts';
@@ -17,7 +18,7 @@ const times = (count: number, statement: (n: number) => string): string =>
 
 const COMMON = `CREATE TABLE orders (id int, note int); CREATE TABLE users (id int, note int);
 CREATE TABLE waits (seconds float); CREATE TABLE migrations (n int);
-${times(VIEWS, (n) => `CREATE VIEW v${n} AS SELECT users.id FROM users JOIN orders USING (id);`)}`;
+${viewsThatInviteDeadlock()}`;
 
 /** The writers and the migrations lock `orders` before `users`, so they never deadlock by themselves. The views have the other order. */
 const WRITE = 'INSERT INTO orders VALUES (1); INSERT INTO users VALUES (1); INSERT INTO events VALUES (7);';
