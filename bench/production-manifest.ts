@@ -7,7 +7,7 @@ import { against } from './measure.ts';
 
 const FILES = Number(process.env['FILES'] ?? 1_000_000);
 const ROWS = 10 * FILES;
-const TARGET = { ratio: 1.5, megabytes: 300 };
+const TARGET = { ratio: 1.6, megabytes: 300 };
 
 /** Sparse files of all sizes: one in 512 could be a SQLite database. */
 const FILL = `const fs = require('node:fs');

@@ -79,8 +79,9 @@ async function record(options: RecordOptions, signal: AbortSignal): Promise<Summ
   const summary = new Summary();
   for (const name of projects.filter((one) => !containers.some(({ project }) => project === one)))
     summary.warnings.push(`${info.Name} has no container of a project or stack named ${name}`);
+  await using access = new MountAccess(engine, info, containers, signal);
   const parts = partsOf(engine, {
-    access: new MountAccess(engine, info, containers, signal),
+    access,
     containers,
     dockerRoot: info.DockerRootDir,
     budget: { counting: options.countTimeout, allowsUntested: options.countUntested ?? false, signal },

@@ -14,13 +14,14 @@ import type { MountReader } from './reader.ts';
 import { shellReader } from './shell-reader.ts';
 import { containerShell, localShell } from './shell.ts';
 
-export class MountAccess {
+export class MountAccess implements AsyncDisposable {
   readonly #engine: Engine;
   readonly #signal: AbortSignal;
   readonly #isRootOnHost: boolean;
   /** Production's images, except those that turned out to lack the programs. */
   readonly #images: Set<string>;
   readonly #helpers: string[] = [];
+  #removal: Promise<unknown> = Promise.resolve();
 
   constructor(engine: Engine, info: EngineInfo, containers: readonly LiveContainer[], signal: AbortSignal) {
     this.#engine = engine;
@@ -43,8 +44,14 @@ export class MountAccess {
     });
   }
 
+  /** Removes the mount's helpers while the next mount is read. */
   async release(): Promise<void> {
-    await Promise.all(this.#helpers.splice(0).map((id) => removeTool(this.#engine, id)));
+    await this.#removal;
+    this.#removal = Promise.all(this.#helpers.splice(0).map((id) => removeTool(this.#engine, id)));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#removal;
   }
 
   /**
