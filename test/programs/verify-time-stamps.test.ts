@@ -1,9 +1,12 @@
 // Points 2 and 3 of the verifier, with time-stamps of a real authority (`openssl ts`).
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readChain } from '../../src/evidence/format/certificates.ts';
 import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
-import { SampleReports } from '../support/evidence/signed-run.ts';
+import { named, SampleReports } from '../support/evidence/signed-run.ts';
 import { pin, pointOf, problemsOf } from '../support/evidence/verified.ts';
+import { recoveredSample } from '../support/report/samples.ts';
 
 test.each([
   ['an accuracy', { digest: 'sha512' }],
@@ -50,4 +53,18 @@ test('points 2 and 3: a run without time-stamps is not decided if the auditor pi
   const { directory } = await reports.addRun();
   const pinned = await pin(reports, { timeAuthority: readChain(authority.chain) });
   expect(await pointOf(2, directory, pinned)).toMatchObject({ exitCode: 2, outcomes: ['not shown'] });
+});
+
+test('point 3: is not decided if the journal of one drill is of another version', async () => {
+  using authority = new OpensslAuthority({ key: 'ecdsa' });
+  await using reports = await SampleReports.create();
+  const drills = [recoveredSample(), named(recoveredSample(), 'wiki')];
+  const { directory } = await reports.addRun({ authority, live: true, drills });
+  const journal = join(directory, 'wiki/journal.jsonl');
+  await writeFile(journal, (await readFile(journal, 'utf8')).replace('"journal":3', '"journal":99'));
+  const pinned = await pin(reports, { timeAuthority: readChain(authority.chain), now: Date.now() });
+  expect(await pointOf(3, directory, pinned)).toMatchObject({
+    outcomes: ['not shown'],
+    notShown: [expect.stringContaining('a journal of another version')],
+  });
 });

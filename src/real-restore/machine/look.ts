@@ -29,7 +29,7 @@ export interface Contents {
 }
 
 /** Prints `<key> <value>` records. $1: how many files to list. $2: whether to find the last change. The others: tests for paths that stay. */
-const LOOK = String.raw`most=$1 dated=$2; shift 2
+export const LOOK = String.raw`most=$1 dated=$2; shift 2
 marked=/place; [ ! -e /parent ] || marked=/parent
 stat --file-system --printf='type %T\0' /place
 stat --printf='identity %d:%i\0' $marked

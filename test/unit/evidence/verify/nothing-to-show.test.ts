@@ -41,6 +41,14 @@ test('point 1: a run from before the first signed one needs no signature, but is
   });
 });
 
+test('point 7: an empty ledger shows nothing', async () => {
+  await using reports = await SampleReports.create();
+  await writeFile(join(reports.path, 'ledger.jsonl'), '');
+  expect((await pointOf(7, reports.path, await pin(reports, { keys: [] }))).notShown).toContain(
+    'ledger.jsonl lists no run',
+  );
+});
+
 test('point 9: an inconclusive drill is not covered by the others', async () => {
   await using reports = await SampleReports.create();
   const facts = excluding('registry logins');
