@@ -12,6 +12,7 @@ import { count } from '../../support/count.ts';
 import { labFailure, wordsOf } from '../../support/errors.ts';
 import { fullDiskIn } from '../../support/program/machine-failure.ts';
 import { eachEntry } from '../../support/program/tar-entries.ts';
+import { sha256 } from '../../support/sha256.ts';
 import { dockerOn, type Machine } from '../machine/machine.ts';
 
 /** The repository of the images with the writable layers of removed containers. */
@@ -23,8 +24,26 @@ export const TRANSIENT = ['/run', '/var/run', '/tmp', '/sbin/docker-init', '/usr
 /** The `Kind` of a change that has deleted a path. */
 const DELETED = 2;
 
-export const layerImageOf = (container: string, attempt: string): string =>
-  `${LAYERS}:${container.slice(0, 90)}-${attempt}`;
+/** A tag has at most 128 characters. */
+const LONGEST_NAME = 90;
+
+/** A longer name ends in its hash, because the names of replicas differ only at the end. */
+function layerImageOf(container: string, attempt: string): string {
+  const hash = `-${sha256(container).slice(0, 12)}`;
+  const name =
+    container.length > LONGEST_NAME ? container.slice(0, LONGEST_NAME - hash.length) + hash : container;
+  return `${LAYERS}:${name}-${attempt}`;
+}
+
+/** Returns the tag of the image in which an attempt saved a container. Up to 0.3.0, a long name was only truncated. */
+export const findLayerImage = (
+  tags: readonly string[],
+  container: string,
+  attempt: string,
+): string | undefined =>
+  [container, container.slice(0, LONGEST_NAME)]
+    .map((name) => layerImageOf(name, attempt))
+    .find((image) => tags.includes(image));
 
 /**
  * Returns when each container's files are in an image, unless it has written none or no longer exists.

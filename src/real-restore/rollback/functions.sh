@@ -123,7 +123,9 @@ save() {
     is_gone "$1" || fail "could not inspect container $1. It was not removed."
     return
   fi
-  layer=$layers:${name:1:90}-$now
+  layer=$layers:${name:1}-$now
+  # A tag has at most 128 characters, and the names of replicas differ only at the end.
+  [ ${#name} -le 91 ] || layer=$layers:${name:1:77}-${1:0:12}-$now
   if has_written "$1"; then
     if save_layer "$1" "$layer"; then
       echo "set aside: image $layer (from container ${name:1})"

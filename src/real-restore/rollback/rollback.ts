@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { commandLine } from '../../support/program/shell.ts';
 import { createFile, replaceAtomically } from '../../support/write-file.ts';
-import { layerImageOf, LAYERS } from '../aside/layers.ts';
+import { findLayerImage, LAYERS } from '../aside/layers.ts';
 import { listMoves } from '../aside/move-data.ts';
 import type { Helper } from '../machine/helper.ts';
 import { stateDirectory } from '../machine/record.ts';
@@ -61,6 +61,7 @@ export async function describeAside(
 async function listAside(helper: Helper): Promise<string[]> {
   const { machine, record } = helper;
   const [moves, images] = await Promise.all([listMoves(helper), machine.engine.images.list()]);
+  const tags = images.flatMap(({ RepoTags }) => RepoTags ?? []);
   const containers = record.attempts.flatMap((attempt) =>
     attempt.containers.map((one) => ({ ...one, attempt })),
   );
@@ -81,10 +82,8 @@ async function listAside(helper: Helper): Promise<string[]> {
       ({ name, to, attempt }) => `${commandLine([to])}  # from ${originOf(name)}${describeAttempt(attempt)}`,
     ),
     ...containers.flatMap(({ name, attempt }) => {
-      const image = layerImageOf(name, attempt.id);
-      return images.some(({ RepoTags }) => RepoTags?.includes(image))
-        ? `${image}  # an image with what ${name} wrote outside of its mounts`
-        : [];
+      const image = findLayerImage(tags, name, attempt.id);
+      return image ? `${image}  # an image with what ${name} wrote outside of its mounts` : [];
     }),
   ];
 }

@@ -62,6 +62,33 @@ python3 -B -c 'import socket, sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1
     expect(await inWeb('ls /media')).toBe('mine');
   });
 
+  test('are saved separately for replicas whose long names differ only at the end', async () => {
+    const service = 'web'.padEnd(100, '-long');
+    await layOut(machine, {
+      'compose.yml': {
+        services: { web: webWith('uploads:/media'), [service]: { ...webWith(), scale: 2 } },
+        volumes: { uploads: {} },
+      },
+      'drills/shop.drill.yml': drillWith({ uploads: FILES }),
+    });
+    const write = (text: string): Promise<string> =>
+      ok(`for n in 1 2; do docker exec shop-${service}-$n sh -c "echo ${text} $n >/opt/notes"; done`);
+    const read = (images: RegExpMatchArray | null): Promise<string> =>
+      ok(
+        `for image in ${images?.join(' ')}; do docker run --rm --pull never $image cat /opt/notes; done | sort`,
+      );
+    await ok('docker compose up --detach');
+    await write('precious');
+    const said = await ok(RESTORE);
+    expect(await read(said.match(/swarm-drill-aside:shop-web-long\S+/g))).toBe('precious 1\nprecious 2');
+
+    await write('later');
+    const rolledBack = await ok(commandsAfter(said, 'old state back'));
+    expect(await read(rolledBack.match(/swarm-drill-aside:shop-web-long\S+-rollback/g))).toBe(
+      'later 1\nlater 2',
+    );
+  });
+
   test.for([
     ['its image exists', 'true'],
     ['its image was rebuilt', REBUILD],
