@@ -77,14 +77,18 @@ export class LiveDatabase implements AsyncDisposable {
   }
 }
 
+/** Returns `count` statements, one on each line. */
+export const times = (count: number, statement: (n: number) => string): string =>
+  Array.from({ length: count }, (_, n) => statement(n)).join('\n');
+
 /**
  * 150 views, of which only the last uses `orders`. A statement that reads them all holds `users` for a while before it asks for `orders`.
  * A migration that has `orders` and asks for `users` in that time has waited longer, so the server ends the migration to resolve the deadlock.
  */
 export function viewsThatInviteDeadlock(): string {
   const columns = Array.from({ length: 100 }, (_, n) => `users.id + ${n} AS c${n}`).join(', ');
-  const views = Array.from({ length: 149 }, (_, n) => `CREATE VIEW v${n} AS SELECT ${columns} FROM users;`);
-  return [...views, 'CREATE VIEW w AS SELECT users.id FROM users JOIN orders USING (id);'].join('\n');
+  const views = times(149, (n) => `CREATE VIEW v${n} AS SELECT ${columns} FROM users;`);
+  return `${views}\nCREATE VIEW w AS SELECT users.id FROM users JOIN orders USING (id);`;
 }
 
 /** Returns an `onStatement` that acts once, before the second statement that matches. */

@@ -4,7 +4,7 @@ import { COUNT_TIMEOUT } from '../../../src/databases/common/live-count.ts';
 import { mariadbImage } from '../../../src/lab/image/recipes.ts';
 import { Hoster } from '../../restore/support/machines.ts';
 import { DB } from '../../restore/support/small-project.ts';
-import { viewsThatInviteDeadlock } from '../../support/live-database.ts';
+import { times, viewsThatInviteDeadlock } from '../../support/live-database.ts';
 import { needs } from '../../support/needs.ts';
 import { PSQL, rentWithPostgres, until } from '../support/production.ts';
 import { readRecorded, tablesOfService } from '../support/recorded.ts';
@@ -13,14 +13,11 @@ const RUNS = Number(process.env['RUNS'] ?? 10);
 const [VIEWS, PARTITIONS] = [150, 3000];
 const OUTPUT = '/srv/manifest.json.gz';
 
-const times = (count: number, statement: (n: number) => string): string =>
-  Array.from({ length: count }, (_, n) => statement(n)).join('\n');
-
 const COMMON = `CREATE TABLE orders (id int, note int); CREATE TABLE users (id int, note int);
 CREATE TABLE waits (seconds float); CREATE TABLE migrations (n int);
 ${viewsThatInviteDeadlock()}`;
 
-/** The writers and the migrations lock `orders` before `users`, so they never deadlock by themselves. The views have the other order. */
+/** The writers and the migrations lock `orders` before `users`, so they never deadlock by themselves. The views lock `users` first. */
 const WRITE = 'INSERT INTO orders VALUES (1); INSERT INTO users VALUES (1); INSERT INTO events VALUES (7);';
 const alter = (table: string): string => `ALTER TABLE ${table} ALTER note SET DEFAULT 1;`;
 

@@ -1,12 +1,16 @@
 // What the manifest's queries could do to other sessions, and what its estimates could claim.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { LiveDatabase, onSecond, tablesOf, viewsThatInviteDeadlock } from '../../support/live-database.ts';
+import {
+  LiveDatabase,
+  onSecond,
+  tablesOf,
+  times,
+  viewsThatInviteDeadlock,
+} from '../../support/live-database.ts';
 import { needs } from '../../support/needs.ts';
 
 const LOCKED = 'the table is locked or unreadable';
-const times = (count: number, statement: (n: number) => string): string =>
-  Array.from({ length: count }, (_, n) => statement(n)).join('\n');
 
 const VIEWS = `CREATE TABLE users (id int); CREATE TABLE orders (id int); ${viewsThatInviteDeadlock()}`;
 
