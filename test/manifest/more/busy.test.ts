@@ -11,6 +11,8 @@ import { readRecorded, tablesOfService } from '../support/recorded.ts';
 
 const RUNS = Number(process.env['RUNS'] ?? 10);
 const [VIEWS, PARTITIONS] = [150, 3000];
+/** Postgres's default, in seconds. A writer waits this long behind a deadlock, even if the manifest loses it. */
+const DEADLOCK_TIMEOUT = 1;
 const OUTPUT = '/srv/manifest.json.gz';
 
 const COMMON = `CREATE TABLE orders (id int, note int); CREATE TABLE users (id int, note int);
@@ -97,6 +99,7 @@ test(
     );
     console.log({ servers: Object.keys(SERVERS), alone, longest, migrations, complete, seconds });
     expect(Math.max(...longest)).toBeLessThan(COUNT_TIMEOUT);
+    expect(longest[0], 'the longest writer in Postgres').toBeLessThan(DEADLOCK_TIMEOUT);
     expect(Math.min(...migrations)).toBeGreaterThan(RUNS);
     // Giving way must not mean giving up.
     expect(Math.min(...Object.values(complete))).toBeGreaterThanOrEqual(RUNS / 2);
