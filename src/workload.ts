@@ -5,7 +5,8 @@
 export { outputOf } from './lab/engine/process.ts';
 export type { ContainerProcess } from './lab/engine/start-process.ts';
 export { runProgram } from './support/program/command.ts';
-export { retryWhile, waitUntil } from './support/poll.ts';
+export { retryAsWritten as retryWhile, waitAsWritten as waitUntil } from './support/poll.ts';
+export { scaled } from './support/timeout-scale.ts';
 export { currentSignal, operatorCommand, step } from './support/trace.ts';
 /** The earlier name of `operatorCommand`. */
 export { operatorCommand as typed } from './support/trace.ts';

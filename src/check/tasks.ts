@@ -10,7 +10,7 @@ import type { Check } from '../model/check.ts';
 const CONVERGENCE_LIMIT = seconds(30);
 
 /**
- * Waits up to 30 s for the services, then compares each task that should run with the containers on the nodes. `docker service ls` counts
+ * Waits 30 s for the services, or until the RTO is over for a task that is still starting. Then compares each task that should run with the containers on the nodes. `docker service ls` counts
  * tasks in raft without asking the nodes: after a restore, its "3/3" describes the swarm of the backup. Tasks that Swarm runs only until
  * they succeed (jobs, and services with another restart policy than `any`) must run or have succeeded.
  */
@@ -21,7 +21,7 @@ export const tasksRunning = (swarm: Swarm): Check => ({
     'that the programs in them work: the application checks do; or what a finished task did, which raft remembers without its data',
   covers: ['tasks'],
   async observe() {
-    const late = await swarm.converged(CONVERGENCE_LIMIT).then(() => undefined, reasonOf);
+    const late = await swarm.waitForTasks({ limit: CONVERGENCE_LIMIT }).then(() => undefined, reasonOf);
     const { engine } = await swarm.manager();
     const progress = await readProgress(engine);
     const due = progress.flatMap((one) => one.due).length;

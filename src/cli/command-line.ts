@@ -4,6 +4,7 @@ import { usage } from '../support/errors.ts';
 import { removePrivateFolders } from '../support/private-folder.ts';
 import { readVersion } from '../support/version.ts';
 import { reportError } from '../terminal/exit-codes.ts';
+import { timeoutScale } from '../support/timeout-scale.ts';
 
 /** By name. Only the module of the command that is used is loaded: a monitor that calls `status` must not wait for what runs drills. */
 export type Commands = Readonly<Record<string, () => Promise<Command>>>;
@@ -57,7 +58,9 @@ async function createProgram(
       writeOut: (text) => process.stdout.write(reword(text)),
       writeErr: (text) => process.stderr.write(reword(text)),
     })
-    .hook('preAction', (_root, command) => requireNotEmpty(command));
+    .hook('preAction', (_root, command) => requireNotEmpty(command))
+    // A wait that met an invalid setting would take it for an answer.
+    .hook('preAction', () => void timeoutScale());
   // A command without a description is for other programs.
   for (const command of loaded) root.addCommand(command, { hidden: command.description() === '' });
   configure(root);

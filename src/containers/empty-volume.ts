@@ -104,7 +104,7 @@ export async function removeVolume({ node, name }: Volume, code = 'volume-in-use
       await ignoreNotFound(node.engine.volumes.remove(name));
       return { done: true };
     },
-    { limit: REMOVE_LIMIT },
+    { limit: REMOVE_LIMIT, blame: 'finding' },
   ).catch((cause: unknown) => {
     const isInUse = isWaitTimeout(cause) && isConflict(cause.cause);
     const why = isInUse ? ', because a container still uses it' : '';

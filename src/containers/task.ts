@@ -12,6 +12,7 @@ import { waitUntil, type Answer } from '../support/poll.ts';
 import { withSignal } from '../support/trace.ts';
 import type { Node } from '../swarm/node/node.ts';
 import type { Swarm } from '../swarm/swarm.ts';
+import { scaled } from '../support/timeout-scale.ts';
 
 export interface ServiceRef {
   readonly swarm: Swarm;
@@ -103,11 +104,11 @@ async function runInTask<T>(
   }
 }
 
-const CLEAN_UP_MS = 30_000;
+const CLEAN_UP_LIMIT = seconds(30);
 
 /** Kills what is left of a program that failed, also when the drill is being stopped. Returns whether its container ended, too. */
 const killAndSeeIfEnded = (task: ServiceTask, mark: string): Promise<boolean> =>
-  withSignal(AbortSignal.timeout(CLEAN_UP_MS), async () => {
+  withSignal(AbortSignal.timeout(scaled(CLEAN_UP_LIMIT) * 1000), async () => {
     await killMarked(task, mark);
     return hasEnded(task);
   });
@@ -150,13 +151,14 @@ export async function waitForServer<T>(
   { limit, code }: { readonly limit: Seconds; readonly code: string },
 ): Promise<T> {
   try {
-    return await waitUntil(what, ask, { limit, blame: 'finding' });
+    return await waitUntil(what, ask, { limit, blame: 'finding', isStillStarting: () => true });
   } catch (error) {
     if (!(error instanceof DrillError) || !error.code.startsWith('wait-')) throw error;
     throw finding(error.message, {
       code,
       node: server.node.name,
       output: await readServerLog(server),
+      hint: error.hint,
       cause: error.cause,
     });
   }

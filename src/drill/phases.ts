@@ -6,8 +6,8 @@ import type { Aftermath } from '../model/disaster.ts';
 import { firstResponseId } from '../model/own-writes.ts';
 import { orTimedOut } from '../support/abort.ts';
 import { minutes, seconds, utcNow } from '../support/clock.ts';
-import { DrillError } from '../support/errors.ts';
-import { waitUntil } from '../support/poll.ts';
+import { DrillError, causesOf } from '../support/errors.ts';
+import { waitUntil, writtenOr } from '../support/poll.ts';
 import { step } from '../support/trace.ts';
 import type { Inventory } from '../swarm/inventory.ts';
 import type { Swarm } from '../swarm/swarm.ts';
@@ -22,7 +22,7 @@ import { separate, type Separated } from './backups.ts';
 import { coverageOf } from './coverage.ts';
 import { JOURNAL_VERSION, type Phase, recordObjectives } from './events.ts';
 import { isJobPlan } from './job-plan.ts';
-import type { Application, Plan, Restored, Seeded } from './plan.ts';
+import type { Plan, Restored, Seeded } from './plan.ts';
 import { readRecordedText } from './shown-text.ts';
 import { readChecks } from './read-checks.ts';
 import { runCheck, observeOwn } from './run-check.ts';
@@ -35,6 +35,8 @@ import { noteServiceLogs } from './service-logs.ts';
 import { commandLine } from '../support/program/shell.ts';
 import { programFrom } from '../support/project.ts';
 import { NO_DISASTER } from './verdict/verdict.ts';
+import { scaled } from '../support/timeout-scale.ts';
+import { isBrokenConnection } from './verdict/error-meaning.ts';
 
 /** Acknowledged writes before the backup, in addition to the sentinel. */
 const EARLY_WRITES = 10;
@@ -229,10 +231,14 @@ export async function runRestore(run: RunContext<Plan>, context: Parameters<Plan
 }
 
 /** Stops the clock of RTA when the restored workload has acknowledged one write and returned it. */
-export async function awaitFirstResponse(run: RunContext<Plan>, app: Application): Promise<void> {
+export async function awaitFirstResponse(run: RunContext<Plan>, { app, swarm }: Restored): Promise<void> {
   enterPhase(run, 'first-response');
-  const { firstResponseLimit: limit = FIRST_RESPONSE_LIMIT } = run.drill.plan;
-  const answerLimit = seconds(Math.min(limit, ANSWER_LIMIT));
+  const { firstResponseLimit } = run.drill.plan;
+  const answerLimit = seconds(Math.min(firstResponseLimit ?? Infinity, scaled(ANSWER_LIMIT)));
+  const silence = new Error(`no answer within ${answerLimit} s`);
+  // An application that answers with an error has started, and one whose tasks fail has crashed.
+  const isStillStarting = async (thrown: unknown): Promise<boolean> =>
+    (thrown === silence || causesOf(thrown).some(isBrokenConnection)) && (await swarm.hasAllTasks());
   let attempt = 0;
   const respond = async () => {
     const id = firstResponseId(++attempt);
@@ -242,7 +248,11 @@ export async function awaitFirstResponse(run: RunContext<Plan>, app: Application
       : { notYet: 'it acknowledged a write and does not have it' };
   };
   await step('first answered request', () =>
-    waitUntil('the application', () => orTimedOut(answerLimit, respond), { limit, blame: 'finding' }),
+    waitUntil('the application', () => orTimedOut(answerLimit, respond, silence), {
+      ...writtenOr(firstResponseLimit, FIRST_RESPONSE_LIMIT),
+      blame: 'finding',
+      isStillStarting,
+    }),
   );
   run.journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
 }
@@ -270,7 +280,7 @@ export async function verifyRestore(
   // An application that answered once and then fails has not recovered.
   const present = await step('count the surviving writes', () =>
     waitUntil('the application', async () => ({ done: await app.present(idsOf(writes)) }), {
-      limit: plan.firstResponseLimit ?? FIRST_RESPONSE_LIMIT,
+      ...writtenOr(plan.firstResponseLimit, FIRST_RESPONSE_LIMIT),
       blame: 'finding',
     }),
   );

@@ -16,9 +16,10 @@ import { hasStoredData } from './current-run.ts';
 import { failedWith } from './define-check.ts';
 import { readObservation } from './read-observation.ts';
 import { describeAssertion, isAssertionFailure } from './verdict/assertion.ts';
-import { blameFor } from './verdict/blame.ts';
+import { blameFor, wasTooSlow } from './verdict/blame.ts';
 import { reasonWithPlace } from './verdict/own-code.ts';
 import { describeUnasked, isUnasked, askOwn } from '../support/own-question.ts';
+import { withScaleHint } from '../support/timeout-scale.ts';
 
 const SHOWN_DIFFERENCES = 50;
 
@@ -84,9 +85,10 @@ function observationOf(error: unknown, { mustDiffer = false }: Check): Observati
   if (isUnasked(error)) return { unproven: describeUnasked(error) };
   const reason = reasonOf(error);
   // Not where a failure is what the drill wants: it would pass for any reason.
-  return blameFor(error, 'verify') === 'finding' && !mustDiffer
-    ? { compared: 1, differences: [reason], detail: reason }
-    : { unproven: `the check itself failed: ${reasonWithPlace(error)}` };
+  if (blameFor(error, 'verify') === 'finding' && !mustDiffer)
+    return { compared: 1, differences: [reason], detail: reason };
+  const unproven = `the check itself failed: ${reasonWithPlace(error)}`;
+  return { unproven: wasTooSlow(error) ? advised(unproven, withScaleHint()) : unproven };
 }
 
 function aspectsOf(

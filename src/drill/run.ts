@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { engineStopped, explainBreakdown } from '../support/breakdown.ts';
-import { seconds, utcNow } from '../support/clock.ts';
+import { seconds, utcNow, monotonic } from '../support/clock.ts';
 import { describeError, hintOf, reasonOf } from '../support/errors.ts';
 import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
-import { explainFailure } from './verdict/blame.ts';
+import { explainFailure, wasTooSlow } from './verdict/blame.ts';
 import { withCurrentRun } from './current-run.ts';
 import { runJobPhases } from './job-phases.ts';
 import { isJobPlan, type JobPlan } from './job-plan.ts';
@@ -34,6 +34,8 @@ import { runStoredPhases } from './stored-phases.ts';
 import { tearDown } from './teardown.ts';
 import { writerTo } from './writes/writer.ts';
 import { finishContinuousWrites, followSurvivors, startContinuousWrites } from './writes/around-disaster.ts';
+import { scaled, withScaleHint } from '../support/timeout-scale.ts';
+import { withRtoDeadline } from '../support/poll.ts';
 
 /**
  * Runs the drill to its end, also after a failure; all its facts are in `options.dir/journal.jsonl` then.
@@ -94,7 +96,7 @@ const LEAVING = seconds(10);
 /** The drill's own code may wait for something that never ends, such as `sleep infinity` in a service. */
 async function leaveWhenStopped(signal: AbortSignal): Promise<never> {
   if (!signal.aborted) await once(signal, 'abort');
-  await sleep(LEAVING * 1000, undefined, { ref: false });
+  await sleep(scaled(LEAVING) * 1000, undefined, { ref: false });
   throw signal.reason;
 }
 
@@ -115,16 +117,19 @@ async function runPhases(run: RunContext<Plan>, parts: Parts): Promise<void> {
   const { journal } = run;
   const lost = await parts.reach('lab', journal, () => runUntilDisaster(run));
   const { site, kept, survivors, continuous, writer, ...compared } = lost;
-  const restored = await parts.reach('recovery', journal, async () => {
+  const { rto = run.drill.plan.objectives.rto } = run.options.objectives;
+  const deadline = rto === undefined ? 0 : monotonic() + rto;
+  const recover = async () => {
     await using _writing = continuous;
     const restoring = await runRestore(run, { site, kept, survivors });
     continuous?.continueThrough(restoring.app, { restored: true });
-    await awaitFirstResponse(run, restoring.app);
+    await awaitFirstResponse(run, restoring);
     await finishContinuousWrites(run, continuous);
     return restoring;
-  });
+  };
+  const restored = await parts.reach('recovery', journal, () => withRtoDeadline(deadline, recover));
   const writes = { made: writer.acknowledged, continuous };
-  await verifyRestore(run, { restored, writes, ...compared });
+  await withRtoDeadline(deadline, () => verifyRestore(run, { restored, writes, ...compared }));
 }
 
 async function runUntilDisaster(run: RunContext<Plan>) {
@@ -172,7 +177,7 @@ async function recordFailure(run: RunContext, error: unknown): Promise<void> {
   const isStopped = options.signal.aborted || isGone;
   const told = isGone ? engineStopped() : judged.blame === 'harness' ? explainBreakdown(error) : error;
   const failure = told === error ? judged : { ...judged, reason: reasonOf(told) };
-  const hint = hintOf(told);
+  const hint = !isStopped && wasTooSlow(told) ? withScaleHint(hintOf(told)) : hintOf(told);
   run.journal.write({
     event: 'failed',
     phase,

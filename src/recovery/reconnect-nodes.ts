@@ -1,7 +1,7 @@
 // Workers that outlived their managers reconnect by themselves if a manager has an address that they remember.
 import type { Member } from '../lab/engine/api.ts';
 import { seconds, type Seconds } from '../support/clock.ts';
-import { waitUntil } from '../support/poll.ts';
+import { waitUntil, writtenOr } from '../support/poll.ts';
 import { operatorCommand, step } from '../support/trace.ts';
 import type { Node } from '../swarm/node/node.ts';
 import { parsePeers } from '../swarm/peers.ts';
@@ -16,7 +16,7 @@ import type { Swarm } from '../swarm/swarm.ts';
 export async function reconnectNodes(
   swarm: Swarm,
   survivors: readonly Node[],
-  { limit = seconds(60) }: { readonly limit?: Seconds } = {},
+  { limit }: { readonly limit?: Seconds } = {},
 ): Promise<Swarm> {
   const members = await swarm.members();
   const nodes = await Promise.all(survivors.map((node) => forgetLostManagers(node, members)));
@@ -34,7 +34,7 @@ export async function reconnectNodes(
         return missing.length === 0 ? { done: true } : { notYet: missing.join('; ') };
       },
       {
-        limit,
+        ...writtenOr(limit, seconds(60)),
         code: 'not-reconnected',
         blame: 'finding',
         hint: "These nodes probably know only the addresses of lost managers. In the drill's code, call `recoveries.rejoinNode` for each of these nodes instead of `recoveries.reconnectNodes`. In production, the equivalent is `docker swarm leave --force` and then `docker swarm join`.",

@@ -19,6 +19,8 @@ export interface ErrorDetail {
   readonly blame?: Blame | undefined;
   /** Whether a program or service did not take what it was given. While a backup is restored, that is a finding. */
   readonly refused?: boolean | undefined;
+  /** Whether one of swarm-drill's own time limits ran out: see `harnessTimeout`. */
+  readonly isHarnessTimeout?: boolean | undefined;
   /** The command or API call that failed. */
   readonly command?: string | undefined;
   readonly node?: string | undefined;
@@ -38,6 +40,7 @@ export class DrillError extends Error {
   readonly code: string;
   readonly blame: Blame;
   readonly refused: boolean;
+  readonly isHarnessTimeout: boolean;
   readonly command: string | undefined;
   readonly node: string | undefined;
   readonly exitCode: number | undefined;
@@ -52,6 +55,7 @@ export class DrillError extends Error {
     this.code = detail.code;
     this.blame = detail.blame ?? 'harness';
     this.refused = detail.refused ?? false;
+    this.isHarnessTimeout = detail.isHarnessTimeout ?? false;
     this.command = detail.command;
     this.node = detail.node;
     this.exitCode = detail.exitCode;

@@ -1,7 +1,9 @@
 // Waits with a reason: a predicate answers done, not yet because …, or give up because …; a time-out gives the last reason.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Seconds, formatSeconds, monotonic, seconds } from './clock.ts';
-import { DrillError, reasonOf, type ErrorDetail } from './errors.ts';
+import { DrillError, hintOf, reasonOf, type ErrorDetail } from './errors.ts';
+import { harnessTimeout, scaled, withScaleHint } from './timeout-scale.ts';
 import { currentSignal, reportWait, reportWaitEnd } from './trace.ts';
 
 export type Answer<T> =
@@ -10,13 +12,35 @@ export type Answer<T> =
   /** `output` is what the program printed that ended or failed. */
   | { readonly giveUp: string; readonly output?: string };
 
-/** Also what the error of a time-out says. Its default code is `wait-timeout`. */
+/**
+ * Also what the error of a time-out says. Its default code is `wait-timeout`. A time-out is the harness's own, and makes a drill inconclusive,
+ * unless `blame`, `refused` or `isExact` is set.
+ */
 export interface WaitOptions extends Partial<
   Pick<ErrorDetail, 'code' | 'blame' | 'refused' | 'node' | 'hint'>
 > {
-  /** How long to wait at most. Default 60 s. */
+  /** How long to wait at most. Default 60 s. SWARM_DRILL_TIMEOUT_SCALE multiplies it, unless it is exact. */
   readonly limit?: Seconds;
+  /** Set for a limit that the user wrote, or that is scaled already. */
+  readonly isExact?: boolean;
+  /**
+   * Asked when a limit that is not exact runs out during a recovery. While the answer is yes, the wait goes on until the RTO is over.
+   * @param thrown what the predicate threw last, if it did
+   */
+  readonly isStillStarting?: (thrown: unknown) => boolean | Promise<boolean>;
 }
+
+/** Returns the limit that the user wrote, which is exact, or else the default. */
+export const writtenOr = (written: Seconds | undefined, limit: Seconds): WaitOptions => ({
+  limit: written ?? limit,
+  isExact: written !== undefined,
+});
+
+const rtoDeadline = new AsyncLocalStorage<number>();
+
+/** Runs a recovery or its checks. @param deadline when the RTO is over, on the `monotonic` clock; 0 without an RTO */
+export const withRtoDeadline = <T>(deadline: number, body: () => Promise<T>): Promise<T> =>
+  rtoDeadline.run(deadline, body);
 
 const FIRST_PAUSE_MS = 15;
 const LONGEST_PAUSE_MS = 250;
@@ -28,10 +52,12 @@ const LONGEST_PAUSE_MS = 250;
 export async function waitUntil<T>(
   what: string,
   predicate: () => Promise<Answer<T>>,
-  { limit = seconds(60), ...detail }: WaitOptions = {},
+  { limit: given = seconds(60), isExact = false, isStillStarting, ...detail }: WaitOptions = {},
 ): Promise<T> {
   const signal = currentSignal();
-  const deadline = monotonic() + limit;
+  const limit = isExact ? given : scaled(given);
+  const began = monotonic();
+  let allowed: number = limit;
   let pause = FIRST_PAUSE_MS;
   let last = 'it was not asked yet';
   let reported: string | undefined;
@@ -53,16 +79,28 @@ export async function waitUntil<T>(
       });
     if (answer.notYet !== last) reportWait((reported = `${what}: ${answer.notYet}`));
     last = answer.notYet;
-    if (monotonic() + pause / 1000 > deadline)
-      throw new DrillError(`waited ${formatSeconds(limit)} for ${what}: ${last}`, {
-        code: 'wait-timeout',
-        ...detail,
-        cause,
-        output: cause instanceof DrillError ? cause.output : undefined,
-      });
+    const waited = monotonic() + pause / 1000 - began;
+    if (waited > allowed) {
+      const untilRto = isExact ? 0 : (rtoDeadline.getStore() ?? 0) - began;
+      if (untilRto <= waited || !(await isStillStarting?.(cause)))
+        throw timedOut(`waited ${formatSeconds(allowed)} for ${what}: ${last}`, cause, {
+          ...detail,
+          isExact,
+        });
+      allowed = Math.min(waited + limit, untilRto);
+    }
     await sleep(pause, undefined, { signal }).catch(() => signal.throwIfAborted());
     pause = Math.min(pause * 1.5, LONGEST_PAUSE_MS);
   }
+}
+
+function timedOut(reason: string, cause: unknown, { isExact, ...options }: WaitOptions): DrillError {
+  const output = cause instanceof DrillError ? cause.output : undefined;
+  const detail = { code: 'wait-timeout', ...options, cause, output };
+  if (isExact) return new DrillError(reason, detail);
+  if (options.blame === 'finding' || options.refused)
+    return new DrillError(reason, { ...detail, hint: withScaleHint(options.hint ?? hintOf(cause)) });
+  return harnessTimeout(reason, { ...detail, hint: options.hint ?? hintOf(cause) });
 }
 
 /** Whether a wait ended because its time was up. */
@@ -91,4 +129,28 @@ export async function retryWhile<T>(
   );
   if ('error' in ended) throw ended.error;
   return ended.value;
+}
+
+/** `waitUntil` for the code of drills and workloads: a limit that their author wrote is exact. */
+export const waitAsWritten: typeof waitUntil = (what, predicate, options = {}) =>
+  waitUntil(what, predicate, { isExact: options.limit !== undefined, ...options });
+
+/** `retryWhile` for the code of drills and workloads. */
+export const retryAsWritten: typeof retryWhile = (what, attempt, endsByItself, options = {}) =>
+  retryWhile(what, attempt, endsByItself, { isExact: options.limit !== undefined, ...options });
+
+/**
+ * Calls `look` after each pause until it is disposed of. The pause begins when the last look has ended, so that looks at a slow engine
+ * don't pile up. A look that fails is ignored. It does not keep the program from exiting.
+ */
+export function pollEvery(pauseMs: number, look: () => Promise<unknown>): Disposable {
+  const end = new AbortController();
+  const repeat = async (): Promise<never> => {
+    for (;;) {
+      await sleep(pauseMs, undefined, { signal: end.signal, ref: false });
+      await look().catch(() => undefined);
+    }
+  };
+  repeat().catch(() => undefined);
+  return { [Symbol.dispose]: () => end.abort() };
 }

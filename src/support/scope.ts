@@ -4,6 +4,7 @@ import { type Seconds, formatSeconds, seconds } from './clock.ts';
 import { DrillError } from './errors.ts';
 import { step, withSignal } from './trace.ts';
 import { AsyncDisposableStack } from './backports/backports.ts';
+import { harnessTimeout, scaled } from './timeout-scale.ts';
 
 const DEFAULT_LIMIT = seconds(60);
 
@@ -16,9 +17,9 @@ export class Scope implements AsyncDisposable {
   /** Registers `undo` for the end; call it before doing what it undoes. `undo` must succeed if there is nothing to undo. */
   defer(name: string, undo: () => Promise<unknown>): void {
     this.#undos.defer(async () => {
-      const limit = this.#limit;
+      const limit = scaled(this.#limit);
       const reason = `gave up after ${formatSeconds(limit)}`;
-      const timeout = new DrillError(reason, { code: 'clean-up-timeout' });
+      const timeout = harnessTimeout(reason, { code: 'clean-up-timeout' });
       // Also after the drill was stopped.
       await withSignal(new AbortController().signal, () =>
         step(name, () => orTimedOut(limit, undo, timeout), { harness: true }),

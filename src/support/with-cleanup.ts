@@ -1,7 +1,8 @@
 // Runs work with a clean-up that happens in every case: a service is restarted, a snapshot is removed.
-import type { Seconds } from './clock.ts';
+import { formatSeconds, type Seconds } from './clock.ts';
 import { type Blame, DrillError, reasonOf } from './errors.ts';
 import { withSignal } from './trace.ts';
+import { harnessTimeout, scaled } from './timeout-scale.ts';
 
 interface Undoing {
   /** Code of the error if `undo` fails. */
@@ -46,8 +47,15 @@ export async function withRollback<T>(
   }
 }
 
-const runWithinLimit = (undo: () => Promise<unknown>, { limit }: Undoing): Promise<unknown> =>
-  withSignal(AbortSignal.timeout(limit * 1000), undo);
+async function runWithinLimit(undo: () => Promise<unknown>, undoing: Undoing): Promise<unknown> {
+  const limit = scaled(undoing.limit);
+  const timeout = new AbortController();
+  const reason = harnessTimeout(`the cleanup timed out after ${formatSeconds(limit)}`, {
+    code: undoing.code,
+  });
+  const timer = setTimeout(() => timeout.abort(reason), limit * 1000).unref();
+  return withSignal(timeout.signal, undo).finally(() => clearTimeout(timer));
+}
 
 function both(cause: unknown, second: unknown, { code, blame = 'finding' }: Undoing): DrillError {
   const errors = [cause, second].filter((error) => error instanceof DrillError);

@@ -3,9 +3,10 @@ import type { MemberSpec, SwarmInit } from '../lab/engine/api.ts';
 import type { Engine } from '../lab/engine/engine.ts';
 import { EngineError, ignoreNotFound } from '../lab/engine/errors.ts';
 import { monotonic, type Seconds, seconds } from '../support/clock.ts';
-import { retryWhile, waitUntil } from '../support/poll.ts';
+import { retryWhile, waitUntil, writtenOr } from '../support/poll.ts';
 import { step, operatorCommand } from '../support/trace.ts';
 import type { Node } from './node/node.ts';
+import { scaled } from '../support/timeout-scale.ts';
 
 /** Port of the managers for all other nodes. */
 export const SWARM_PORT = 2377;
@@ -151,7 +152,7 @@ export const editMember = (
   swarm: { manager(): Promise<Pick<Node, 'engine'>> },
   id: string,
   edit: (spec: MemberSpec) => MemberSpec,
-  limit = seconds(60),
+  limit?: Seconds,
 ): Promise<true> =>
   waitUntil(
     `node ${id} to take its update`,
@@ -161,11 +162,11 @@ export const editMember = (
       await nodes.update(id, Version, edit(Spec));
       return { done: true };
     },
-    { limit },
+    writtenOr(limit, seconds(60)),
   );
 
 async function waitForPeers(node: Node, addresses: readonly string[], limit: Seconds): Promise<void> {
-  const deadline = monotonic() + limit;
+  const deadline = monotonic() + scaled(limit);
   await waitUntil(`the ingress network of ${node.name}`, async () => {
     const ingress = await ignoreNotFound(node.engine.networks.inspect('ingress'));
     const known = (ingress?.Peers ?? []).map(({ IP }) => IP);

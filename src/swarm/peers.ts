@@ -6,6 +6,7 @@ import { type Seconds, seconds } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
 import { withResolvers } from '../support/backports/backports.ts';
 import type { Node } from './node/node.ts';
+import { scaled } from '../support/timeout-scale.ts';
 
 export interface Prober {
   /** @throws if nothing accepts the connection */
@@ -88,7 +89,8 @@ export async function findLostNodes(nodes: readonly Node[], addresses: readonly 
   return (await Promise.all(found)).flat();
 }
 
-async function readCertificate(prober: Prober, address: string, limit: Seconds): Promise<PeerCertificate> {
+async function readCertificate(prober: Prober, address: string, usual: Seconds): Promise<PeerCertificate> {
+  const limit = scaled(usual);
   const port = Number(address.slice(address.lastIndexOf(':') + 1));
   const connection = await prober.dial(hostOf(address), port);
   const { promise, resolve, reject } = withResolvers<undefined>();

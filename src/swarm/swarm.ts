@@ -10,14 +10,14 @@ import type { LabFacts } from '../lab/lab.ts';
 import { type Seconds, seconds } from '../support/clock.ts';
 import { count } from '../support/count.ts';
 import { DrillError, labFailure, reasonOf, usage } from '../support/errors.ts';
-import { waitUntil, type Answer } from '../support/poll.ts';
+import { waitUntil, type Answer, type WaitOptions, writtenOr } from '../support/poll.ts';
 import { isOfMachine } from '../support/program/machine-failure.ts';
 import { commandLine } from '../support/program/shell.ts';
 import { step, operatorCommand } from '../support/trace.ts';
 import { asSettings } from '../support/program/typed-command.ts';
 import { encryptKeys } from './autolock.ts';
 import { takeInventory, type Inventory } from './inventory.ts';
-import { findMissingTasks, type MissingTasks } from './service/convergence.ts';
+import { findMissingTasks, type MissingTasks, firstStarts } from './service/convergence.ts';
 import {
   activateNodes,
   editMember,
@@ -265,15 +265,15 @@ export class Swarm {
     await step('activate the nodes', () => activateNodes(manager, nodes, peers));
   }
 
-  /** Waits until every node is ready and every manager reachable. */
-  async ready(limit: Seconds = seconds(60)): Promise<void> {
+  /** Waits until every node is ready and every manager reachable. @param limit default 60 s */
+  async ready(limit?: Seconds): Promise<void> {
     await waitUntil(
       'all nodes',
       async () => {
         const unready = await findUnreadyNodes((await this.manager()).engine, this.nodes);
         return unready.length === 0 ? { done: true } : { notYet: `${unready.join(', ')} not ready` };
       },
-      { limit, refused: true },
+      { ...writtenOr(limit, seconds(60)), refused: true },
     );
   }
 
@@ -314,13 +314,21 @@ export class Swarm {
 
   /**
    * Waits until all services, or the named ones, have all their tasks on ready nodes.
+   * @param limit default 120 s, or during a recovery until the RTO is over if a task is still starting
    * @throws DrillError `wait-timeout`; `wait-given-up` if a task has an error that won't go away. They blame the lab if a node can't start
    * containers
    */
-  async converged(limit: Seconds = seconds(120), only?: readonly string[]): Promise<void> {
+  converged(limit?: Seconds, only?: readonly string[]): Promise<void> {
+    return this.waitForTasks(writtenOr(limit, seconds(120)), only);
+  }
+
+  /** @internal `converged`, with any options of a wait. */
+  async waitForTasks(options: WaitOptions, only?: readonly string[]): Promise<void> {
     const isPermanent = permanentErrors();
+    const starts = firstStarts();
     const look = async (): Promise<Answer<true>> => {
       const all = [...(await this.#missingTasks())].filter(([name]) => only?.includes(name) ?? true);
+      starts.see(all.flatMap(([, missing]) => missing?.starting ?? []));
       const hopeless = all.find(([name, missing]) => isPermanent(name, missing));
       if (hopeless) return { giveUp: hopeless[1]?.reason ?? '' };
       const [first] = all.flatMap(([, missing]) => missing ?? []);
@@ -328,11 +336,23 @@ export class Swarm {
     };
     await step('wait for the services', async () => {
       try {
-        await waitUntil('the services', look, { limit, refused: true });
+        await waitUntil('the services', look, {
+          ...options,
+          refused: true,
+          isStillStarting: starts.isAnyOngoing,
+        });
       } catch (error) {
         throw blameNode(error);
       }
     });
+  }
+
+  /** @internal Whether every service has all its tasks now; false if no manager says so. */
+  hasAllTasks(): Promise<boolean> {
+    return this.#missingTasks().then(
+      (all) => [...all.values()].every((missing) => missing === undefined),
+      () => false,
+    );
   }
 
   /** Names of the services that have all their tasks now. */

@@ -1,4 +1,5 @@
 // How ssh connects to the vault: batch mode, one known host key, one identity, and time limits: a dead vault is a failure within half a minute.
+import { timeoutScale } from '../support/timeout-scale.ts';
 
 /** The ssh command line of every backup program. */
 export const SSH = ['ssh', '-F', '/run/vault/config'] as const;
@@ -27,9 +28,9 @@ export const sshConfig = ({ alias, address, user, identity, knownHosts, shared =
   StrictHostKeyChecking yes
   BatchMode yes
   LogLevel INFO
-  ConnectTimeout 30
+  ConnectTimeout ${Math.ceil(30 * timeoutScale())}
   ServerAliveInterval 5
-  ServerAliveCountMax 6
+  ServerAliveCountMax ${Math.ceil(6 * timeoutScale())}
   ControlPath ${shared}
   Ciphers ^aes128-gcm@openssh.com
 `;

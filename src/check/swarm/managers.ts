@@ -1,6 +1,6 @@
 // Checks of the control plane: which managers there are, and whether it survives the loss of one.
 import type { Member } from '../../lab/engine/api.ts';
-import { seconds, type Seconds } from '../../support/clock.ts';
+import type { Seconds } from '../../support/clock.ts';
 import { DrillError } from '../../support/errors.ts';
 import { editMember } from '../../swarm/membership.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
@@ -49,7 +49,7 @@ export const managersReachable = (swarm: Swarm, expected: number): Check => ({
  * @param limit how long the election of a new leader may take, in seconds; raft's time-out for it is 10 to 20 s, and a split vote takes a
  * second one. Default 60
  */
-export const survivesLeaderLoss = (swarm: Swarm, limit: Seconds = seconds(60)): Check => ({
+export const survivesLeaderLoss = (swarm: Swarm, limit?: Seconds): Check => ({
   name: 'survives leader loss',
   required: true,
   doesNotProve: 'that two may be lost at once',

@@ -1,11 +1,12 @@
 // Whether a restored swarm can still start tasks: those that ran on need neither a manager nor a secret of it.
 import type { Check } from '../../model/check.ts';
 import { seconds, type Seconds } from '../../support/clock.ts';
-import { waitUntil } from '../../support/poll.ts';
+import { waitUntil, writtenOr } from '../../support/poll.ts';
 import type { Objects } from '../../swarm/inventory.ts';
 import { updateByForce } from '../../swarm/service/edit-service.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { compareMounted, readMountedFiles } from '../mounted.ts';
+import { findMissingTasks, firstStarts } from '../../swarm/service/convergence.ts';
 
 /**
  * Replaces the task of a service (`docker service update --force`), and compares the secrets and configs that the new container has
@@ -17,7 +18,7 @@ export const newTaskHasItsFiles = (
   swarm: Swarm,
   service: string,
   baseline: Objects,
-  limit: Seconds = seconds(60),
+  limit?: Seconds,
 ): Check => ({
   name: 'new task has its files',
   required: true,
@@ -26,13 +27,16 @@ export const newTaskHasItsFiles = (
   async observe() {
     const before = await swarm.taskContainer(service);
     await updateByForce(swarm, service);
+    const starts = firstStarts();
     const reason = await waitUntil(
       `a new task of ${service}`,
       async () => {
+        const missing = await findMissingTasks((await swarm.manager()).engine, swarm.nodes);
+        starts.see(missing.get(service)?.starting ?? []);
         const { id } = await swarm.taskContainer(service);
         return id === before.id ? { notYet: 'the old one runs' } : { done: undefined };
       },
-      { limit },
+      { ...writtenOr(limit, seconds(60)), isStillStarting: starts.isAnyOngoing },
     ).catch((error: Error) => error.message);
     if (reason !== undefined) return { compared: 1, differences: [reason] };
     const ofService = (files: Objects): Objects =>

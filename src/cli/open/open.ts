@@ -9,6 +9,7 @@ import { EXIT } from '../../terminal/exit-codes.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { findKept, type KeptRequest } from './find-kept.ts';
 import { findContainer, findPorts } from './ports.ts';
+import { pollEvery } from '../../support/poll.ts';
 
 /** How often the engine is asked whether the lab is still there. */
 const LOOK_MS = 2000;
@@ -23,8 +24,7 @@ export async function openKept(request: KeptRequest, asked: readonly string[]): 
     stopGracefully: () => end.resolve('stopped'),
     stopImmediately: () => process.exit(EXIT.interrupted),
   });
-  const look = (): void => void drill.isThere().then((isThere) => isThere || end.resolve('gone'));
-  setInterval(look, LOOK_MS).unref();
+  using _watch = pollEvery(LOOK_MS, async () => (await drill.isThere()) || end.resolve('gone'));
   await using relays = new Relays(drill.toolsImage, (service) => findContainer(drill.nodes, service));
   // The first page does not wait for them. One that does not start says why when somebody connects.
   await Promise.allSettled(ports.map((port) => relays.reach(port)));

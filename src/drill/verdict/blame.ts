@@ -5,6 +5,7 @@ import { isWaitTimeout } from '../../support/poll.ts';
 import type { Phase } from '../events.ts';
 import { isBrokenConnection, isOfLab, refusesData } from './error-meaning.ts';
 import { isOfLibrary, isOwnCode, linesIn, placeOf, reasonWithPlace } from './own-code.ts';
+import { harnessTimeoutIn } from '../../support/timeout-scale.ts';
 
 /** @param file the drill's */
 export function explainFailure(error: unknown, phase: Phase, file: string) {
@@ -18,6 +19,7 @@ export function blameFor(error: unknown, phase: Phase): 'finding' | 'harness' {
   const known = all.filter((cause) => cause instanceof DrillError);
   // A backup or a restore that fails because the machine under it does is wrapped in a finding.
   if (known.some(({ blame }) => blame === 'lab')) return 'harness';
+  if (wasTooSlow(error)) return 'harness';
   if (AFTER_DISASTER.has(phase) && all.some(isOfLab)) return 'harness';
   // Later, a service that refuses connections has not come back. A server that ends while it loads its data breaks them, too.
   const hasEnded = known.some(({ code }) => code === 'interrupted');
@@ -26,6 +28,14 @@ export function blameFor(error: unknown, phase: Phase): 'finding' | 'harness' {
   const classified = known.find(({ blame }) => blame !== 'harness');
   if (classified) return classified.blame === 'finding' ? 'finding' : 'harness';
   return all.some(refusesData) ? 'finding' : 'harness';
+}
+
+/** Whether a limit of the harness ran out, and the last answer before that did not blame the restore. */
+export function wasTooSlow(error: unknown): boolean {
+  const timeout = harnessTimeoutIn(error);
+  const blames = (answer: unknown): boolean =>
+    (answer instanceof DrillError && answer.blame === 'finding') || refusesData(answer);
+  return timeout !== undefined && !causesOf(timeout.cause).some(blames);
 }
 
 const RESTORING: ReadonlySet<Phase> = new Set(['restore', 'first-response']);

@@ -9,6 +9,7 @@ import { waitUntil } from '../../support/poll.ts';
 import { withTrace, type TraceSink } from '../../support/trace.ts';
 import type { Journal } from '../journal.ts';
 import type { Application } from '../plan.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 interface Pace {
   /** Least time between two attempts. The pause is as long as the last attempt took, so that a slow client takes half of the time at most. */
@@ -54,7 +55,7 @@ export function writeContinuously(
     const started = journal.now();
     const [client, afterRestore] = [app, isRestored];
     const error = await withTrace(SILENT, signal, () =>
-      orTimedOut(limit, async () => client.write(id)).then(() => null, reasonOf),
+      orTimedOut(scaled(limit), async () => client.write(id)).then(() => null, reasonOf),
     );
     const ended = journal.now();
     if (error === null) acknowledged.push({ id, afterRestore });

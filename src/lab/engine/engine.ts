@@ -10,17 +10,18 @@ import { demultiplex } from './frames.ts';
 import { proxyArguments } from './proxies.ts';
 import { refusalOf, sendRequest, type EngineRequest } from './request.ts';
 import { type ExecOptions, startAttached, startProcess } from './start-process.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 /** Calls reject with an `EngineError` if the engine refuses them. Objects are named by id or name. */
 export interface Engine extends ReturnType<typeof callsOf> {
-  /** The same engine with a time limit: calls that take longer, except streams, reject with a DrillError `no-answer`. */
+  /** The same engine with a time limit, which is scaled: calls that take longer, except streams, reject with a DrillError `no-answer`. */
   withLimit(limit: Seconds): Engine;
 }
 
 /** @param limit for each answer. Default none */
 export const engineOver = (docker: Docker, limit?: Seconds): Engine => ({
   ...callsOf(docker, limit),
-  withLimit: (other) => engineOver(docker, other),
+  withLimit: (other) => engineOver(docker, scaled(other)),
 });
 
 /** One line of what the engine answers while it pulls, builds or imports. */

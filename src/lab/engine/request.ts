@@ -1,9 +1,10 @@
 // Sends requests to the Engine API over dockerode's transport. dockerode's own calls have no time limit, and types that are too narrow or missing.
 import type Docker from 'dockerode';
 import { formatSeconds, type Seconds } from '../../support/clock.ts';
-import { DrillError, reasonOf } from '../../support/errors.ts';
+import { reasonOf } from '../../support/errors.ts';
 import { withResolvers } from '../../support/backports/backports.ts';
 import { EngineError } from './errors.ts';
+import { harnessTimeout } from '../../support/timeout-scale.ts';
 
 export interface EngineRequest {
   readonly method: 'GET' | 'POST' | 'DELETE';
@@ -41,7 +42,7 @@ export async function sendRequest<T = unknown>(
     return await promise;
   } catch (cause) {
     if (limit === undefined || !abortSignal?.aborted) throw refusalOf(cause);
-    throw new DrillError(
+    throw harnessTimeout(
       `the Docker API request ${request.method} ${path} timed out after ${formatSeconds(limit)}`,
       {
         code: 'no-answer',

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { commandName } from '../../support/program/command-reason.ts';
 import { labFailure } from '../../support/errors.ts';
-import { waitUntil } from '../../support/poll.ts';
+import { waitUntil, pollEvery } from '../../support/poll.ts';
 import { currentSignal } from '../../support/trace.ts';
 import { CHECK_ENGINE_LOG, NOT_STARTED } from './errors.ts';
 import { FrameStream } from './frames.ts';
@@ -197,14 +197,11 @@ export async function sendInput(running: ContainerProcess, input?: ExecOptions['
   let writtenBefore = 0;
   // Once it has all input, the process ends by itself, and its remaining output must not be cut off.
   const isStalled = (): boolean => writtenBefore === written && !isWritten;
-  const abortIfEnded = async (): Promise<void> => {
+  using _watch = pollEvery(STALLED_MS, async () => {
     // It may have read the rest and ended while the engine was asked.
-    if ((await running.hasEnded()) && isStalled()) running.abort();
-  };
-  const watch = setInterval(() => {
-    if (isStalled()) abortIfEnded().catch(() => undefined);
+    if (isStalled() && (await running.hasEnded()) && isStalled()) running.abort();
     writtenBefore = written;
-  }, STALLED_MS);
+  });
   const signal = currentSignal();
   try {
     await pipeline(input, standardInput, { signal });
@@ -213,7 +210,5 @@ export async function sendInput(running: ContainerProcess, input?: ExecOptions['
     const cause = (signal.aborted ? signal.reason : error) as Error;
     io.destroy(cause);
     throw cause;
-  } finally {
-    clearInterval(watch);
   }
 }

@@ -6,6 +6,7 @@ import { startTool, type ToolOptions } from '../tool-container.ts';
 import { orTimedOut } from '../../support/abort.ts';
 import { seconds } from '../../support/clock.ts';
 import { Relay, RELAY } from './relay.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 export interface LabPort {
   /** Full name. */
@@ -72,7 +73,7 @@ export class Relays implements AsyncDisposable {
 
   /** A relay also ends without this: with its input, and so with this process. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await orTimedOut(seconds(5), async () => {
+    await orTimedOut(scaled(seconds(5)), async () => {
       await Promise.allSettled(this.#current.values());
       for (const relay of this.#running) relay.close();
       await Promise.all([...this.#running].map(({ ended }) => ended));

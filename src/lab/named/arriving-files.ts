@@ -2,6 +2,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Arrived } from '../image/arrivals.ts';
+import { pollEvery } from '../../support/poll.ts';
 
 /** @param archive that grows by each layer @param blobs directory where the layers arrive */
 export function watchSizes(archive: string, blobs: string, report: (arrived: Arrived) => void): Disposable {
@@ -19,6 +20,5 @@ export function watchSizes(archive: string, blobs: string, report: (arrived: Arr
     const rest = isUnpacking ? [] : await Promise.all(arriving);
     report({ bytes: rest.reduce((sum, size) => sum + size, added), isUnpacking });
   };
-  const timer = setInterval(() => void look(), 500);
-  return { [Symbol.dispose]: () => clearInterval(timer) };
+  return pollEvery(500, look);
 }

@@ -20,6 +20,7 @@ import {
 import { step } from '../../support/trace.ts';
 import { operatorContainerCommand } from '../../containers/operator-command.ts';
 import type { Volume } from '../../containers/volume.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 /** What all commands of a program share. */
 export interface CommonOptions {
@@ -63,7 +64,10 @@ export const runnerOf =
     const argv = [...common.argv, ...command];
     const running = await node.startTool({
       network: 'host',
-      argv: stallTimeout === undefined ? argv : ['python3', '-c', WATCHDOG, String(stallTimeout), ...argv],
+      argv:
+        stallTimeout === undefined
+          ? argv
+          : ['python3', '-c', WATCHDOG, String(Math.ceil(scaled(stallTimeout))), ...argv],
       files: { ...account.files, ...files },
       ...(common.env && { env: common.env }),
       ...options,

@@ -11,6 +11,7 @@ import type { DrillEnd } from './messages.ts';
 import { completeJournal, recordNotStarted } from './post-mortem.ts';
 import { nextToStart, type DrillEngine, type Running } from './schedule.ts';
 import { drillLimitOf, limitTime, STOPPING_LIMIT, type TimeLimit } from './time-limit.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 interface JobRunnerOptions {
   /** In the order in which they should start. */
@@ -94,7 +95,11 @@ export class JobRunner {
     const { run, print, jobs, limit, ahead } = this.#options;
     this.#waiting = this.#waiting.filter((one) => one !== drill);
     const process = limitTime(
-      { drill: drillLimitOf(drill.plan), stopping: STOPPING_LIMIT, ...limit },
+      {
+        drill: drillLimitOf({ objectives: { ...drill.plan.objectives, ...run.objectives } }),
+        stopping: scaled(STOPPING_LIMIT),
+        ...limit,
+      },
       startDrillProcess({
         drill,
         lab: engine.lab,

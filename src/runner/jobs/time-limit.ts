@@ -4,6 +4,7 @@ import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { formatSeconds, minutes, seconds, type Seconds } from '../../support/clock.ts';
 import type { DrillProcess } from './drill-process.ts';
 import type { DrillEnd } from './messages.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 export interface TimeLimit {
   /** From the start of the drill's process. */
@@ -17,7 +18,7 @@ const TIME_BEYOND_RTO = minutes(30);
 
 /** A recovery that may take hours is not stopped before it has missed its objective. */
 export const drillLimitOf = ({ objectives: { rto = seconds(0) } }: Pick<Conditions, 'objectives'>): Seconds =>
-  seconds(rto + TIME_BEYOND_RTO);
+  seconds(rto + scaled(TIME_BEYOND_RTO));
 
 /** A cleanup step may take a minute: see src/drill/teardown.ts. */
 export const STOPPING_LIMIT = minutes(3);

@@ -87,7 +87,7 @@ future gap garbage gateway gather gathering gave gc general generate generated g
 get getidentity gets getting gid gids gif git gitlab give given gives giving glob global globals globbing gnu go goaway goes going gone good
 google goroutine goroutines got gpg gpl gpu graceful grant granted grants graph graphdriver greater greeting grep gridfs group grouping groups
 grow grpc gssapi guarantee guess gz gzip had half hand handle handled handler handles handling handoff handshake handshaker handshakers
-hangs hangup happen happened happens hard hardware has hash hashing hasn have haven having hba head header headers headings headline heads
+hang hangs hangup happen happened happens hard hardware has hash hashing hasn have haven having hba head header headers headings headline heads
 health healthcheck healthy heap heartbeat held hello help helper here hex hexadecimal hidden hide hierarchy high higher hijack hint hints
 histogram historical history hit hits hmac hold holding holds hole holes home honor hook horizontal host hostip hostname hostnames hosts hot
 hour hourly hours how however hpack htm html http httpclient httpdate https hyperv hyphens iam iat icc iconv icu id ident identical

@@ -35,7 +35,7 @@ export async function sealAgain({ engine, root, name }: Manager): Promise<string
           const reason = unsealedReason((await root.read(NODE_KEY)) ?? '', key);
           return reason === undefined ? { done: true } : { notYet: reason };
         },
-        { limit: SEAL_LIMIT },
+        { limit: SEAL_LIMIT, blame: 'finding' },
       );
     } catch (cause) {
       throw finding(

@@ -7,6 +7,7 @@ import { type Seconds, seconds } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { withSignal } from '../../support/trace.ts';
 import type { SwarmFile } from '../file/entries.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 /** What a backup sees of a manager: nothing here stops its engine or writes to its disk. */
 export interface RunningManager {
@@ -108,4 +109,4 @@ export const undoLimit = ({ limit }: Pick<Manager, 'limit'>): Seconds =>
 
 /** Runs `body` to its end even when the operator has interrupted the command, within its own time limit. */
 export const runShielded = <T>(manager: Pick<Manager, 'limit'>, body: () => Promise<T>): Promise<T> =>
-  withSignal(AbortSignal.timeout(undoLimit(manager) * 1000), body);
+  withSignal(AbortSignal.timeout(scaled(undoLimit(manager)) * 1000), body);

@@ -56,8 +56,28 @@ export function describeMissing(progress: ServiceProgress, isThere: (task: TaskI
     task: last ?? waiting,
     /** Whether a missing task is about to start. */
     isStarting: waiting !== undefined,
+    /** The tasks that are on their way, without an error. */
+    starting: due.filter((task) => !isRunning(task) && !task.Status.Err),
     /** Whether the swarm has given the task up. */
     isGivenUp: failed.length > 0,
+  };
+}
+
+/** Tells a slow start from a series of crashes during one wait: only the first task that is seen starting in a place counts. */
+export function firstStarts() {
+  const first = new Map<string, string>();
+  let isOngoing = false;
+  return {
+    /** Call it at every look, with the tasks that are starting. */
+    see(starting: readonly TaskInspection[]): void {
+      isOngoing = false;
+      for (const task of starting) {
+        const place = `${task.ServiceID} ${String(placeOf(task))}`;
+        if (!first.has(place)) first.set(place, task.ID);
+        isOngoing ||= first.get(place) === task.ID;
+      }
+    },
+    isAnyOngoing: (): boolean => isOngoing,
   };
 }
 

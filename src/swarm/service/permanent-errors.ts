@@ -1,6 +1,7 @@
 // Recognises task errors that waiting does not solve, because something is missing that the swarm won't create.
 import { type Seconds, monotonic, seconds } from '../../support/clock.ts';
 import type { MissingTasks } from './convergence.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 
 /** From moby (`daemon/volumes_unix.go`, `daemon/images`). */
 const REJECTIONS = [/bind source path does not exist/, /no such image/i];
@@ -29,7 +30,7 @@ export function isPermanent(error: string): boolean {
 }
 
 /** Remembers the errors seen during one wait for services. */
-export function permanentErrors(patience: Seconds = PATIENCE) {
+export function permanentErrors(patience: Seconds = scaled(PATIENCE)) {
   /** By service. `first` is the first task with the error, which may have failed before the wait. */
   const sightings = new Map<string, { error: string; since: number; first: string }>();
   /** Returns whether waiting for the service has become pointless. Call it at every look. */

@@ -16,6 +16,8 @@ import type { AccessMode } from '../backend.ts';
 import type { VaultHost } from '../host/host.ts';
 import type { KeyRing } from '../keys.ts';
 import { sshConfig } from '../ssh-config.ts';
+import { scaled } from '../../support/timeout-scale.ts';
+import { seconds } from '../../support/clock.ts';
 
 export interface StoredFile {
   /** As stored: compressed and encrypted. */
@@ -34,7 +36,7 @@ const NODE_IDENTITY = 'run/vault/identity';
 /** Opens a connection for each mode that stays. A program that finds none connects by itself. */
 const SHARE_CONNECTIONS = `for mode; do setsid ssh -F "$0" -M -N "$mode" </dev/null >/dev/null 2>&1 & done`;
 /** How long the removal of an incomplete file may take. */
-const DROP_MS = 15_000;
+const DROP_LIMIT = seconds(15);
 
 /** @param account opens the account that containers on nodes send and receive with */
 export function streamsTo(host: VaultHost, keys: KeyRing, account: (mode: AccessMode) => Promise<Account>) {
@@ -53,9 +55,9 @@ export function streamsTo(host: VaultHost, keys: KeyRing, account: (mode: Access
       return stored;
     } catch (error) {
       // Also when the drill is stopped: an incomplete file takes space. A vault that can't be reached removes it itself.
-      await withSignal(AbortSignal.timeout(DROP_MS), () => runVaultCommand('append', ['drop', name])).catch(
-        () => undefined,
-      );
+      await withSignal(AbortSignal.timeout(scaled(DROP_LIMIT) * 1000), () =>
+        runVaultCommand('append', ['drop', name]),
+      ).catch(() => undefined);
       throw error;
     }
   };

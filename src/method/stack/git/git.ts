@@ -8,6 +8,7 @@ import { DrillError, finding, reasonOf } from '../../../support/errors.ts';
 import { redactPasswords } from '../../../support/redaction/passwords.ts';
 import { reasonIn } from '../../../support/program/command-reason.ts';
 import { currentSignal } from '../../../support/trace.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 
 /** For commands that read a little … */
 const LIMIT = minutes(1);
@@ -32,7 +33,7 @@ export async function runGit(
   }: { readonly environment?: GitEnvironment; readonly code?: string; readonly limit?: Seconds } = {},
 ): Promise<string> {
   const signal = currentSignal();
-  const stop = AbortSignal.any([signal, AbortSignal.timeout(limit * 1000)]);
+  const stop = AbortSignal.any([signal, AbortSignal.timeout(scaled(limit) * 1000)]);
   const env = {
     // When a git hook started this process, git would look at the hook's repository.
     GIT_DIR: undefined,
@@ -54,7 +55,7 @@ export async function runGit(
   } catch (cause) {
     signal.throwIfAborted();
     const error = stop.aborted
-      ? new DrillError(`timed out after ${formatSeconds(limit)}`, { code: 'command-failed' })
+      ? new DrillError(`timed out after ${formatSeconds(scaled(limit))}`, { code: 'command-failed' })
       : cause;
     if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
     const output = redactPasswords(error.output ?? '');

@@ -59,9 +59,11 @@ export function swarmBuilder(
         ? { notYet: 'none assigned yet; its subnet may already be in use' }
         : { done: true };
     };
-    await waitUntil(`addresses for network ${name}`, asked, { limit: ALLOCATION }).catch((cause: unknown) => {
-      throw stopped(reasonOf(cause), cause);
-    });
+    await waitUntil(`addresses for network ${name}`, asked, { limit: ALLOCATION, blame: 'finding' }).catch(
+      (cause: unknown) => {
+        throw stopped(reasonOf(cause), cause);
+      },
+    );
   };
 
   return {

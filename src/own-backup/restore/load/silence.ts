@@ -3,6 +3,7 @@ import type { PassThrough, Readable } from 'node:stream';
 import { finding } from '../../../support/errors.ts';
 import { formatSeconds, monotonic, type Seconds } from '../../../support/clock.ts';
 import type { Node } from '../../../swarm/node/node.ts';
+import { pollEvery } from '../../../support/poll.ts';
 
 interface Watched {
   /** What runs, for messages. */
@@ -50,7 +51,7 @@ export async function endWhenSilent(
     );
   };
   // A look that fails says nothing.
-  const timer = setInterval(() => void look().catch(() => undefined), BETWEEN_LOOKS_MS);
+  using _watch = pollEvery(BETWEEN_LOOKS_MS, look);
   try {
     for await (const chunk of stdout) {
       move();
@@ -59,7 +60,6 @@ export async function endWhenSilent(
     }
     return output;
   } finally {
-    clearInterval(timer);
     input.off('data', move);
   }
 }

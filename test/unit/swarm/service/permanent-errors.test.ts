@@ -34,6 +34,7 @@ const GONE = 'No such image: web:2';
 const missing = (ID: string, State: string, Err: string, isStarting: boolean): MissingTasks => ({
   reason: Err,
   isStarting,
+  starting: [],
   isGivenUp: false,
   task: { ID, ServiceID: 's', DesiredState: 'running', Spec: {}, Status: { State, Err } },
 });
