@@ -56,6 +56,12 @@ export class Journal implements TraceSink, Disposable {
     this.#listen(timed);
   }
 
+  /** Returns what has been written so far. */
+  readEvents(): JournalEvent[] {
+    const lines = readFileSync(this.#path, 'utf8').split('\n').slice(0, -1);
+    return lines.map((line) => JSON.parse(line) as JournalEvent);
+  }
+
   mark(): Mark {
     return { lines: this.#lines, t: this.now() };
   }

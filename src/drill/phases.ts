@@ -25,6 +25,7 @@ import { isJobPlan } from './job-plan.ts';
 import type { Plan, Restored, Seeded } from './plan.ts';
 import { readRecordedText } from './shown-text.ts';
 import { readChecks } from './read-checks.ts';
+import { effectiveRto } from './rto.ts';
 import { runCheck, observeOwn } from './run-check.ts';
 import type { RunContext } from './runtime.ts';
 import { storedChecks } from './stored-checks.ts';
@@ -313,7 +314,7 @@ export async function verifyRestore(
     drillFile: run.drill.file,
     reports,
     rpo: plan.objectives.rpo,
-    rto: plan.objectives.rto,
+    rto: effectiveRto(),
     mayDestroy,
   };
   await runChecks(run, (await run.storedChecks?.make?.(stored)) ?? []);

@@ -255,7 +255,10 @@ export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
   /** Returns what is not as in the user's own files, one sentence each. */
   readonly differences: (context: { readonly restored: R }) => readonly string[];
   /** Resolves when the restored workload answers, or will not: what it answered is the business of `verify`. */
-  readonly answers: (context: { readonly restored: R }) => Promise<{ readonly answered: boolean }>;
+  readonly answers: (context: {
+    readonly restored: R;
+    readonly reports?: string | undefined;
+  }) => Promise<{ readonly answered: boolean }>;
   /** @param context.reports as for `controls` */
   readonly verify: (context: {
     readonly restored: R;

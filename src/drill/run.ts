@@ -28,6 +28,7 @@ import {
   verifyRestore,
 } from './phases.ts';
 import type { BackupPlan, Drill, Plan } from './plan.ts';
+import { effectiveRto } from './rto.ts';
 import type { RunContext, RunOptions, Runtime } from './runtime.ts';
 import { openSpare } from './spare.ts';
 import { runStoredPhases } from './stored-phases.ts';
@@ -117,7 +118,7 @@ async function runPhases(run: RunContext<Plan>, parts: Parts): Promise<void> {
   const { journal } = run;
   const lost = await parts.reach('lab', journal, () => runUntilDisaster(run));
   const { site, kept, survivors, continuous, writer, ...compared } = lost;
-  const { rto = run.drill.plan.objectives.rto } = run.options.objectives;
+  const rto = effectiveRto();
   const deadline = rto === undefined ? 0 : monotonic() + rto;
   const recover = async () => {
     await using _writing = continuous;

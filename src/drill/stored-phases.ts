@@ -19,7 +19,7 @@ export async function runStoredPhases(run: RunContext<BackupPlan>, parts: Parts)
   const restored = plan.expecting(before);
 
   enterPhase(run, 'first-response');
-  const { answered } = await plan.answers({ restored });
+  const { answered } = await plan.answers({ restored, reports });
   if (answered) journal.write({ event: 'mark', mark: 'first-response', at: utcNow() });
 
   enterPhase(run, 'verify');

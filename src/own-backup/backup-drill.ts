@@ -14,7 +14,6 @@ import { findMachineNeeds } from './machine-needs.ts';
 import { checkNeeds } from './needs.ts';
 import { readDrill, type ReadDrill } from './read-drill.ts';
 import { prepareSwarm, restoreBackup } from './restore-backup.ts';
-import { DEFAULT_LIMIT } from './restore/restore-stacks.ts';
 import { type FoundBackup, restorerOf } from './restorer.ts';
 import { scopeOf } from './scope.ts';
 import { coverageOfStack } from './checks/coverage.ts';
@@ -122,14 +121,13 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       answers: [],
       servers: new Map(),
     }),
-    async answers({ restored }) {
+    async answers({ restored, reports }) {
       const { session, questions, answers, startedAt, runbook, found } = restored;
       // A manifest may prove the data without an expectation. The recovery then ends when the services run.
       if (questions.length === 0 && found.manifests?.usable[0])
-        return { answered: await areServicesUp(restored) };
-      const limit = drill.rto ?? DEFAULT_LIMIT;
+        return { answered: await areServicesUp(restored, { drillFile: file, reports }) };
       const isByRunbook = runbook !== undefined;
-      answers.push(...(await askRestored(session, questions, { limit, startedAt, isByRunbook })));
+      answers.push(...(await askRestored(session, questions, { rto: drill.rto, startedAt, isByRunbook })));
       return { answered: answers.length > 0 && answers.every(({ reply }) => reply.holds) };
     },
 

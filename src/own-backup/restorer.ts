@@ -1,16 +1,11 @@
 // Who brings the data back: swarm-drill itself, or the user's own runbook. What differs between these two kinds of drills is here.
 import type { CheckedNeed } from '../drill/plan.ts';
+import { effectiveRto, recoveryLimit } from '../drill/rto.ts';
 import type { ProofRow } from '../model/disaster.ts';
 import type { StackFacts } from './compose/facts.ts';
 import type { Session } from './deploy/session.ts';
 import type { ReadDrill } from './read-drill.ts';
-import {
-  DEFAULT_LIMIT,
-  type FoundInStores,
-  proveLost,
-  restoreData,
-  startOthers,
-} from './restore/restore-stacks.ts';
+import { type FoundInStores, proveLost, restoreData, startOthers } from './restore/restore-stacks.ts';
 import type { RestoredData } from './restore/restored-data.ts';
 import { withoutKnown } from './restore/swarm/swarm-contents.ts';
 import type { SwarmFile } from './restore/swarm/file.ts';
@@ -70,7 +65,7 @@ const bySwarmDrill = ({ stacks, nodes, drill }: ReadDrill): Restorer => ({
     return rows;
   },
   async restore(session, found, { onArtifact, beforeStart }) {
-    const limit = drill.rto ?? DEFAULT_LIMIT;
+    const limit = recoveryLimit(drill.rto);
     const data = await restoreData(session, found, { onArtifact, limit });
     await beforeStart?.(session);
     await startOthers(session, limit);
@@ -103,7 +98,7 @@ const byRunbook = (
         runbook,
         broughtAlong: found.broughtAlong,
         onArtifact,
-        limit: drill.rto,
+        limit: effectiveRto(drill.rto),
         starts: await commandToStart(runbook.fields, options),
         startsAfter: await commandToStart(runbook.fields, options, 'starts-after'),
         foreign: findForeign(runbook, drill, knownStacks),

@@ -7,7 +7,8 @@ import { step } from '../support/trace.ts';
 import { type Filled, newRestored } from './checks/restored.ts';
 import { selectChecks } from './checks/select.ts';
 import { copiesOf } from './drill-file/targets.ts';
-import { askAll, sinceStart, WITH_DATA } from './expect/ask.ts';
+import { askAll } from './expect/ask.ts';
+import { patienceWithData } from './expect/ask-restored.ts';
 import type { Question } from './expect/question.ts';
 import { questionsOf } from './expect/questions-of-drill.ts';
 import type { ReadDrill } from './read-drill.ts';
@@ -17,7 +18,7 @@ import { findManifests } from './locate/find-manifests.ts';
 export { sessionOn } from './restore-backup.ts';
 export { putFiles } from './restore/bring-files.ts';
 export { type Arrived, compareArrived } from './restore/files.ts';
-export { patientLimit, restoreData } from './restore/restore-stacks.ts';
+export { restoreData } from './restore/restore-stacks.ts';
 export type { RestoredData } from './restore/restored-data.ts';
 export { namedIn, type SwarmFile } from './restore/swarm/file.ts';
 export { withoutKnown } from './restore/swarm/swarm-contents.ts';
@@ -52,7 +53,12 @@ export async function startAndCheck(
   await startOthers(session, limit);
   const started = newRestored(filled);
   const answers = await step('ask the expectations', () =>
-    askAll(session.swarm, questions, limit, sinceStart(WITH_DATA, started.startedAt)),
+    askAll(
+      session.swarm,
+      questions,
+      limit,
+      patienceWithData(session, { startedAt: started.startedAt, rto: drill.rto }),
+    ),
   );
   // The services already run, and a bad manifest is no fault of the restore.
   const { usable, problems } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });

@@ -1,14 +1,16 @@
 // Carries out the plan of a restore. The data is restored by `restoreData`, as in each drill.
+import { patientLimit } from '../drill/rto.ts';
 import { ignoreNotFound, unlessNotModified } from '../lab/engine/errors.ts';
 import type { ImageFact } from '../lab/lab.ts';
 import { orchestratorOf } from '../own-backup/deploy/orchestrator.ts';
 import type { Session } from '../own-backup/deploy/session.ts';
 import { helpersOf } from '../own-backup/drill-file/targets.ts';
-import { patientLimit, sessionOn, startAndCheck } from '../own-backup/shared-restore.ts';
+import { sessionOn, startAndCheck } from '../own-backup/shared-restore.ts';
 import { NOTHING_IN_BACKUP } from '../model/released-words.ts';
 import { orAborted } from '../support/abort.ts';
-import { monotonic, utcNow } from '../support/clock.ts';
+import { minutes, monotonic, utcNow } from '../support/clock.ts';
 import { DrillError, reasonOf } from '../support/errors.ts';
+import { scaled } from '../support/timeout-scale.ts';
 import { currentSignal, step, withSignal } from '../support/trace.ts';
 import { stampOf } from '../swarm-backup/intent-log.ts';
 import { beginAttempt } from './aside/begin-attempt.ts';
@@ -38,7 +40,7 @@ import { type SeenMachine, takeSurvey } from './plan/survey.ts';
 import { describeAside, writeRollback } from './rollback/rollback.ts';
 
 const DEPLOYMENTS = { project: realProjects, stack: realStacks };
-const CLEAN_UP_MS = 120_000;
+const CLEAN_UP = minutes(2);
 
 interface Options {
   /** The directory of all runs. */
@@ -84,7 +86,7 @@ export async function carryOut(plan: Plan, options: Options): Promise<CarriedOut
 }
 
 const asCleanUp = <T>(work: () => Promise<T>): Promise<T> =>
-  withSignal(AbortSignal.timeout(CLEAN_UP_MS), work);
+  withSignal(AbortSignal.timeout(Math.round(scaled(CLEAN_UP) * 1000)), work);
 
 async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Options): Promise<Outcome> {
   const { job } = agreed;

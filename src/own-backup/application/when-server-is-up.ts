@@ -1,14 +1,15 @@
 // A database server that came back as files starts with the other services, and may be slower than all that the expectations ask.
+import { patientLimit } from '../../drill/rto.ts';
 import { minutes, monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { hasNoServer, isServerStarting } from '../../support/own-question.ts';
 import { retryWhile } from '../../support/poll.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { listStarted } from '../deploy/containers.ts';
 import { readLives } from '../deploy/lives.ts';
 import { findCrash } from '../deploy/running.ts';
 import { isLacking } from '../origins/find-origins.ts';
-import { patientLimit } from '../restore/restore-stacks.ts';
 import type { RestoredApplication } from './application.ts';
 
 type Starting = Pick<RestoredApplication, 'session' | 'startedAt' | 'isByRunbook' | 'rto'>;
@@ -34,10 +35,10 @@ export async function whenServerIsUp<T>(
   const explain = async (error: unknown): Promise<never> => {
     const { running, isRestarting } = await readLives(session.swarm, service.fullName);
     // A container that ends during a question can give any error.
-    const patience = !running || isRestarting ? TO_APPEAR : patienceAfter(error, limit);
+    const patience = !running || isRestarting ? scaled(TO_APPEAR) : patienceAfter(error, limit);
     if (patience === undefined || !(await canStart(starting, service))) throw error;
     const age = monotonic() - startedAt;
-    const hasEnded = age >= TO_STOP_CRASHING && !running;
+    const hasEnded = age >= scaled(TO_STOP_CRASHING) && !running;
     const crash = hasEnded ? await findCrash(session.swarm, [service]) : undefined;
     throw crash ?? (age >= patience ? error : new StillStarting(reasonOf(error)));
   };
@@ -52,7 +53,7 @@ export async function whenServerIsUp<T>(
 /** Since the start of the services; undefined for an error that does not end by itself. */
 function patienceAfter(error: unknown, limit: Seconds): Seconds | undefined {
   if (!(error instanceof DrillError)) return undefined;
-  if (hasNoServer(error)) return TO_APPEAR;
+  if (hasNoServer(error)) return scaled(TO_APPEAR);
   return isServerStarting(error) ? limit : undefined;
 }
 

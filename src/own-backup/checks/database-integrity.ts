@@ -1,6 +1,7 @@
 // A server starts with damaged files, and answers every query that avoids the damage. So its own checker reads all that was restored as files.
 import type { CheckedTable, Integrity } from '../../databases/common/integrity.ts';
 import { runsSql, sqlServerOf } from '../../databases/recognise.ts';
+import { patientLimit } from '../../drill/rto.ts';
 import { type Check, notChecked, type Observation } from '../../model/check.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { formatSeconds, monotonic, type Seconds } from '../../support/clock.ts';
@@ -8,7 +9,6 @@ import { count } from '../../support/count.ts';
 import { whenServerIsUp } from '../application/when-server-is-up.ts';
 import { readLives } from '../deploy/lives.ts';
 import { isPhysical, isTyped } from '../drill-file/load-target.ts';
-import { patientLimit } from '../restore/restore-stacks.ts';
 import { findCopied } from './copied-databases.ts';
 import { type CountedService, countedServices } from './counted-services.ts';
 import type { RestoredStacks } from './restored.ts';

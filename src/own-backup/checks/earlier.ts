@@ -5,6 +5,7 @@ import { DUMP } from '../../contents/describe.ts';
 import type { Production } from '../../contents/production.ts';
 import type { Remembered } from '../../contents/remembered.ts';
 import { isCovered } from '../../contents/settle.ts';
+import { DEFAULT_LIMIT, recoveryLimit } from '../../drill/rto.ts';
 import type { Accepted, Contents, Counted } from '../../model/contents.ts';
 import { SMALLER } from '../../model/released-words.ts';
 import { pickItem } from '../../store/pick.ts';
@@ -12,11 +13,11 @@ import type { StoredItem } from '../../store/store.ts';
 import { monotonic } from '../../support/clock.ts';
 import { reasonOf } from '../../support/errors.ts';
 import { sha256 } from '../../support/sha256.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { step } from '../../support/trace.ts';
 import { servicesOf } from '../deploy/session.ts';
 import type { DumpTarget } from '../drill-file/targets.ts';
 import { putDump } from '../restore/load-dumps.ts';
-import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { fillServers } from '../restore/fill-servers.ts';
 import { isPhysical, type LoadTarget } from '../drill-file/load-target.ts';
@@ -194,7 +195,7 @@ async function loadEarlier(
 ): Promise<ReadonlyMap<string, readonly Counted[]>> {
   const { drill, seconds } = restored;
   const counted = new Map<string, readonly Counted[]>();
-  if (dumps.length === 0 || 2 * seconds > (drill.rto ?? DEFAULT_LIMIT)) return counted;
+  if (dumps.length === 0 || 2 * seconds > recoveryLimit(drill.rto)) return counted;
   await step('load earlier dumps, to compare with them', async () => {
     const emptied = await spare();
     const { session } = emptied;
@@ -214,7 +215,7 @@ async function loadEarlier(
         counted.set(target.name, found);
       }
     }
-    const { entries } = await fillServers(session, inServers, DEFAULT_LIMIT);
+    const { entries } = await fillServers(session, inServers, scaled(DEFAULT_LIMIT));
     for (const [name, entry] of entries) counted.set(name, [entry.counted]);
   });
   return counted;

@@ -1,9 +1,10 @@
 // Takes the data of the restored stacks away again: for what is asked of empty volumes, and for an earlier backup.
 import { posix } from 'node:path';
+import { DEFAULT_LIMIT } from '../../drill/rto.ts';
 import { minutes, monotonic } from '../../support/clock.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import type { Started } from '../application/application.ts';
 import { startServers } from '../restore/fill-servers.ts';
-import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import { startWithoutData } from '../runbook/without-backup.ts';
 import { isFromBackup, type Target } from '../drill-file/targets.ts';
 import { isOfHost } from '../places/data.ts';
@@ -25,8 +26,8 @@ export async function startEmpty(restored: RestoredStacks): Promise<Started> {
     await emptyStacks(restored);
     const servers =
       replaced?.servers ?? targets.flatMap((one) => (one.kind === 'dump' && !one.file ? one.service : []));
-    await startServers(session, servers, DEFAULT_LIMIT, { withDumps: servers });
-    await deploymentOf(session).release(START_LIMIT);
+    await startServers(session, servers, scaled(DEFAULT_LIMIT), { withDumps: servers });
+    await deploymentOf(session).release(scaled(START_LIMIT));
   }
   state.emptySince = monotonic();
   return { session, startedAt: state.emptySince };

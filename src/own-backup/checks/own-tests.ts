@@ -10,6 +10,7 @@ import { waitUntil } from '../../support/poll.ts';
 import { asSettings, typedCommand } from '../../support/program/typed-command.ts';
 import { noteLastLines } from '../../support/redaction/left-out.ts';
 import { harmlessLines } from '../../support/redaction/sentence.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { awaitHealthchecks } from '../deploy/healthchecks.ts';
 import type { Session, Stacks } from '../deploy/session.ts';
@@ -75,7 +76,7 @@ async function runSuite(session: Session, tests: Suite): Promise<SuiteResult> {
   const { argv, env } = typedCommand(tests.command);
   return retryUnstarted(async () => {
     const running = await node.engine.containers.startProcess(id, argv, { env: asSettings(env) });
-    return readResult(running, tests.timeout ?? DEFAULT_TIMEOUT);
+    return readResult(running, tests.timeout ?? scaled(DEFAULT_TIMEOUT));
   });
 }
 
@@ -108,7 +109,7 @@ function judge({ exitCode, output }: SuiteResult, tests: Suite, { drill }: Resto
   if (exitCode === 0) return { compared: 1, differences: [], detail: withLastLine('the tests passed') };
   const reason =
     exitCode === undefined
-      ? `${SUITE} timed out after ${formatSeconds(tests.timeout ?? DEFAULT_TIMEOUT)}`
+      ? `${SUITE} timed out after ${formatSeconds(tests.timeout ?? scaled(DEFAULT_TIMEOUT))}`
       : `${SUITE} ${NOT_RUNNABLE.includes(exitCode) ? 'could not start' : 'failed'} (exit code ${exitCode})`;
   noteLastLines('the tests', reason, output);
   if (NOT_RUNNABLE.includes(exitCode)) return { unproven: withLastLine(reason) };

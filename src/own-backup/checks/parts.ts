@@ -1,4 +1,5 @@
 // Checks of a backup that is restored in parts: whether tonight's has arrived, and whether all of it would in time.
+import { effectiveRto } from '../../drill/rto.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import type { PartFact } from '../../model/part.ts';
 import { formatSeconds } from '../../support/clock.ts';
@@ -51,7 +52,7 @@ export function partsCameBack(restored: RestoredStacks): Check[] {
     };
     return [check];
   });
-  const { rto } = drill;
+  const rto = effectiveRto(drill.rto);
   if (checks.length === 0 || rto === undefined) return checks;
   return [
     ...checks,

@@ -1,5 +1,6 @@
 // What every check of a restored stack gets.
 import type { Remembering } from '../application/findings.ts';
+import type { Before } from '../application/services/seen.ts';
 import type { Volume } from '../../containers/volume.ts';
 import type { Counted } from '../../model/contents.ts';
 import { monotonic } from '../../support/clock.ts';
@@ -41,6 +42,8 @@ export interface RestoredStacks extends Filled {
   readonly answers: Answered[];
   /** Full names of services that have answered the drill itself. */
   readonly queried?: readonly string[];
+  /** Whether a service or a port has started in the lab before, such as on the empty volumes of a job drill. */
+  readonly canStart?: (key: string) => Before;
   /** Of what the questions are asked. */
   readonly asked: Session;
   /** Since when the stacks run on empty volumes, on the monotonic clock; undefined while they have their data. */

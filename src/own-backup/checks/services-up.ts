@@ -1,9 +1,15 @@
 // The read-only check that the services run: it follows no link, and does not compare with empty volumes.
 import { type Check, notChecked } from '../../model/check.ts';
 import { count } from '../../support/count.ts';
-import { lookAtService } from '../application/services/look-at-service.ts';
+import { readPast } from '../application/findings.ts';
+import { listTrouble, lookAtService } from '../application/services/look-at-service.ts';
+import { type Before, canStartOf } from '../application/services/seen.ts';
+import { NO_DEADLINES, startDeadlines } from '../application/services/start-deadlines.ts';
 import { servicesToStart } from '../deploy/session.ts';
-import { answeringServices, type RestoredStacks } from './restored.ts';
+import { answeringServices, type CheckContext, remembering, type RestoredStacks } from './restored.ts';
+
+/** On a real machine, nothing of the lab keeps a service from starting. */
+const ALL_START = (): Before => 'works';
 
 export const servicesAreUp = (restored: RestoredStacks): Check[] => [
   {
@@ -13,19 +19,16 @@ export const servicesAreUp = (restored: RestoredStacks): Check[] => [
     doesNotProve: 'that the services work correctly: the expectations test that',
     covers: ['services', 'tasks'],
     async observe() {
-      const { session, startedAt } = restored;
+      const { session, startedAt, drill, answers, canStart = ALL_START } = restored;
+      const hasFailure = answers.some(({ reply }) => !reply.holds);
+      const deadlines = hasFailure ? NO_DEADLINES : startDeadlines({ startedAt, rto: drill.rto }, canStart);
       const answered = answeringServices(restored);
-      const looking = { session, startedAt, answered, before: () => 'unknown' as const };
+      const looking = { session, startedAt, answered, deadlines, before: () => 'unknown' as const };
       const all = await Promise.all(
         servicesToStart(session).map((service) => lookAtService(service, looking)),
       );
       if (all.length === 0) return notChecked('the restore has started no service');
-      // Many files publish a port that nothing uses.
-      const differences = all
-        .flatMap(({ seen: [service, ...ports] }) =>
-          ports.every(({ trouble }) => trouble) ? [service, ...ports] : [service],
-        )
-        .flatMap(({ trouble }) => trouble?.reason ?? []);
+      const differences = all.flatMap(listTrouble);
       return {
         compared: all.length,
         differences,
@@ -36,7 +39,9 @@ export const servicesAreUp = (restored: RestoredStacks): Check[] => [
 ];
 
 /** Waits until each service runs or has failed. The check `services-run` reports the reason. */
-export async function areServicesUp(restored: RestoredStacks): Promise<boolean> {
-  const observed = await Promise.all(servicesAreUp(restored).map((check) => check.observe()));
+export async function areServicesUp(restored: RestoredStacks, context: CheckContext): Promise<boolean> {
+  const { usual } = await readPast('/services', remembering(restored, context));
+  const checks = servicesAreUp({ ...restored, canStart: (key) => canStartOf(usual, key) });
+  const observed = await Promise.all(checks.map((check) => check.observe()));
   return observed.every((one) => 'differences' in one && one.differences.length === 0);
 }

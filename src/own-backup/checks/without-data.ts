@@ -5,6 +5,7 @@ import { type Check, notChecked } from '../../model/check.ts';
 import { EMPTY_VOLUMES_STEP } from '../../model/empty-volumes-step.ts';
 import { minutes, seconds } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { step } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { nameOf } from '../compose/names.ts';
@@ -149,7 +150,7 @@ async function findWorthless(
  */
 async function askWithoutData(emptied: RestoredStacks, longest: number): Promise<readonly string[]> {
   // Longer than with its data: it has to set up what is missing.
-  const limit = seconds(PATIENCE.silence + 30 + 2 * longest);
+  const limit = seconds(scaled(seconds(PATIENCE.silence + 30)) + 2 * longest);
   return step(EMPTY_VOLUMES_STEP, async () => {
     const { startedAt: since } = await startEmpty(emptied);
     const asked = emptied.questions.map((one) => ({

@@ -1,4 +1,5 @@
 // Waits for the healthchecks of a Compose project. Swarm does that before a task counts as running, but Compose does not.
+import { patientLimit } from '../../drill/rto.ts';
 import { type Answer, isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import { readLives } from './lives.ts';
 import { servicesToStart, type Session, START_LIMIT, withoutSidecars } from './session.ts';
@@ -15,7 +16,10 @@ export async function awaitHealthchecks(session: Session): Promise<void> {
     }
     return { done: true };
   };
-  await waitUntil('the healthchecks', look, { limit: START_LIMIT }).catch((error: unknown) => {
+  await waitUntil('the healthchecks', look, {
+    limit: patientLimit(undefined, START_LIMIT),
+    isExact: true,
+  }).catch((error: unknown) => {
     if (!isWaitTimeout(error)) throw error;
   });
 }

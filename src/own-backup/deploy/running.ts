@@ -1,8 +1,10 @@
 // Waits until services run. One that keeps crashing says why in its own log, and ends the wait early.
 import { SQL_SERVERS } from '../../databases/all.ts';
+import { DEFAULT_LIMIT } from '../../drill/rto.ts';
 import { monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, finding, reworded } from '../../support/errors.ts';
-import { type Answer, waitUntil } from '../../support/poll.ts';
+import { type Answer, waitUntil, type WaitOptions } from '../../support/poll.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { inUsersWords } from '../compose/names.ts';
@@ -18,7 +20,7 @@ export type RunningService = Pick<ServiceFacts, 'name' | 'fullName' | 'inProject
 const BETWEEN_LOOKS = seconds(35);
 
 /**
- * @param options.limit for all services
+ * @param options.limit for all services; it is not scaled
  * @param options.patience for a service that keeps ending with the same last line
  * @throws DrillError `service-crashes`, a finding that quotes the last line that the service printed; as `swarm.converged`
  */
@@ -32,18 +34,15 @@ export async function awaitRunning(
   for (;;) {
     const began = monotonic();
     try {
-      return await awaitContainers(
-        swarm,
-        services,
-        seconds(Math.max(1, Math.min(end - began, BETWEEN_LOOKS))),
-      );
+      const round = seconds(Math.max(1, Math.min(end - began, scaled(BETWEEN_LOOKS))));
+      return await awaitContainers(swarm, services, { limit: round, isExact: true });
     } catch (error) {
       if (!(error instanceof DrillError) || !error.code.startsWith('wait-')) throw error;
       const crash = await findCrash(swarm, services);
       const isOver = error.code === 'wait-given-up' || monotonic() >= end;
       const reason = crash && withoutTimes(crash.message);
       if (reason !== last?.reason) last = reason === undefined ? undefined : { reason, since: began };
-      if (crash && last && (isOver || monotonic() - last.since >= patience)) throw crash;
+      if (crash && last && (isOver || monotonic() - last.since >= scaled(patience))) throw crash;
       if (isOver) throw reworded(error, inUsersWords(error.message, services));
     }
   }
@@ -53,11 +52,11 @@ export async function awaitRunning(
 export async function awaitContainers(
   swarm: Swarm,
   services: readonly RunningService[],
-  limit: Seconds,
+  options: WaitOptions,
 ): Promise<void> {
   if (!services.some(({ inProject }) => inProject))
-    return swarm.converged(
-      limit,
+    return swarm.waitForTasks(
+      options,
       services.map(({ fullName }) => fullName),
     );
   const look = async (): Promise<Answer<true>> => {
@@ -68,7 +67,7 @@ export async function awaitContainers(
     if (hopeless) return { giveUp: hopeless.reason };
     return missing[0] ? { notYet: missing[0].reason } : { done: true };
   };
-  await step('wait for the services', () => waitUntil('the services', look, { limit, refused: true }));
+  await step('wait for the services', () => waitUntil('the services', look, { ...options, refused: true }));
 }
 
 /** Returns why the service lacks a container that runs; undefined if it has all, or they have done their work. */
@@ -122,27 +121,33 @@ async function withAwaited(swarm: Swarm, services: readonly RunningService[]): P
   return [...services, ...(await Promise.all(awaited)).flat()];
 }
 
+/** For a server that starts during a recovery: a timeout is a finding. @param limit follows from the RTO, and is not scaled */
+export const inRecovery = (limit: Seconds): WaitOptions => ({ limit, isExact: true, blame: 'finding' });
+
+/** For a server that starts before the backup: a timeout says nothing about that. */
+export const ON_EMPTY_VOLUMES: WaitOptions = { limit: DEFAULT_LIMIT };
+
 /**
  * Waits until database servers accept connections of others. Their images set up a new database with a first server that only they can
  * reach, and end it: what is written to the service meanwhile fails, or is lost.
- * @throws DrillError `wait-timeout` or `service-crashes`, both findings
+ * @throws DrillError `service-crashes`, a finding; `wait-timeout` as the options say
  */
 export async function awaitServers(
   swarm: Swarm,
   services: readonly RunningService[],
-  limit: Seconds,
+  options: WaitOptions,
 ): Promise<void> {
-  await Promise.all(services.map((service) => awaitServer(swarm, service, limit)));
+  await Promise.all(services.map((service) => awaitServer(swarm, service, options)));
 }
 
-async function awaitServer(swarm: Swarm, service: RunningService, limit: Seconds): Promise<void> {
+async function awaitServer(swarm: Swarm, service: RunningService, options: WaitOptions): Promise<void> {
   let since: number | undefined;
   let nextLook = monotonic() + BETWEEN_LOOKS;
   const look = async (): Promise<Answer<DrillError | undefined>> => {
     const printed = await swarm.execInTask(service.fullName, ['sh', '-c', ASK]).catch(() => undefined);
     since = printed === undefined ? undefined : (since ?? monotonic());
     if (printed !== undefined && since !== undefined) {
-      const isFirst = mayBeFirstServer(readStarting(printed)) && monotonic() - since < LONGEST_SET_UP;
+      const isFirst = mayBeFirstServer(readStarting(printed)) && monotonic() - since < scaled(LONGEST_SET_UP);
       return isFirst ? { notYet: 'it is still initializing' } : { done: undefined };
     }
     // A server that refuses its files runs for a moment first. One that still runs may be replaying its log, and be unhealthy meanwhile.
@@ -154,7 +159,7 @@ async function awaitServer(swarm: Swarm, service: RunningService, limit: Seconds
     }
     return { notYet: 'it accepts no connections yet' };
   };
-  const crash = await waitUntil(`the database server of ${service.name}`, look, { limit, blame: 'finding' });
+  const crash = await waitUntil(`the database server of ${service.name}`, look, options);
   if (crash) throw crash;
 }
 

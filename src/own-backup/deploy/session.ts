@@ -237,5 +237,5 @@ export function withoutSidecars(session: Session): Session {
   return { ...session, leftOut: new Set([...session.leftOut, ...sidecars.map(({ fullName }) => fullName)]) };
 }
 
-/** How long the services of an application get to start. */
+/** How long the services of an application get to start, unless the RTO is longer. */
 export const START_LIMIT = minutes(5);

@@ -1,11 +1,20 @@
 // Asks the questions until each is answered as expected, or clearly will not be: while a service starts, its answers may be wrong.
-import { formatSeconds, minutes, monotonic, type Seconds, seconds } from '../../support/clock.ts';
+import { type Deadline, describeOverdue, isAhead } from '../../drill/rto.ts';
+import { formatSeconds, monotonic, type Seconds, seconds } from '../../support/clock.ts';
 import { DrillError, reasonOf } from '../../support/errors.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { step } from '../../support/trace.ts';
-import { waitUntil } from '../../support/poll.ts';
+import { isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import { quoteLastError, readLastError, readLives } from '../deploy/lives.ts';
-import { awaitRunning, findCrash, isNotRunning, withoutTimes } from '../deploy/running.ts';
+import { whyEnded } from '../deploy/containers.ts';
+import {
+  awaitRunning,
+  findCrash,
+  isNotRunning,
+  type RunningService,
+  withoutTimes,
+} from '../deploy/running.ts';
 import { inUsersWords } from '../compose/names.ts';
 import type { Question, Reply } from './question.ts';
 import { isUnasked } from '../../support/own-question.ts';
@@ -20,9 +29,11 @@ export interface Patience {
   readonly failure?: Seconds;
   /** Crashes with the same error: the service may need another one that is still starting. */
   readonly crashes: Seconds;
+  /** Until then, silence may last longer than `silence`, as long as nothing has failed. */
+  readonly deadline?: Deadline | undefined;
+  /** Databases for which a silent service may be waiting. */
+  readonly servers?: readonly RunningService[];
 }
-
-export const WITH_DATA: Patience = { patience: seconds(20), silence: minutes(5), crashes: minutes(2) };
 
 /** Enough for an answer that a service gives a moment later. */
 const SHORTEST = 1;
@@ -30,7 +41,7 @@ const SHORTEST = 1;
 /** Returns the patience that is left with services that have run for a while: a watched drill asks them many times. */
 export function sinceStart(patience: Patience, startedAt: number): Patience {
   const age = monotonic() - startedAt;
-  const left = (limit: Seconds): Seconds => seconds(Math.max(SHORTEST, limit - age));
+  const left = (limit: Seconds): Seconds => seconds(Math.max(SHORTEST, scaled(limit) - age));
   return {
     patience: left(patience.patience),
     silence: left(patience.silence),
@@ -47,22 +58,37 @@ const REFUSAL = /denied|authentication|no password|does not exist|unknown comman
 export type Answered = Awaited<ReturnType<typeof askAll>>[number];
 
 /** Asks all at once. @throws DrillError `usage` for a question that can't be asked; errors that say nothing about the stack */
-export const askAll = (swarm: Swarm, questions: readonly Question[], limit: Seconds, patience = WITH_DATA) =>
-  Promise.all(
+export function askAll(swarm: Swarm, questions: readonly Question[], limit: Seconds, patience: Patience) {
+  const { deadline, servers = [] } = patience;
+  let hasFailure = false;
+  const isStillStarting = async ({ services }: Question): Promise<boolean> => {
+    if (hasFailure || !isAhead(deadline)) return false;
+    const all = [...services, ...servers];
+    const ends = await Promise.all(services.map(({ fullName }) => whyEnded(swarm, fullName)));
+    return ends.every((end) => end === undefined) && (await findCrash(swarm, all)) === undefined;
+  };
+  return Promise.all(
     questions.map(async (question) => {
       const began = monotonic();
       const reply = await step(`try the expectation: ${question.claim}`, () =>
-        askUntilClear(swarm, question, limit, patience),
+        askUntilClear(swarm, question, limit, { ...patience, isStillStarting }),
       );
+      hasFailure ||= !reply.holds;
       return { question, reply, seconds: monotonic() - began };
     }),
   );
+}
+
+interface Waiting extends Patience {
+  /** Is asked when the silence has lasted long enough to count. */
+  readonly isStillStarting: (question: Question) => Promise<boolean>;
+}
 
 async function askUntilClear(
   swarm: Swarm,
   question: Question,
   limit: Seconds,
-  { patience, silence, failure = silence, crashes }: Patience,
+  { patience, silence, failure = silence, crashes, deadline, isStillStarting }: Waiting,
 ): Promise<Reply> {
   const { services } = question;
   const noAnswer = (error: unknown, missing: NonNullable<Reply['missing']>): Reply => ({
@@ -74,17 +100,18 @@ async function askUntilClear(
   let wrong: { readonly found: string; readonly since: number } | undefined;
   let crash: typeof wrong;
   let last: Reply | undefined;
+  const limits = { patience, failure, silence };
   const ask = async () => {
-    let longest = patience;
+    let lasting = 'patience' as keyof typeof limits;
     let isSilent = false;
     const reply = await question.ask().catch((error: unknown) => {
       if (error instanceof DrillError && error.blame === 'usage') return error;
       const code = error instanceof DrillError ? error.code : '';
       // A refusal by the server is an answer.
       isSilent = code !== 'query-failed';
-      if (isSilent) longest = FAILURES.has(code) || isUnasked(error) ? failure : silence;
+      if (isSilent) lasting = FAILURES.has(code) || isUnasked(error) ? 'failure' : 'silence';
       // A server that refuses the account will go on doing so.
-      if (isUnasked(error) && REFUSAL.test(error.message)) longest = patience;
+      if (isUnasked(error) && REFUSAL.test(error.message)) lasting = 'patience';
       return noAnswer(error, 'answer');
     });
     if (reply instanceof DrillError || reply.holds) return { done: reply };
@@ -99,7 +126,11 @@ async function askUntilClear(
       return { done: { holds: false, found: crash.found, missing: 'service' } as const };
     const found = isSilent ? 'no answer' : reply.found;
     if (wrong?.found !== found) wrong = { found, since: now };
-    if (now - wrong.since >= longest) return { done: reply };
+    if (now - wrong.since >= limits[lasting]) {
+      if (lasting !== 'silence') return { done: reply };
+      if (crash || !(await isStillStarting(question)))
+        return { done: { ...reply, found: reply.found + describeOverdue(deadline) } };
+    }
     const result = isSilent ? reply.found : `the last result was ${reply.found}`;
     return { notYet: crash?.found ?? result };
   };
@@ -108,16 +139,19 @@ async function askUntilClear(
     // First, since a service that can't start says why; a question would only find that nothing answers.
     if (services.length > 0) await awaitRunning(swarm, services, { limit, patience: crashes });
     missing = 'answer';
-    const reply = await waitUntil('the expected result', ask, { limit });
+    const reply = await waitUntil('the expected result', ask, { limit, isExact: true });
     if (reply instanceof DrillError) throw reply;
     return reply.isServerError ? await withOwnError(swarm, question, reply) : reply;
   } catch (error) {
     if (!isNotRunning(error)) throw error;
     if (last?.unasked !== undefined) return last;
-    if (!last) return noAnswer(error, missing);
+    if (!last) {
+      const reply = noAnswer(error, missing);
+      return isWaitTimeout(error) ? { ...reply, found: reply.found + describeOverdue(deadline) } : reply;
+    }
     const outcome = crash
       ? `, but the service crashed: ${crash.found}`
-      : `; the last result was: ${last.found}`;
+      : `; the last result was: ${last.found}${describeOverdue(deadline)}`;
     const found = `retried for ${formatSeconds(limit)}${outcome}`;
     return { holds: false, found: inUsersWords(found, services), missing };
   }

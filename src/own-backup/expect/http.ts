@@ -1,7 +1,9 @@
 // Requests to a service, as its users make them: to its published port, or inside its network.
 import { outputOf } from '../../lab/engine/process.ts';
+import { seconds } from '../../support/clock.ts';
 import { DrillError } from '../../support/errors.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { listListeners } from '../deploy/listening.ts';
@@ -24,12 +26,12 @@ export interface Page {
 /** Reads path and headers, which may have a token, from its input. Prints the status, then the page. Accepts any certificate: it is for production's name. */
 const GET = `
 import http.client, json, ssl, sys
-scheme, port, address = sys.argv[1:]
+scheme, port, timeout, address = sys.argv[1:]
 path, headers = json.load(sys.stdin.buffer)
 if scheme == "https":
-    client = http.client.HTTPSConnection(address, int(port), timeout=10, context=ssl._create_unverified_context())
+    client = http.client.HTTPSConnection(address, int(port), timeout=float(timeout), context=ssl._create_unverified_context())
 else:
-    client = http.client.HTTPConnection(address, int(port), timeout=10)
+    client = http.client.HTTPConnection(address, int(port), timeout=float(timeout))
 client.request("GET", path, headers={name: value.encode() for name, value in headers})
 answer = client.getresponse()
 print(answer.status, flush=True)
@@ -37,9 +39,9 @@ sys.stdout.buffer.write(answer.read(1 << 20))`;
 
 const CONNECT = `
 import socket, sys
-socket.create_connection((sys.argv[2], int(sys.argv[1])), timeout=10).close()`;
+socket.create_connection((sys.argv[3], int(sys.argv[1])), timeout=float(sys.argv[2])).close()`;
 
-/** Runs the program in the network of the service's node, or of its container, with the address as its last argument. @throws DrillError `no-answer` */
+/** Runs the program in the network of the service's node, or of its container, with the timeout and the address as its last arguments. @throws DrillError `no-answer` */
 async function runNextTo(
   swarm: Swarm,
   endpoint: Endpoint,
@@ -52,7 +54,11 @@ async function runNextTo(
     ? addressOfPort(await node.engine.containers.inspect(id), endpoint.port)
     : LOCAL;
   const ended = await outputOf(
-    await node.startTool({ argv: ['python3', '-c', ...argv, address], network, input }),
+    await node.startTool({
+      argv: ['python3', '-c', ...argv, String(scaled(TIMEOUT)), address],
+      network,
+      input,
+    }),
   );
   if (ended.exitCode === 0) return ended.stdout;
   const reason =
@@ -60,6 +66,7 @@ async function runNextTo(
   throw new DrillError(reason, { code: 'no-answer', blame: 'finding', node: node.name });
 }
 
+const TIMEOUT = seconds(10);
 const LOCAL = '127.0.0.1';
 
 /** On a real machine and with a runbook, a project may publish a port on one address only. */

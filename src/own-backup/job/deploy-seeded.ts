@@ -1,17 +1,20 @@
 // Stands in for production: deploys the stacks beside the lab's backup servers, and loads the fixtures.
 import { tmpdir } from 'node:os';
 import { runsSql } from '../../databases/recognise.ts';
+import { DEFAULT_LIMIT } from '../../drill/rto.ts';
 import { DrillError, reasonOf, usage } from '../../support/errors.ts';
 import { createPrivateFolder } from '../../support/private-folder.ts';
 import { showFixtures } from '../../support/redaction/fixtures.ts';
 import type { Scope } from '../../support/scope.ts';
+import { harnessTimeoutIn, scaled, withScaleHint } from '../../support/timeout-scale.ts';
 import { reportFact, step } from '../../support/trace.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
+import type { Before } from '../application/services/seen.ts';
 import { putFoldersOnDisk } from '../deploy/database-folders.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { readExternalValues } from '../deploy/externals.ts';
-import { awaitServers } from '../deploy/running.ts';
-import { servicesToStart, type Session, START_LIMIT } from '../deploy/session.ts';
+import { awaitServers, ON_EMPTY_VOLUMES } from '../deploy/running.ts';
+import { servicesToStart, type Session } from '../deploy/session.ts';
 import { addedVolumes, type Target } from '../drill-file/targets.ts';
 import { awaitHealthchecks } from '../deploy/healthchecks.ts';
 import { type DataSet, findDataSet } from './baseline/data-set.ts';
@@ -26,6 +29,8 @@ export interface Seeded {
   readonly data: DataSet;
   /** A private directory of this machine, for the baseline and the copy of the backup. */
   readonly directory: string;
+  /** Whether a service or a port has started on empty volumes. */
+  readonly canStart: (key: string) => Before;
 }
 
 /** @throws DrillError never a finding: no backup exists yet */
@@ -43,12 +48,15 @@ export async function deploySeeded(drill: JobDrill, swarm: Swarm, scope: Scope):
   const storage = await openStorage(plain, drill.storage);
   reportFact({ event: 'adapted', differences: storage.differences });
   const session = { ...plain, reach: storage.reach };
-  await step('start the stack', () => start(drill, session)).catch(asMistake(NOT_STARTED, START_HINT));
+  const started = await step('start the stack', () => start(drill, session)).catch(
+    asMistake(NOT_STARTED, START_HINT),
+  );
   await drill.seed(session).catch(asMistake('the fixtures could not be loaded', SEED_HINT));
   const data = await step('list the volumes and databases', () =>
     findDataSet(session, { targets: dataTargets(drill), storagePaths: storagePathsOf(drill) }),
   );
-  return { session, storage, data, directory: folder.path };
+  const canStart = (key: string): Before => (started.has(key) ? 'works' : 'fails');
+  return { session, storage, data, directory: folder.path, canStart };
 }
 
 /** Returns the mounts and subdirectories that hold the backup, with the full names of volumes. */
@@ -60,7 +68,8 @@ const storagePathsOf = ({ storage }: JobDrill): string[] => [
   }),
 ];
 
-async function start({ read: { drill, base } }: JobDrill, session: Session): Promise<void> {
+/** @returns the keys of the services that run, and of their open ports */
+async function start({ read: { drill, base } }: JobDrill, session: Session): Promise<Set<string>> {
   const { swarm, stacks, nodes } = session;
   for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
   const deployment = deploymentOf(session);
@@ -70,11 +79,13 @@ async function start({ read: { drill, base } }: JobDrill, session: Session): Pro
     externals.flatMap(({ kind, value }) => (kind === 'secret' ? [value] : [])),
   );
   await deployment.deploy(externals);
-  await deployment.release(START_LIMIT);
-  const reason = await awaitApplication(session);
-  if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, START_HINT);
-  await awaitServers(swarm, servicesToStart(session).filter(runsSql), START_LIMIT);
+  await deployment.release(scaled(DEFAULT_LIMIT));
+  const services = await awaitApplication(session, () => 'unknown');
+  const [reason] = services.flatMap(({ seen: [{ trouble }] }) => trouble?.reason ?? []);
+  if (reason !== undefined) throw usage(`${NOT_STARTED}: ${reason}`, withScaleHint(START_HINT));
+  await awaitServers(swarm, servicesToStart(session).filter(runsSql), ON_EMPTY_VOLUMES);
   await awaitHealthchecks(session);
+  return new Set(services.flatMap(({ seen }) => seen).flatMap(({ key, trouble }) => (trouble ? [] : key)));
 }
 
 const NOT_STARTED = 'the stack does not start on empty volumes';
@@ -88,7 +99,12 @@ const asMistake =
   (error: unknown): never => {
     if (!(error instanceof DrillError) || error.blame === 'lab' || error.blame === 'usage') throw error;
     const { code, output } = error;
-    throw new DrillError(`${what}: ${reasonOf(error)}`, { code, output, hint, blame: 'usage' });
+    throw new DrillError(`${what}: ${reasonOf(error)}`, {
+      code,
+      output,
+      hint: harnessTimeoutIn(error) ? withScaleHint(hint) : hint,
+      blame: 'usage',
+    });
   };
 
 /** With a runbook, the targets only place the backup, and omit what is declared `empty` or `project`. */

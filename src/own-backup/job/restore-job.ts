@@ -1,13 +1,16 @@
 // Restores the job's backup with the code of the nightly drill, and reads the result before the application can change it.
+import { runsSql } from '../../databases/recognise.ts';
 import type { RestoreRecorder } from '../../drill/job-plan.ts';
+import { patientLimit } from '../../drill/rto.ts';
 import { DrillError, reworded } from '../../support/errors.ts';
 import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { RestoredStacks } from '../checks/restored.ts';
+import { listStarted } from '../deploy/containers.ts';
+import { awaitServers, inRecovery } from '../deploy/running.ts';
 import { servicesToStart, type Session } from '../deploy/session.ts';
 import { prepareSwarm, restoreBackup } from '../restore-backup.ts';
 import { startServers } from '../restore/fill-servers.ts';
-import { patientLimit } from '../restore/restore-stacks.ts';
 import { type FoundBackup, restorerOf } from '../restorer.ts';
 import type { Snapshot } from './baseline/snapshot.ts';
 import { type TakenBackup, takeSnapshot } from './take-backup.ts';
@@ -46,8 +49,18 @@ export async function restoreJob(
   );
   reportFact({ event: 'adapted', differences: stacks.data.differences });
   // A runbook starts the application itself.
+  if (stacks.runbook) await awaitStartedServers(stacks.session);
   snapshot ??= await readRestored(stacks.session);
-  return { backup, stacks: { ...stacks, queried }, snapshot };
+  return { backup, stacks: { ...stacks, queried, canStart: backup.canStart }, snapshot };
+}
+
+/** Skips a server that the runbook has not started. */
+async function awaitStartedServers(session: Session): Promise<void> {
+  const started = await listStarted(session.swarm);
+  const servers = servicesToStart(session).filter(
+    (one) => runsSql(one) && started.get(one.fullName) === true,
+  );
+  await awaitServers(session.swarm, servers, inRecovery(patientLimit()));
 }
 
 /** An error about an empty or damaged file begins with its path in the backup, which need not say whose data it held. */

@@ -14,7 +14,7 @@ import type { JobDrill } from './read-job.ts';
 import { runJob } from './run/run-job.ts';
 
 /** What outlives the nodes. */
-export interface TakenBackup extends Pick<Seeded, 'data' | 'directory'> {
+export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {
   /** The drill with the copy of the backup as its source. */
   readonly read: ReadDrill;
   readonly found: FoundBackup;
@@ -33,7 +33,7 @@ export const takeSnapshot = async (
 
 /** @throws DrillError a finding if the job fails, or its backup lacks a restore target */
 export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
-  const { session, storage, data, directory } = seeded;
+  const { session, storage, data, directory, canStart } = seeded;
   const record = (when: string): Promise<Snapshot> =>
     step(`record the baseline ${when} the job`, () => takeSnapshot(session, seeded), { harness: true });
   const before = await record('before');
@@ -53,5 +53,5 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   const found = await step('find the backup', () =>
     findBackup(read, restorerOf(read), { at: undefined, origins }),
   );
-  return { read, found, data, directory, marker, before, after };
+  return { read, found, data, directory, canStart, marker, before, after };
 }

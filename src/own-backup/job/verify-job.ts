@@ -3,12 +3,12 @@ import type { Answered } from '../../drill/job-plan.ts';
 import { readChecks } from '../../drill/read-checks.ts';
 import type { Check } from '../../model/check.ts';
 import { step } from '../../support/trace.ts';
+import { listTrouble } from '../application/services/look-at-service.ts';
 import { coverageOfStack } from '../checks/coverage.ts';
 import { selectChecks } from '../checks/select.ts';
 import { askRestored } from '../expect/ask-restored.ts';
 import { questionsOf } from '../expect/questions-of-drill.ts';
 import type { ReadDrill } from '../read-drill.ts';
-import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import { RunningApp } from '../typescript/running-app.ts';
 import { baselineChecks, survivingMarkers } from './baseline/checks.ts';
 import type { RestoredJob } from './restore-job.ts';
@@ -28,9 +28,11 @@ export async function verifyJob(
   const { drill } = read;
   const isByRunbook = stacks.runbook !== undefined;
   const questions = questionsOf(read, stacks.asked, found.stored);
-  const [answers, trouble] = await Promise.all([
-    askRestored(session, questions, { limit: drill.rto ?? DEFAULT_LIMIT, startedAt, isByRunbook }),
-    questions.length > 0 ? undefined : step('wait for the application', () => awaitApplication(session)),
+  const [answers, services] = await Promise.all([
+    askRestored(session, questions, { rto: drill.rto, startedAt, isByRunbook }),
+    questions.length > 0
+      ? []
+      : step('wait for the application', () => awaitApplication(session, backup.canStart)),
   ]);
   const restored = { ...stacks, drill, questions, answers };
   const context = { runner: 'job', drillFile: read.file, reports: undefined } as const;
@@ -40,7 +42,7 @@ export async function verifyJob(
   const isCause = ({ kind }: Check): boolean => kind === 'runbook-works' || kind === 'tar-in-place';
   const isSuite = ({ kind }: Check): boolean => kind === 'own-tests';
   return {
-    isUp: trouble === undefined && answers.every(({ reply }) => reply.holds),
+    isUp: services.flatMap(listTrouble).length === 0 && answers.every(({ reply }) => reply.holds),
     checks: async () => [
       ...ofTable.filter(isCause),
       ...compared,

@@ -5,6 +5,7 @@ import type { DatabaseFiles } from '../../databases/database.ts';
 import type { Manifest, SqliteRecord } from '../../manifest/format.ts';
 import type { Counted } from '../../model/contents.ts';
 import { minutes, monotonic } from '../../support/clock.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { currentSignal } from '../../support/trace.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
 import { isWithin } from '../places/project.ts';
@@ -22,7 +23,7 @@ export async function pairSqlite(
 ): Promise<DatabasePair[]> {
   const mounts = matchMounts(manifests, restored);
   const projects = matchProjects(manifests, restored.asked.stacks);
-  const deadline = monotonic() + BUDGET;
+  const deadline = monotonic() + scaled(BUDGET);
   const pairs: (DatabasePair | undefined)[] = [];
   for (const manifest of manifests)
     for (const record of manifest.sqlite) {

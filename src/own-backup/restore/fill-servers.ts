@@ -9,7 +9,7 @@ import { findBreaking, USE_COMPOSE } from '../compose/swarm-changes.ts';
 import { listTablesByDatabase, type TablesByDatabase } from '../../databases/list-tables.ts';
 import { dataStoreOf, isCountable, runsSql } from '../../databases/recognise.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
-import { awaitRunning, awaitServers, isNotRunning } from '../deploy/running.ts';
+import { awaitRunning, awaitServers, inRecovery, isNotRunning } from '../deploy/running.ts';
 import type { Session } from '../deploy/session.ts';
 import type { LoadTarget } from '../drill-file/load-target.ts';
 import type { DumpTarget } from '../drill-file/targets.ts';
@@ -67,7 +67,11 @@ export async function fillServers(
     ...artifacts.map(({ name, restore }) => step(`restore ${name}`, restore)),
     ...loads.map(async (one) => {
       const loaded = written.get(one) ?? (await runTool(one));
-      entries.set(one.target.name, { ...loaded, kind: 'load', ...(await countLoaded(session, one.target)) });
+      entries.set(one.target.name, {
+        ...loaded,
+        kind: 'load',
+        ...(await countLoaded(session, one.target)),
+      });
     }),
   ]);
   const inOrder = [...dumps, ...loads].map(
@@ -152,7 +156,7 @@ export async function startServers(
   await deploymentOf(session).release(limit, names);
   await step(`start ${count(names.length, 'database server')}`, async () => {
     await awaitRunning(swarm, servers, { limit, patience: PATIENCE });
-    await awaitServers(swarm, [...new Set([...withDumps, ...servers.filter(runsSql)])], limit);
+    await awaitServers(swarm, [...new Set([...withDumps, ...servers.filter(runsSql)])], inRecovery(limit));
   }).catch((error: unknown) => {
     const change = isNotRunning(error) && findBreaking(session.stacks, names);
     if (change)

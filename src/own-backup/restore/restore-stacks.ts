@@ -2,7 +2,7 @@
 // Most stacks have nothing that holds a service back: started at once, an application would set up an empty
 // database, and the dump would then fail on it.
 import type { ProofRow } from '../../model/disaster.ts';
-import { seconds, type Seconds } from '../../support/clock.ts';
+import type { Seconds } from '../../support/clock.ts';
 import { currentSignal, step, withSignal } from '../../support/trace.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { type ReadValue } from '../deploy/externals.ts';
@@ -29,12 +29,6 @@ import { orAborted } from '../../support/abort.ts';
 import type { FileWithCopy } from '../copies/find-copies.ts';
 import { inBackground } from '../../support/program/background.ts';
 import type { FoundManifests } from '../locate/find-manifests.ts';
-
-/** How long a recovery may take if the drill has no RTO. */
-export const DEFAULT_LIMIT = seconds(600);
-
-/** How long to wait where an objective that is missed is no reason to give up. */
-export const patientLimit = (rto: Seconds | undefined): Seconds => seconds(Math.max(rto ?? 0, DEFAULT_LIMIT));
 
 /** What a drill restores, found before any node starts. */
 export interface FoundInStores {

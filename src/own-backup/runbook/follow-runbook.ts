@@ -1,6 +1,7 @@
 // Restores the stacks as people do: with their runbook, unchanged, on the manager of an empty swarm.
 import type { ProofRow } from '../../model/disaster.ts';
 import { minutes, type Seconds, seconds } from '../../support/clock.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { reportFact, step } from '../../support/trace.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import { createExternals } from '../deploy/externals.ts';
@@ -76,7 +77,7 @@ export async function followRunbook(
       });
   }
   await bring(session, runbook, withoutOldBackup(broughtAlong, runbook, stored));
-  const limits = { patience: seconds(Math.min(LONGEST_SILENCE, limit ?? LONGEST_SILENCE)), limit };
+  const limits = { patience: seconds(Math.min(scaled(LONGEST_SILENCE), limit ?? Infinity)), limit };
   const paths = [...stored.flatMap(({ target }) => pathOf(target)), ...Object.keys(runbook.fields.place)];
   const follow = async (script = runbook): Promise<Ended> =>
     withoutSaid(await runOnManager(session, script, { paths, limits, reach: served.reach }), broughtAlong);

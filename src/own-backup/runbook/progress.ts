@@ -1,5 +1,6 @@
 // Notices a runbook that hangs: no command has ended, no service has changed, and nothing on the node moves data.
 import { monotonic, type Seconds, seconds } from '../../support/clock.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import type { TraceEvent } from './events.ts';
 
@@ -40,7 +41,8 @@ export class Progress {
     const now = monotonic();
     const isOver = limit !== undefined && now - this.#began >= limit;
     return (
-      now - this.#at >= patience || (isOver && now - this.#endedAt >= Math.min(patience, AFTER_THE_LIMIT))
+      now - this.#at >= patience ||
+      (isOver && now - this.#endedAt >= Math.min(patience, scaled(AFTER_THE_LIMIT)))
     );
   }
 

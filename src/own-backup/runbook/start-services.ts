@@ -1,14 +1,14 @@
 // Starts the services before a runbook that expects them to run, or after one that leaves them stopped: on the manager, from the files that people bring there.
 import { basename, dirname } from 'node:path';
+import { patientLimit } from '../../drill/rto.ts';
 import { reworded, usage } from '../../support/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import { runsSql } from '../../databases/recognise.ts';
 import { copyFiles } from '../deploy/host-files.ts';
-import { awaitServers } from '../deploy/running.ts';
+import { awaitServers, inRecovery } from '../deploy/running.ts';
 import { servicesOf, type Session } from '../deploy/session.ts';
-import { DEFAULT_LIMIT } from '../restore/restore-stacks.ts';
 import { findTrouble, stoppedError } from './judge.ts';
 import { findPlaced, type PlannedRunbook, type RunbookFields } from './plan.ts';
 import { readRunbook } from './read-runbook.ts';
@@ -102,5 +102,5 @@ export async function startServices(
   // After the runbook, the expectations wait for the servers, and judge them.
   if (name === 'starts-after') return;
   const started = await seeStarted(session, { brought: [], position: { file: runbook.file, line: 1 } });
-  await awaitServers(swarm, servicesOf(started.session).filter(runsSql), DEFAULT_LIMIT);
+  await awaitServers(swarm, servicesOf(started.session).filter(runsSql), inRecovery(patientLimit()));
 }

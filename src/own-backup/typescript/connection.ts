@@ -4,8 +4,10 @@ import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { ContainerProcess } from '../../lab/engine/start-process.ts';
 import { orAborted } from '../../support/abort.ts';
+import { seconds } from '../../support/clock.ts';
 import { DrillError } from '../../support/errors.ts';
 import { lastLine } from '../../support/program/command-reason.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { currentSignal, withSignal } from '../../support/trace.ts';
 
 /** A client that reads its requests from standard input, and ends when one fails. */
@@ -18,7 +20,7 @@ export interface Client {
 
 /** An idle client is closed: it would delay the end of a server, or keep a volume in use. */
 const IDLE_MS = 2000;
-const OPEN_LIMIT_MS = 15_000;
+const OPEN_LIMIT = seconds(15);
 
 interface OpenClient extends Client {
   readonly lines: AsyncIterator<string>;
@@ -66,7 +68,7 @@ export class Connection {
 
   /** Independent of the signal of the first call that needs it: that call may be given up. */
   #start(): Promise<OpenClient> {
-    const limit = AbortSignal.timeout(OPEN_LIMIT_MS);
+    const limit = AbortSignal.timeout(Math.round(scaled(OPEN_LIMIT) * 1000));
     const opening = withSignal(limit, () =>
       orAborted(limit, async () => {
         const client = await this.#open();

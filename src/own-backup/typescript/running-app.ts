@@ -3,12 +3,13 @@ import type { Volume } from '../../containers/volume.ts';
 import { runsSql, sqlServerOf } from '../../databases/recognise.ts';
 import type { PgClient, PgOptions } from '../../databases/sql-server.ts';
 import { requireRun } from '../../drill/current-run.ts';
+import { patientLimit } from '../../drill/rto.ts';
 import type { ExecOptions } from '../../lab/engine/start-process.ts';
 import { usage } from '../../support/errors.ts';
 import type { Scope } from '../../support/scope.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
-import { awaitServers } from '../deploy/running.ts';
+import { awaitServers, inRecovery } from '../deploy/running.ts';
 import { type Session, START_LIMIT, volumeOf } from '../deploy/session.ts';
 import { findService } from '../places/lookup.ts';
 import { databaseTarget, type DatabaseTarget } from './compare/stack-database.ts';
@@ -44,7 +45,7 @@ export class RunningApp {
   /**
    * Waits until the service listens, and forwards a local port to it until the drill ends. @returns e.g. `http://127.0.0.1:41234`
    * @param options.port the container port. Default: the first web port in the compose file, else the only one that is open
-   * @throws DrillError `usage`; `wait-timeout` after 60 seconds
+   * @throws DrillError `usage`; `wait-timeout` after 60 seconds, or when the RTO is over if a restored service is still starting
    */
   async url(service: string, { port }: { readonly port?: number } = {}): Promise<string> {
     return await this.#portsIn(requireRun('app.url').connections).url(this.service(service), port);
@@ -74,7 +75,8 @@ export class RunningApp {
   /** Waits for the database server of that name, and returns it for a method that dumps it. @throws DrillError `usage`, `wait-timeout` */
   async database(name: string): Promise<DatabaseTarget> {
     const service = this.service(name);
-    if (runsSql(service)) await awaitServers(this.swarm, [service], START_LIMIT);
+    if (runsSql(service))
+      await awaitServers(this.swarm, [service], inRecovery(patientLimit(undefined, START_LIMIT)));
     return databaseTarget(this.swarm, service);
   }
 

@@ -1,7 +1,7 @@
 // The deployment of a TypeScript drill. Its swarm may have the services already, and they have to move between nodes as in production.
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { runsSql } from '../../databases/recognise.ts';
-import type { Seconds } from '../../support/clock.ts';
+import type { WaitOptions } from '../../support/poll.ts';
 import { step } from '../../support/trace.ts';
 import { startLabel } from '../deploy/adapt.ts';
 import { listStarted } from '../deploy/containers.ts';
@@ -9,7 +9,13 @@ import { constrainServices } from '../deploy/deploy.ts';
 import { deploymentOf } from '../deploy/deployment.ts';
 import { createBindSources } from '../deploy/host-files.ts';
 import { awaitContainers, awaitServers } from '../deploy/running.ts';
-import { type Deployment, servicesOf, servicesToStart, type Session } from '../deploy/session.ts';
+import {
+  type Deployment,
+  servicesOf,
+  servicesToStart,
+  type Session,
+  START_LIMIT,
+} from '../deploy/session.ts';
 import { removeStrayVolumes } from '../deploy/strays.ts';
 
 /** @param options.isDeployed whether the swarm has the services, so that only their bind mounts have to be created */
@@ -59,11 +65,11 @@ export async function holdExisting(session: Session): Promise<boolean> {
   return true;
 }
 
-/** Waits for the released services, and then removes the constraints that held them back. */
-export async function settle(session: Session, limit: Seconds): Promise<void> {
+/** Waits for the released services, and then removes the constraints that held them back. @param forServers how long databases may take */
+export async function settle(session: Session, forServers: WaitOptions): Promise<void> {
   const services = servicesToStart(session);
-  await awaitContainers(session.swarm, services, limit);
-  await awaitServers(session.swarm, services.filter(runsSql), limit);
+  await awaitContainers(session.swarm, services, { limit: START_LIMIT });
+  await awaitServers(session.swarm, services.filter(runsSql), forServers);
   // A task that Swarm had moved creates its volume as soon as its network is there, also if it is to end: that can take half a minute.
   await removeStrayVolumes(session);
   await constrainServices(session, false);

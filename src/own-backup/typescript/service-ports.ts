@@ -9,6 +9,7 @@ import type { Scope } from '../../support/scope.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { ServiceFacts } from '../compose/facts.ts';
 import { listListeners } from '../deploy/listening.ts';
+import { findCrash } from '../deploy/running.ts';
 import { portsOf, speaksOtherProtocol, webSchemeOf } from '../expect/proposal.ts';
 
 export class ServicePorts {
@@ -58,6 +59,8 @@ export class ServicePorts {
     const hint = `In the drill's code, pass the container port to connect to: \`app.url('${name}', { port: <number> })\`.`;
     if (wanted !== undefined && !(Number.isInteger(wanted) && wanted > 0 && wanted < 65_536))
       throw usage(`${name}: expected a port from 1 to 65535, got ${wanted}`, hint);
+    const isStillStarting = async (thrown: unknown): Promise<boolean> =>
+      thrown === undefined && (await findCrash(this.#swarm, [service])) === undefined;
     const [first, ...others] = await waitUntil(
       name,
       async () => {
@@ -71,7 +74,9 @@ export class ServicePorts {
           : { notYet: `nothing listens on ${wanted === undefined ? 'any port' : `port ${wanted}`}` };
       },
       // A port that is not in the compose file may be a mistake in the drill.
-      wanted !== undefined && portsOf(service).includes(wanted) ? { refused: true } : { hint },
+      wanted !== undefined && portsOf(service).includes(wanted)
+        ? { refused: true, isStillStarting }
+        : { hint },
     );
     const ports = new Set([first, ...others].map(({ port }) => port));
     if (ports.size > 1)

@@ -3,6 +3,7 @@
 import { dirname } from 'node:path';
 import { callingFile } from '../../drill/drill.ts';
 import { currentRun } from '../../drill/current-run.ts';
+import { DEFAULT_LIMIT, patientLimit } from '../../drill/rto.ts';
 import { registerWorkload } from '../../drill/workload-defaults.ts';
 import type { Volume } from '../../containers/volume.ts';
 import type { ImageRecipe, NamedImage } from '../../lab/lab.ts';
@@ -10,6 +11,7 @@ import { askedBackup } from '../../store/asked.ts';
 import { monotonic } from '../../support/clock.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { readText } from '../../support/read-text.ts';
+import { scaled } from '../../support/timeout-scale.ts';
 import { step } from '../../support/trace.ts';
 import type { Topology } from '../../swarm/name-nodes.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
@@ -17,6 +19,7 @@ import { type Filled, newRestored } from '../checks/restored.ts';
 import { emptyMount } from '../deploy/empty-mount.ts';
 import { readExternalValues, type ReadValue } from '../deploy/externals.ts';
 import { orchestratorOf } from '../deploy/orchestrator.ts';
+import { inRecovery, ON_EMPTY_VOLUMES } from '../deploy/running.ts';
 import { imagesOf, readStacks, type Session, type Stacks, START_LIMIT } from '../deploy/session.ts';
 import { type BackupDrillInput, parseRunbook } from '../drill-file/definition.ts';
 import type { StoredTarget } from '../locate/find-stored.ts';
@@ -159,8 +162,8 @@ export class StackWorkload {
     const deployment = scenarioDeployment(session);
     await deployment.deploy(await this.#readExternals());
     this.#noteDeployment(swarm);
-    await deployment.release(START_LIMIT);
-    await settle(session, START_LIMIT);
+    await deployment.release(scaled(DEFAULT_LIMIT));
+    await settle(session, ON_EMPTY_VOLUMES);
     return awaitAnswer(this.on(swarm));
   }
 
@@ -182,13 +185,14 @@ export class StackWorkload {
     };
     const found = { stored, externals: isDeployed ? [] : await this.#readExternals(), swarm: undefined };
     const wrapped = new WrappedParts(session, this.#file);
+    const limit = patientLimit(undefined, START_LIMIT);
     const data = await recordArtifacts(stored, (onArtifact) =>
-      restoreData(session, found, { onArtifact, artifacts: artifactsFor(wrapped), limit: START_LIMIT }),
+      restoreData(session, found, { onArtifact, artifacts: artifactsFor(wrapped), limit }),
     );
     const parts = joinParts({ stored, data }, wrapped.restored);
     await this.#addChecks(parts, { session, replaced, seconds: monotonic() - began });
-    await startOthers(session, START_LIMIT);
-    await settle(session, START_LIMIT);
+    await startOthers(session, limit);
+    await settle(session, inRecovery(limit));
     return awaitAnswer(this.#appOf(session));
   }
 
@@ -294,7 +298,7 @@ export class StackWorkload {
 
 async function awaitAnswer(deployed: DeployedStacks): Promise<DeployedStacks> {
   await step('the stack answers', () =>
-    waitUntil('the first answer', async () => ({ done: await deployed.present(['']) }), { blame: 'finding' }),
+    waitUntil('the first answer', async () => ({ done: await deployed.present(['']) }), { refused: true }),
   );
   return deployed;
 }

@@ -31,7 +31,7 @@ describe('a drill', needs('restic'), () => {
     await shop.write('deploy/crash.yml', stringify({ ...COMPOSE, services: { ...COMPOSE.services, web } }));
     const db = { ...COMPOSE.services.db, entrypoint: ['sh', '-c', FILL] };
     await shop.write('deploy/filled.yml', stringify({ ...COMPOSE, services: { db } }));
-    const port = { target: 5300, published: 5300, mode: 'host' };
+    const port = { target: 5300, published: 5300, protocol: 'udp', mode: 'host' };
     const dns = { image: COMPOSE.services.db.image, entrypoint: ['sleep', '1d'], init: true, ports: [port] };
     const services = { ...COMPOSE.services, dns1: dns, dns2: dns };
     await shop.write('deploy/ports.yml', stringify({ ...COMPOSE, services }));

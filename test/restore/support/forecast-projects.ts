@@ -32,6 +32,7 @@ export const MACHINE_BOUND = galleryWith({
   services: {
     bound: {
       ...idle,
+      command: ['python3', '-m', 'http.server', '8080'],
       ports: ['192.0.2.7:8080:8080'],
       devices: ['/dev/radio-stick'],
       cpus: 512,

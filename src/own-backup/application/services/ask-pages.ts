@@ -1,10 +1,12 @@
 // Asks each port of a running service for `/`, and for some of the pages and pictures behind it: with GET, inside its own network.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Deadline } from '../../../drill/rto.ts';
 import { outputOf } from '../../../lab/engine/process.ts';
-import { monotonic } from '../../../support/clock.ts';
+import { monotonic, seconds } from '../../../support/clock.ts';
 import { finding } from '../../../support/errors.ts';
 import { commandReason } from '../../../support/program/command-reason.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { databaseOf } from '../../../databases/recognise.ts';
 import type { Listener } from '../../deploy/listening.ts';
@@ -28,6 +30,8 @@ export interface Asking {
   readonly startedAt: number;
   /** Returns what is known of the front page at a port; `silent` if the port spoke no HTTP. */
   readonly before: (port: number) => Before | 'silent';
+  /** Returns until when the application behind a port may still be starting. */
+  readonly deadline: (port: number) => Deadline | undefined;
   readonly withPages: boolean;
 }
 
@@ -56,11 +60,17 @@ export async function askPages(
       // A first page may take long. A port of another protocol may never answer.
       const timeout =
         before === 'silent' ? 1 : before === 'works' || portsOf(service).includes(port) ? 20 : 3;
+      const left = (usual: number): number => scaled(seconds(usual)) - age;
+      const untilDeadline = (asking.deadline(port)?.at ?? 0) - monotonic();
       return {
         address,
         port,
-        timeout,
-        patience: { failure: failure - age, gateway: gateway - age, silence: silence - age },
+        timeout: scaled(seconds(timeout)),
+        patience: {
+          failure: left(failure),
+          gateway: Math.max(left(gateway), untilDeadline),
+          silence: before === 'works' ? Math.max(left(silence), untilDeadline) : left(silence),
+        },
       };
     },
   );

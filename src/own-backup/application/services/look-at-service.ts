@@ -1,6 +1,8 @@
 // Waits until a service has settled: its restarts have stopped, and something listens on the ports that it publishes.
+import { describeOverdue, isAhead } from '../../../drill/rto.ts';
 import { minutes, monotonic, type Seconds, seconds } from '../../../support/clock.ts';
-import { waitUntil } from '../../../support/poll.ts';
+import { isWaitTimeout, waitUntil } from '../../../support/poll.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { inUsersWords, nameOf } from '../../compose/names.ts';
@@ -17,6 +19,7 @@ import { awaitRunning, ENDS_AGAIN, explainMissing, findCrash, isNotRunning } fro
 import { portsOf } from '../../expect/proposal.ts';
 import { asWallTime, type Started } from '../application.ts';
 import type { Before, Seen } from './seen.ts';
+import type { StartDeadlines } from './start-deadlines.ts';
 
 export interface SeenService {
   /** The service, and then each of its ports, if it runs. */
@@ -31,6 +34,8 @@ export interface Looking extends Started {
   readonly before: (key: string) => Before;
   /** Full names of the services that have answered already. */
   readonly answered: ReadonlySet<string>;
+  /** They extend the times below for a service that is merely slow. */
+  readonly deadlines: StartDeadlines;
 }
 
 /** Until then, what fails at its start may look as if it ran, unless it has answered. */
@@ -54,6 +59,7 @@ const FOR_ANOTHER_PORT = seconds(15);
 /** @throws what says nothing about the service */
 export async function lookAtService(service: ServiceFacts, looking: Looking): Promise<SeenService> {
   const { swarm, stacks } = looking.session;
+  const { deadlines } = looking;
   const { fullName: key } = service;
   const thing = nameOf(service, stacks);
   const down = (reason: string): SeenService => ({
@@ -61,15 +67,18 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
     container: undefined,
     listeners: [],
   });
-  const missing = await whyMissing(swarm, service, TO_START[looking.before(key)]);
-  if (missing !== undefined) return down(missing);
+  const missing = await whyMissing(service, looking);
+  if (missing !== undefined) {
+    deadlines.noteCrash(key);
+    return down(missing);
+  }
   const { lives, listeners, isUp } = await awaitSettled(service, looking);
   if (!isUp) return down(await whyEnded(swarm, service, lives));
   const { running: container } = lives;
   const ports = (container ? portsOf(service) : []).map(async (port): Promise<Seen> => {
     const isOpen = listens(listeners, port);
     const error = container && !isOpen ? await readLastError(container) : undefined;
-    const reason = `nothing listens on ${thing}:${port}${quoteLastError(error)}`;
+    const reason = `nothing listens on ${thing}:${port}${describeOverdue(deadlines.of(`${key}:${port}`))}${quoteLastError(error)}`;
     return {
       key: `${key}:${port}`,
       thing: `${thing}:${port}`,
@@ -84,24 +93,43 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   };
 }
 
+/** Returns why the service is not up. One open port is enough: many files publish a port that nothing uses. */
+export const listTrouble = ({ seen: [service, ...ports] }: SeenService): string[] =>
+  [service, ...(ports.every(({ trouble }) => trouble) ? ports : [])].flatMap(
+    ({ trouble }) => trouble?.reason ?? [],
+  );
+
 const listens = (listeners: readonly Listener[], port: number): boolean =>
   listeners.some((one) => one.port === port && !one.isLocal);
 
 /** Returns undefined for a service that gets a container in time. */
 async function whyMissing(
-  swarm: Swarm,
   service: ServiceFacts,
-  patience: (typeof TO_START)[Before],
+  { session: { swarm }, before, deadlines }: Looking,
 ): Promise<string | undefined> {
+  const { fullName } = service;
   const missing = await explainMissing(swarm, service);
   if (missing === undefined) return undefined;
-  if (!patience) return (await findCrash(swarm, [service]))?.message ?? missing;
-  try {
-    await awaitRunning(swarm, [service], patience);
-    return undefined;
-  } catch (error) {
-    if (isNotRunning(error)) return error.message;
-    throw error;
+  const known = TO_START[before(fullName)];
+  if (!known) {
+    const crash = await findCrash(swarm, [service]);
+    if (crash || !isAhead(deadlines.of(fullName))) return crash?.message ?? missing;
+  }
+  const usual = known ?? TO_START.unknown;
+  // In rounds: each ends with an error for a service that crashes, even if its last line keeps changing.
+  for (let limit = scaled(usual.limit); ;) {
+    try {
+      await awaitRunning(swarm, [service], { limit, patience: usual.patience });
+      return undefined;
+    } catch (error) {
+      if (!isNotRunning(error)) throw error;
+      const { message } = error;
+      if (!isWaitTimeout(error)) return message;
+      const deadline = deadlines.of(fullName);
+      const left = (deadline?.at ?? 0) - monotonic();
+      if (left <= 0) return message + describeOverdue(deadline);
+      limit = seconds(Math.min(limit, left));
+    }
   }
 }
 
@@ -114,7 +142,10 @@ async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Live
 }
 
 /** Returns how it is when all is well, or when the patience with it is over. */
-export function awaitSettled(service: ServiceFacts, { session, startedAt, before, answered }: Looking) {
+export function awaitSettled(
+  service: ServiceFacts,
+  { session, startedAt, before, answered, deadlines }: Looking,
+) {
   const { swarm } = session;
   const { fullName } = service;
   let firstStart: string | undefined;
@@ -133,22 +164,27 @@ export function awaitSettled(service: ServiceFacts, { session, startedAt, before
       firstStart ??= start;
       // The restarts of one that runs may have stopped just now.
       const mayStay = lives.isRestarting && start !== undefined && start === firstStart;
-      const isOver = age >= TO_SETTLE[before(fullName)] && !mayStay;
-      return isOver ? { done: state } : { notYet: 'it has exited and is still being restarted' };
+      const isOver = age >= scaled(TO_SETTLE[before(fullName)]) && !mayStay;
+      if (!isOver) return { notYet: 'it has exited and is still being restarted' };
+      if (lives.lastEnded) deadlines.noteCrash(fullName);
+      return { done: state };
     }
     if (age < STEADY_AFTER && !answered.has(fullName)) return { notYet: 'it has just started' };
     const ports = lives.running ? portsOf(service) : [];
     const hasOne = ports.some((port) => listens(listeners, port));
-    const awaited = ports.find((port) => {
-      const known = before(`${fullName}:${port}`);
-      return (
-        !listens(listeners, port) &&
-        age < (known === 'unknown' && hasOne ? FOR_ANOTHER_PORT : TO_SETTLE[known])
-      );
-    });
+    const isUnhealthy = lives.running?.inspection.State.Health?.Status === 'unhealthy';
+    const isAwaited = (key: string): boolean => {
+      const known = before(key);
+      if (age < scaled(known === 'unknown' && hasOne ? FOR_ANOTHER_PORT : TO_SETTLE[known])) return true;
+      return !isUnhealthy && (!hasOne || known === 'works') && isAhead(deadlines.of(key));
+    };
+    const awaited = ports.find((port) => !listens(listeners, port) && isAwaited(`${fullName}:${port}`));
     return awaited === undefined ? { done: state } : { notYet: `nothing listens on port ${awaited}` };
   };
-  return waitUntil(service.name, look, { limit: seconds(TO_SETTLE.works + 60) });
+  // This limit runs out only if the engine does not answer.
+  const ends = portsOf(service).map((port) => deadlines.of(`${fullName}:${port}`)?.at ?? 0);
+  const longest = Math.max(TO_SETTLE.works, ...ends.map((at) => at - monotonic()));
+  return waitUntil(service.name, look, { limit: seconds(longest + 60) });
 }
 
 /** The swarm knows no container that a runbook has started with `docker compose`. */

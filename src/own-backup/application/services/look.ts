@@ -15,7 +15,8 @@ import type { RestoredApplication } from '../application.ts';
 import type { Usual } from '../findings.ts';
 import { type Asking, askPages } from './ask-pages.ts';
 import { awaitSettled, type Looking, lookAtService, type SeenService } from './look-at-service.ts';
-import { type Before, beforeOf, type Seen } from './seen.ts';
+import { type Before, beforeOf, canStartOf, type Seen } from './seen.ts';
+import { NO_DEADLINES, type StartDeadlines, startDeadlines } from './start-deadlines.ts';
 
 export interface Looked {
   /** Services and their ports. */
@@ -49,13 +50,16 @@ export async function lookWithData(
   const started = isByRunbook ? await listStarted(session.swarm) : undefined;
   const absent = services.filter(({ fullName }) => started?.has(fullName) === false);
   const lacking = services.filter(({ fullName }) => isLacking(session.missingEntries, fullName));
-  const before = (key: string): Before =>
-    lacking.some(({ fullName }) => fullName === key.split(':')[0]) ? 'fails' : beforeOf(known.services, key);
+  const lacksData = (key: string): boolean => lacking.some(({ fullName }) => fullName === key.split(':')[0]);
+  const before = (key: string): Before => (lacksData(key) ? 'fails' : beforeOf(known.services, key));
+  const deadlinesBy = (usual: Usual): StartDeadlines =>
+    startDeadlines(application, (key) => (lacksData(key) ? 'fails' : canStartOf(usual, key)));
   const looked = await look(
     services.filter((service) => !absent.includes(service)),
-    { session, startedAt, answered, before },
+    { session, startedAt, answered, before, deadlines: deadlinesBy(known.services) },
     {
       withPages: true,
+      deadlines: deadlinesBy(known.pages),
       before: (key) => (known.pages[key] === SILENT ? 'silent' : beforeOf(known.pages, key)),
     },
   );
@@ -74,12 +78,14 @@ export async function lookWithData(
 /** Waits until running services have opened their ports, which most do after their migrations. It does not wait for one that crashes. */
 export async function awaitStartUp(application: RestoredApplication, known: Usual): Promise<void> {
   const { session } = application;
+  const deadlines = startDeadlines(application, (key) => canStartOf(known, key));
   await Promise.all(
     servicesToStart(session)
       .filter(({ fullName }) => !isLacking(session.missingEntries, fullName))
       .map((service) =>
         awaitSettled(service, {
           ...application,
+          deadlines,
           before: (key) => (key === service.fullName ? 'fails' : beforeOf(known, key)),
         }),
       ),
@@ -97,12 +103,14 @@ export async function lookWithoutData(
       ...(await startEmpty()),
       answered: new Set<string>(),
       before: () => 'unknown' as const,
+      deadlines: NO_DEADLINES,
     };
-    return look(services, looking, { withPages: false, before: looking.before });
+    return look(services, looking, { ...looking, withPages: false });
   });
 }
 
-type OfPages = Pick<Asking, 'withPages'> & { readonly before: (key: string) => Before | 'silent' };
+type OfPages = Pick<Asking, 'withPages'> &
+  Pick<Looking, 'deadlines'> & { readonly before: (key: string) => Before | 'silent' };
 
 async function look(services: readonly ServiceFacts[], looking: Looking, ofPages: OfPages): Promise<Looked> {
   const first = await Promise.all(services.map((service) => lookAtService(service, looking)));
@@ -130,11 +138,17 @@ async function look(services: readonly ServiceFacts[], looking: Looking, ofPages
 /** @returns the key of a port that speaks no HTTP, and never did */
 async function askFronts(
   one: SeenService,
-  { session, startedAt }: Looking,
-  { before, withPages }: OfPages,
+  { session, startedAt, deadlines: ofServices }: Looking,
+  { before, withPages, deadlines }: OfPages,
 ): Promise<(Front | string)[]> {
   const [{ key: name, thing: called, service }] = one.seen;
-  const asking = { startedAt, withPages, before: (port: number) => before(`${name}:${port}`) };
+  const asking = {
+    startedAt,
+    withPages,
+    before: (port: number) => before(`${name}:${port}`),
+    // A gateway may be waiting for a service that has crashed.
+    deadline: (port: number) => ofServices.of(name) && deadlines.of(`${name}:${port}`),
+  };
   const asked = await askPages(one, asking).catch(async (error: unknown) => {
     // A container that ends takes its network with it.
     if (await hasEnded(one, session)) return undefined;

@@ -32,12 +32,18 @@ export type Before = 'works' | 'fails' | 'unknown';
 
 /** Released versions have written both. */
 const [RUNS, FAILS] = ['runs', 'fails'];
+/** Released versions read it as `FAILS`. */
+const FAILS_WITH_DATA = 'fails with data only';
 /** Another image may do better. */
 const failsAnyway = ({ image }: ServiceFacts): string =>
   `fails without data, too: ${sha256(image).slice(0, 8)}`;
 
 export const beforeOf = (usual: Usual, key: string): Before =>
   usual[key] === RUNS ? 'works' : usual[key]?.startsWith(FAILS) ? 'fails' : 'unknown';
+
+/** Whether it can start in the lab at all. If it has done so on empty volumes, it may only have been slow with the data. */
+export const canStartOf = (usual: Usual, key: string): Before =>
+  usual[key] === FAILS_WITH_DATA ? 'works' : beforeOf(usual, key);
 
 export interface Words {
   /** `service web does not run: <reason>`. Default: the reason alone, which already names a port or a page. */
@@ -100,10 +106,12 @@ function judgeOne(
   if (!onEmpty) {
     const accepted = found('doubt', text);
     const finding = accepted.is === 'remark' ? accepted : found('remark', text);
-    return { finding, usual: past.usual[key] ?? FAILS };
+    // Nobody wants to wait for what is accepted.
+    const isExcused = accepted.is === 'remark' && past.usual[key] === FAILS_WITH_DATA;
+    return { finding, usual: isExcused ? FAILS : (past.usual[key] ?? FAILS) };
   }
   if (!onEmpty.trouble)
-    return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS };
+    return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS_WITH_DATA };
   // Only the same failure for the same reason shows that the lab is the cause.
   if (trouble.usesDatabase === true)
     return { finding: found('doubt', `${text}, after it queried its database`), usual: FAILS };

@@ -4,6 +4,7 @@ import type { ContainerInspection } from '../../../lab/engine/api.ts';
 import { minutes, monotonic, type Seconds } from '../../../support/clock.ts';
 import { labFailure } from '../../../support/errors.ts';
 import { lastLine } from '../../../support/program/command-reason.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 import { currentSignal, operatorCommand, step, withSignal } from '../../../support/trace.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
@@ -115,7 +116,7 @@ async function untilHopeless(
     services.flatMap(({ inProject }) => inProject?.startsAfter ?? []).map((one) => [one.name, one]),
   );
   let crashingSince: number | undefined;
-  while (monotonic() < Math.min(end, (crashingSince ?? Infinity) + PATIENCE)) {
+  while (monotonic() < Math.min(end, (crashingSince ?? Infinity) + scaled(PATIENCE))) {
     await sleep(BETWEEN_LOOKS_MS, undefined, { signal });
     const states = await Promise.all([...awaited.values()].map((one) => readState(swarm, one)));
     crashingSince = states.some(({ is }) => is === 'crashing') ? (crashingSince ?? monotonic()) : undefined;

@@ -63,7 +63,7 @@ async function runInSwarm(
         ? { done: broken }
         : { notYet: `its task is ${shown?.Status.State ?? 'not created yet'}` };
     },
-    { limit: LONGEST_WAIT },
+    { limit: LONGEST_WAIT, isExact: true },
   );
   await engine.services.remove(id);
   if (!failed) return;

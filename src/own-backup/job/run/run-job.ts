@@ -7,6 +7,7 @@ import { orTimedOut } from '../../../support/abort.ts';
 import { minutes, type Seconds } from '../../../support/clock.ts';
 import { usage } from '../../../support/errors.ts';
 import { typedCommand } from '../../../support/program/typed-command.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 import { step } from '../../../support/trace.ts';
 import type { ServiceFacts, StackFacts } from '../../compose/facts.ts';
 import { listFiles } from '../../deploy/host-files.ts';
@@ -46,7 +47,7 @@ export async function planJob(
   const images: (ImageRecipe | NamedImage)[] = [];
   const steps: PlannedStep[] = [];
   for (const fields of [written.backup ?? []].flat()) {
-    const { timeout = DEFAULT_TIMEOUT } = fields;
+    const { timeout = scaled(DEFAULT_TIMEOUT) } = fields;
     if ('run' in fields) {
       const script = await planScript(fields, context);
       images.push(managerWith(fields.packages), ...[fields.pulls].flat().map((name) => ({ name, archives })));

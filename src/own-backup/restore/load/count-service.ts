@@ -2,10 +2,12 @@
 import { PassThrough } from 'node:stream';
 import { countDatabase } from '../../../databases/query.ts';
 import { parseCounts } from '../../../databases/store-client.ts';
+import { DEFAULT_LIMIT } from '../../../drill/rto.ts';
 import type { Counted } from '../../../model/contents.ts';
 import { minutes } from '../../../support/clock.ts';
 import { DrillError } from '../../../support/errors.ts';
 import { retryWhile } from '../../../support/poll.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import { databaseOf, runsSql } from '../../../databases/recognise.ts';
 import type { Session } from '../../deploy/session.ts';
@@ -34,7 +36,7 @@ export async function countService(session: Session, service: ServiceFacts): Pro
   };
   const printed = await runInService(session, service, command, {
     input: new PassThrough().end(),
-    silence: SILENCE,
+    silence: scaled(SILENCE),
   }).catch((error: unknown) => {
     if (!(error instanceof DrillError)) throw error;
     // Nothing else of what it printed is kept.
@@ -56,5 +58,6 @@ export const countWhenReady = (session: Session, service: ServiceFacts): Promise
     `the server of ${service.name}`,
     () => countService(session, service),
     (error) => error instanceof DrillError && error.code === STARTING,
-    { limit: minutes(2) },
+    // Not the RTO: a server that this client can't reach at all looks like one that is starting.
+    { limit: DEFAULT_LIMIT },
   );

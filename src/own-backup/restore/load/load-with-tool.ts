@@ -1,10 +1,13 @@
 // Restores a backup with the tool that swarm-drill knows for it, or with a command of the user's: most data stores have such a tool.
 import { PassThrough } from 'node:stream';
+import { DEFAULT_LIMIT } from '../../../drill/rto.ts';
 import { minutes, monotonic, type Seconds, seconds } from '../../../support/clock.ts';
 import { DrillError, usage } from '../../../support/errors.ts';
 import { retryWhile, waitUntil } from '../../../support/poll.ts';
+import { scaled } from '../../../support/timeout-scale.ts';
 import type { ServiceFacts } from '../../compose/facts.ts';
 import type { Restoring, Run, Tool } from '../../../databases/tool.ts';
+import { inRecovery } from '../../deploy/running.ts';
 import type { Session } from '../../deploy/session.ts';
 import { isTyped, type LoadTarget } from '../../drill-file/load-target.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
@@ -24,8 +27,6 @@ export interface LoadedByTool {
   readonly seconds: number;
 }
 
-/** A server that runs may still be setting itself up: so long, a refused connection is no answer. */
-const UNTIL_READY = minutes(5);
 /** Longest time in which a tool reads nothing, prints nothing and computes nothing. */
 const LONGEST_SILENCE = minutes(10);
 
@@ -47,7 +48,7 @@ export const awaitSetUp = (session: Session, service: ServiceFacts, limit: Secon
   waitUntil(
     `the server of ${service.name}`,
     async () => ((await isSetUp(session, service)) ? { done: true } : { notYet: 'it is still initializing' }),
-    { limit, blame: 'finding' },
+    inRecovery(limit),
   );
 
 /**
@@ -86,7 +87,9 @@ async function prepare(
   const isRunning = tool.needs === 'running';
   if (isRunning) await awaitSetUp(session, service, limit);
   const login = isRunning ? await readLogin(session, service) : {};
-  const silence = seconds(Math.min(limit, LONGEST_SILENCE));
+  const silence = seconds(Math.min(limit, scaled(LONGEST_SILENCE)));
+  // A server that runs may still refuse connections. A command with a wrong address gets the same error, and must not use up a long RTO.
+  const untilReady = seconds(Math.min(limit, scaled(DEFAULT_LIMIT)));
   let copied: string | undefined;
 
   const attempt = async (run: Run, mayPass: (error: unknown) => boolean): Promise<string> => {
@@ -119,10 +122,7 @@ async function prepare(
       const mayPass = (error: unknown): boolean =>
         isRunning && !(isTyped(one.target.by) && waitsByItself(run.command)) && isNotReady(error, service);
       const retry = (): Promise<string> =>
-        retryWhile(`${tool.name} of ${name}`, () => attempt(run, mayPass), mayPass, {
-          limit: seconds(Math.min(limit, UNTIL_READY)),
-          blame: 'finding',
-        });
+        retryWhile(`${tool.name} of ${name}`, () => attempt(run, mayPass), mayPass, inRecovery(untilReady));
       return run.isOwn ? askOwn('prepare the restore', retry) : retry();
     },
   };

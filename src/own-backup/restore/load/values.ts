@@ -4,6 +4,8 @@ import { mountedFilesOf } from '../../../check/mounted.ts';
 import type { ServiceSpec } from '../../../lab/engine/api.ts';
 import { ignoreNotFound } from '../../../lab/engine/errors.ts';
 import { seconds } from '../../../support/clock.ts';
+import { isWaitTimeout } from '../../../support/poll.ts';
+import { harnessTimeout, scaled } from '../../../support/timeout-scale.ts';
 import type { Node } from '../../../swarm/node/node.ts';
 import type { Session } from '../../deploy/session.ts';
 
@@ -35,7 +37,10 @@ export async function copyValues(
         Placement: { Constraints: [`node.hostname == ${container.node.name}`] },
       },
     });
-    await swarm.converged(LIMIT, [name]);
+    await swarm.converged(scaled(LIMIT), [name]).catch((error: unknown) => {
+      // The helper is not the user's.
+      throw isWaitTimeout(error) ? harnessTimeout(error.message, { code: error.code }) : error;
+    });
     const { node, id } = await swarm.taskContainer(name);
     const argv = ['tar', '--create', '--directory=/', '--', ...paths];
     const { io } = await node.engine.containers.startProcess(id, argv);

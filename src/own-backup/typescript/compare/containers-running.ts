@@ -15,7 +15,7 @@ export const containersRunning = (session: Session): Check => ({
   async observe() {
     const { swarm } = session;
     const services = servicesToStart(session);
-    await awaitContainers(swarm, services, LIMIT).catch((error: unknown) => {
+    await awaitContainers(swarm, services, { limit: LIMIT }).catch((error: unknown) => {
       if (!isNotRunning(error)) throw error;
     });
     const reasons = await Promise.all(services.map((service) => explainMissing(swarm, service)));

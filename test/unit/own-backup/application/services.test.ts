@@ -1,11 +1,13 @@
 // When a service or a page that fails says something about the backup: only if an earlier drill, or empty volumes, did better.
 import { readFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
+import { readContents } from '../../../../src/contents/remembered.ts';
 import {
   judgeAnswers,
   judgeServices,
 } from '../../../../src/own-backup/application/services/judge-services.ts';
 import type { Looked } from '../../../../src/own-backup/application/services/look.ts';
+import { canStartOf } from '../../../../src/own-backup/application/services/seen.ts';
 import type { ServiceFacts } from '../../../../src/own-backup/compose/facts.ts';
 import { openNights } from '../../../support/past.ts';
 
@@ -65,6 +67,20 @@ describe.each([
     await accept('needs single sign-on');
     expect(await night({ fails })).toBe(`${prefix} the database is newer (accepted: needs single sign-on)`);
     expect(emptied.times).toBe(2);
+  });
+
+  test('that works on empty volumes gets more time the next night, until it is accepted', async () => {
+    const { night, accept, file } = await open(isPage);
+    const canStart = async () =>
+      canStartOf(
+        (await readContents(file))['/subject']?.at(-1)?.definitions ?? {},
+        isPage ? 'shop_web:80' : 'shop_web',
+      );
+    await night({ fails });
+    expect(await canStart()).toBe('works');
+    await accept('needs single sign-on');
+    await night({ fails });
+    expect(await canStart()).toBe('fails');
   });
 
   test('that worked in an earlier drill fails each night, also if somebody had accepted it before that', async () => {

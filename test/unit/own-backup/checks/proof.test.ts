@@ -94,7 +94,7 @@ async function judge(met: readonly Met[], tonight: Tonight = {}): Promise<Record
         lab,
         manager: async () => node,
         label: async () => undefined,
-        converged: async () => undefined,
+        waitForTasks: async () => undefined,
       },
       stacks: [stack],
       leftOut: new Set(),

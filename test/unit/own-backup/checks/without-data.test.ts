@@ -61,7 +61,7 @@ async function run(mounts: readonly object[] = []) {
     lab: { images: [] },
     manager: async () => node,
     label: async () => undefined,
-    converged: async () => undefined,
+    waitForTasks: async () => undefined,
     // The server listens.
     execInTask: async () => '   0: 00000000:1538 00000000:0000 0A 00000000:00000000\n',
   };

@@ -27,7 +27,7 @@ function swarmWith(why: string, logs: readonly string[], code = 'wait-timeout') 
   const swarm = {
     nodes: [{ engine }],
     explainMissing: async () => why,
-    async converged(): Promise<void> {
+    async waitForTasks(): Promise<void> {
       await new Promise((done) => setTimeout(done, 20));
       throw new DrillError(`waited 35 s for the services: ${why}`, { code });
     },

@@ -1,8 +1,8 @@
 // How long a restored service is asked before its answer counts.
 import { expect, test } from 'vitest';
 import { askAll, type Patience } from '../../../../src/own-backup/expect/ask.ts';
-import type { Question } from '../../../../src/own-backup/expect/question.ts';
-import { seconds } from '../../../../src/support/clock.ts';
+import type { Question, Reply } from '../../../../src/own-backup/expect/question.ts';
+import { monotonic, seconds } from '../../../../src/support/clock.ts';
 import { DrillError, usage } from '../../../../src/support/errors.ts';
 import { withTrace } from '../../../../src/support/trace.ts';
 import type { Swarm } from '../../../../src/swarm/swarm.ts';
@@ -11,17 +11,17 @@ import { ENDED, OF_WEB } from '../../../support/ended-container.ts';
 const PATIENCE = { patience: seconds(0.1), silence: seconds(0.3), crashes: seconds(0.2) };
 
 /** A service that has a running task at each first look. @param log what its last container printed */
-function ask(answer: (time: number) => Promise<never>, log?: string, patience: Patience = PATIENCE) {
+function ask(answer: (time: number) => Promise<Reply>, log?: string, patience: Patience = PATIENCE) {
   let time = 0;
   const containers = {
-    list: async () => [{ Id: 'newest', Labels: OF_WEB }],
+    list: async () => (log === undefined ? [] : [{ Id: 'newest', Labels: OF_WEB }]),
     inspect: async (Id: string) => ({ Id, ...ENDED }),
     logs: async () => log,
   };
   const swarm = {
     nodes: [{ engine: { containers } }],
     explainMissing: async () => (log === undefined || time % 2 === 0 ? undefined : 'task: non-zero exit (1)'),
-    converged: async () => undefined,
+    waitForTasks: async () => undefined,
   } as unknown as Swarm;
   const question: Question = {
     claim: 'it should hold',
@@ -52,6 +52,39 @@ test('a service that never answers is given up, however its silence is described
     missing: 'answer',
     found: expect.stringMatching(/^connection \d+ refused$/),
   });
+});
+
+const until = (left: number): Patience => ({
+  ...PATIENCE,
+  deadline: { at: monotonic() + left, name: 'the RTO' },
+});
+const refused = (): Promise<never> => Promise.reject(new Error('connection refused'));
+
+test('a silent service gets until the deadline, and no longer', async () => {
+  const ready = monotonic() + 1;
+  const [slow] = await ask(
+    async () => (monotonic() < ready ? refused() : { holds: true, found: 'a page' }),
+    undefined,
+    until(3600),
+  );
+  expect(slow?.reply.holds).toBe(true);
+  const [never] = await ask(refused, undefined, until(1));
+  expect(never?.reply.found).toBe('connection refused, and the RTO is over');
+  expect(never?.seconds).toBeGreaterThan(0.9);
+});
+
+test.each([
+  ['a wrong answer', async () => ({ holds: false, found: 'status 500' }), undefined],
+  [
+    'a command that fails',
+    () => Promise.reject(new DrillError('exit code 1', { code: 'command-failed' })),
+    undefined,
+  ],
+  ['a crash', refused, 'KeyError: SHOP_KEY'],
+])('%s does not wait for the deadline', async (_, answer, log) => {
+  const [answered] = await ask(answer, log, until(3600));
+  expect(answered?.reply.holds).toBe(false);
+  expect(answered?.seconds).toBeLessThan(10);
 });
 
 test('what a server refuses counts when it has been the same for long enough', async () => {

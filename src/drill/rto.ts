@@ -1,0 +1,61 @@
+// The RTO that is in force, and how long it lets a restored service take to start.
+import { formatSeconds, minutes, monotonic, type Seconds, seconds } from '../support/clock.ts';
+import { scaled } from '../support/timeout-scale.ts';
+import { currentRun } from './current-run.ts';
+
+/** Takes the place of the RTO where there is none. */
+export const DEFAULT_LIMIT = minutes(10);
+
+/** The moment from which a service that is still starting counts as failed. */
+export interface Deadline {
+  /** On the monotonic clock. */
+  readonly at: number;
+  /** For messages: `the RTO of 4 h`. */
+  readonly name: string;
+}
+
+/**
+ * Returns `--rto`, or else the RTO of the running drill.
+ * @param written `rto` of the drill file, for a real restore, which is no drill
+ */
+export function effectiveRto(written?: Seconds): Seconds | undefined {
+  const run = currentRun();
+  return run ? (run.options.objectives.rto ?? run.drill.plan.objectives.rto) : written;
+}
+
+/** Returns how long one step of a recovery may take. The result is scaled already. */
+export const recoveryLimit = (written?: Seconds): Seconds => effectiveRto(written) ?? scaled(DEFAULT_LIMIT);
+
+/** As `recoveryLimit`, where a missed RTO is no reason to give up before the `usual` time. */
+export const patientLimit = (written?: Seconds, usual = DEFAULT_LIMIT): Seconds =>
+  seconds(Math.max(effectiveRto(written) ?? 0, scaled(usual)));
+
+/** @param startedAt when the services were started, on the monotonic clock */
+export function defaultDeadline(startedAt: number): Deadline {
+  const limit = scaled(DEFAULT_LIMIT);
+  return { at: startedAt + limit, name: `the default timeout of ${formatSeconds(limit)}` };
+}
+
+/**
+ * Returns when the RTO is over. Like the RTA, it counts from the disaster. Before a disaster and in a real restore, it counts from `startedAt`.
+ * @returns undefined if a check has failed: no service that starts later can change the verdict
+ */
+export function recoveryDeadline(startedAt: number, written?: Seconds): Deadline | undefined {
+  const journal = currentRun()?.journal;
+  let began = startedAt;
+  for (const one of journal?.readEvents() ?? []) {
+    if (one.event === 'check' && one.check.result === 'fail') return undefined;
+    if (one.event === 'mark' && one.mark === 'disaster') began = monotonic() - (journal?.now() ?? 0) + one.t;
+    if (one.event === 'paused') began += one.seconds;
+  }
+  const rto = effectiveRto(written);
+  if (rto === undefined) return defaultDeadline(startedAt);
+  return { at: began + rto, name: `the RTO of ${formatSeconds(rto)}` };
+}
+
+export const isAhead = (deadline: Deadline | undefined): boolean =>
+  deadline !== undefined && monotonic() < deadline.at;
+
+/** Returns the suffix of a message about a service that has not started; empty unless the deadline has passed. */
+export const describeOverdue = (deadline: Deadline | undefined): string =>
+  deadline && !isAhead(deadline) ? `, and ${deadline.name} is over` : '';
