@@ -181,7 +181,7 @@ const GUARDED_LIBRARIES = {
     'test/**',
     'src/lab/tool-container.ts',
     'src/lab/image/images.ts',
-    'src/lab/named/archive.ts',
+    'src/lab/named/{archive,save}.ts',
     'src/manifest/record/files/archive-reader.ts',
     'src/support/program/tar-entries.ts',
   ],

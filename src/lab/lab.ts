@@ -114,6 +114,8 @@ export interface ImageFact {
   readonly reference: string;
   /** Image id or repository digest, `sha256:…`. */
   readonly digest: string;
+  /** Other digests of the same image. Its ID is that of its configuration, or, on the containerd image store, of its index or manifest. */
+  readonly aliases?: readonly string[];
   /** `registry`, or what it was built from; for people. */
   readonly source: string;
   /** Set if only the lab's engine has it: why its registry refuses it. */

@@ -25,6 +25,7 @@ import { type ImageLoad, importOf } from './named/find.ts';
 import { progress } from './progress.mjs';
 import { noteUse } from './uses.ts';
 import { loadAll } from './named/load.ts';
+import { saveImage } from './named/save.ts';
 
 /** Part of cache keys. Raise it if templates made by older code must not be used. */
 const TEMPLATE_VERSION = 1;
@@ -81,9 +82,13 @@ export async function prepare(
   return { images: [...images, ...versions.images], template, missingEngines: versions.missing };
 }
 
-/** What users' images add to cache keys. */
+/** What users' images add to cache keys. The digest of an index stands for several platforms, which the aliases tell apart. */
 const keysOf = (named: readonly ImageLoad[]): string[] =>
-  named.flatMap(({ images }) => images.map(({ reference, digest }) => `${reference} ${digest}`)).sort();
+  named
+    .flatMap(({ images }) =>
+      images.map(({ reference, digest, aliases = [] }) => [reference, digest, ...aliases].join(' ')),
+    )
+    .sort();
 
 async function makeTemplate(
   engine: Engine,
@@ -186,7 +191,7 @@ type TemplateLoad = ImageLoad<Pick<ImageFact, 'reference'>>;
 const loadOf = (engine: Engine, recipe: ImageRecipe, fact: ImageFact): TemplateLoad =>
   fact.origin === 'debian'
     ? importOf({ reference: localReference(recipe) }, recipe)
-    : { images: [fact], argv: ['docker', 'load'], open: () => engine.images.save(fact.reference) };
+    : { images: [fact], argv: ['docker', 'load'], open: () => saveImage(engine, fact.reference) };
 
 /** Created last: a template without this volume is incomplete. */
 const markerOf = (template: string): string => `${template}.swarm-drill-template-is-whole`;

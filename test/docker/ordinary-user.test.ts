@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { Engine } from '../../src/lab/engine/engine.ts';
 import { nodeRecipe } from '../../src/lab/image/engine-versions.ts';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
 import { pullThrough } from '../../src/lab/image/pull.ts';
@@ -24,24 +23,13 @@ const PRIVATE = 'registry.example/shop/db:1';
 const LOGIN = 'ann:secret';
 const RUN = ['run', 'single-manager', '--no-check'];
 
-/** What an engine has. */
-async function contentsOf({ containers, volumes, networks, images }: Engine) {
-  const all = {
-    containers: (await containers.list({ all: true })).map(({ Id, Image }) => `${Id} ${Image}`),
-    volumes: (await volumes.list()).map(({ Name }) => Name),
-    networks: (await networks.list()).map(({ Name }) => Name),
-    images: (await images.list()).map(({ Id, RepoTags }) => `${Id} ${String(RepoTags)}`),
-  };
-  return Object.fromEntries(Object.entries(all).map(([kind, names]) => [kind, names.sort()]));
-}
-
 describe.for(['docker', 'containerd'] as const)(
   'an ordinary user, with the image store of %s',
   needs('root', 'slirp4netns', { '/dev/net/tun': existsSync('/dev/net/tun') }),
   (store) => {
     const undo = new AsyncDisposableStack();
     let host: DockerHost;
-    let before: Awaited<ReturnType<typeof contentsOf>>;
+    let before: Awaited<ReturnType<DockerHost['contents']>>;
 
     beforeAll(async () => {
       host = undo.use(await DockerHost.start(store));
@@ -60,7 +48,7 @@ describe.for(['docker', 'containerd'] as const)(
         HostConfig: { Binds: ['shop_data:/data'], NetworkMode: 'shop', RestartPolicy: { Name: 'always' } },
       });
       await engine.containers.start(container);
-      before = await contentsOf(engine);
+      before = await host.contents();
     }, 120_000);
     afterAll(() => undo.disposeAsync(), 60_000);
 
@@ -82,7 +70,7 @@ describe.for(['docker', 'containerd'] as const)(
         expect(exitCode).toBe(2);
         expect(`${stdout}${stderr}`).toMatch(/pull rate limit[^]*what to do: Log in with `docker login`/);
       }
-      expect(await contentsOf(host.engine)).toEqual(before);
+      expect(await host.contents()).toEqual(before);
     });
 
     test('asks no registry with --offline', async () => {
@@ -177,7 +165,7 @@ describe.for(['docker', 'containerd'] as const)(
       await host.restart();
       expect(await leftovers()).not.toEqual([]);
       expect(await host.swarmDrill(['clean', '--all'])).toMatchObject({ exitCode: 0 });
-      expect(await contentsOf(host.engine)).toEqual(before);
+      expect(await host.contents()).toEqual(before);
     });
   },
 );

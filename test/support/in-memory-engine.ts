@@ -429,7 +429,7 @@ export class InMemoryEngine implements Engine {
     list: async () => [...this.imageNames].map((name) => ({ Id: name, RepoTags: [name] })),
     inspect: async (image) =>
       this.imageNames.has(image)
-        ? ({ Id: image, RepoDigests: [] as string[] } as ImageInspection)
+        ? ({ Id: image, Os: 'linux', Architecture: 'amd64', RepoDigests: [] as string[] } as ImageInspection)
         : notFound(`image: ${image}`),
     pull: async (image) => void this.imageNames.add(image),
     build: unsupported('images.build'),
@@ -439,7 +439,13 @@ export class InMemoryEngine implements Engine {
     remove: async (image) => {
       if (!this.imageNames.delete(image)) notFound(`image: ${image}`);
     },
-    save: unsupported('images.save'),
+    save: async () => {
+      const tar = pack();
+      tar.entry({ name: 'config.json' }, JSON.stringify({ architecture: 'amd64' }));
+      tar.entry({ name: 'manifest.json' }, JSON.stringify([{ Config: 'config.json', Layers: [] }]));
+      tar.finalize();
+      return Readable.from(tar);
+    },
     inspectInRegistry: unsupported('images.inspectInRegistry'),
   };
 

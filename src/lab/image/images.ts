@@ -123,6 +123,7 @@ export async function ensureImage(
   if (canBuildImages()) {
     try {
       const tar = createReadStream(await debianImage(recipe));
+      progress(`loading the ${recipe.role} image into the engine`);
       const load = () => engine.images.import(localReference(recipe), tar, recipe.debian.changes);
       await (prefer === 'registry' ? makeOurs(engine, localReference(recipe), load) : load());
       return await builtImage(engine, recipe);

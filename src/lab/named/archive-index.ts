@@ -6,15 +6,19 @@ import { fullName, parseImageName } from './name.ts';
 export interface ArchivedImage {
   /** Complete, e.g. `docker.io/library/postgres:15-alpine`. */
   readonly names: readonly string[];
-  /** Digests in a registry: of the manifest, and of the list for all platforms. Empty if the archive has none. */
+  /** Digests in a registry: of the index for all platforms, then of the manifest. Empty if the archive has none. */
   readonly digests: readonly string[];
-  /** Digest of the configuration, which engines use as image id. */
+  /** Digests of manifests that an engine wrote. No registry has them, but the containerd image store uses them as image IDs. */
+  readonly localDigests?: readonly string[];
+  /** Digest of the configuration, which is the image ID on the classic image store. */
   readonly id: string;
   /** E.g. `linux/amd64`. */
   readonly platform: string;
   /** Paths in the archive. */
   readonly config: string;
   readonly layers: readonly string[];
+  /** The first of these paths that the archive does not have. Such an image can't be loaded. */
+  readonly missing?: string | undefined;
 }
 
 export interface ArchiveTexts {
@@ -42,29 +46,32 @@ interface Saved {
   readonly Layers: readonly string[];
 }
 
-/** @returns the complete images @throws if there is none */
+export const describeMissing = (path: string): string =>
+  `${path.replace(/^blobs\/sha256\/(\w{12})\w+$/, 'the blob $1')} is missing. The containerd image store leaves out a layer if another image has it with a different compression`;
+
+/** @returns also the incomplete images @throws if it is no archive of images */
 export function imagesIn(archive: ArchiveTexts): readonly ArchivedImage[] {
   const { texts, files } = archive;
   if (!texts.has('manifest.json') && !texts.has('index.json'))
     throw new Error('it has no manifest.json and no index.json, so it is not a `docker save` archive');
   const found = new Map<string, ArchivedImage>();
-  const lacking = new Set<string>();
   for (const image of [...savedImages(archive), ...layoutImages(archive)]) {
-    const missing = [image.config, ...image.layers].find((path) => !files.has(path));
-    if (missing !== undefined) {
-      lacking.add(missing);
-      continue;
-    }
     const same = found.get(image.id);
+    const missing = [image.config, ...image.layers].find((path) => !files.has(path));
     found.set(image.id, {
-      ...image,
-      names: [...new Set([...(same?.names ?? []), ...image.names])],
-      digests: [...new Set([...(same?.digests ?? []), ...image.digests])],
+      ...(same && missing !== undefined ? same : { ...image, missing }),
+      names: union(same?.names, image.names),
+      digests: union(same?.digests, image.digests),
+      localDigests: union(same?.localDigests, image.localDigests),
     });
   }
-  if (found.size === 0) throw new Error(`it is truncated: ${[...lacking][0] ?? 'every image'} is missing`);
+  if (found.size === 0) throw new Error('it is truncated: every image is missing');
   return [...found.values()];
 }
+
+const union = (one: readonly string[] = [], other: readonly string[] = []): string[] => [
+  ...new Set([...one, ...other]),
+];
 
 function savedImages({ texts, links }: ArchiveTexts): ArchivedImage[] {
   return parse<readonly Saved[]>(texts, 'manifest.json', []).map(({ Config, RepoTags, Layers }) => ({
@@ -90,7 +97,7 @@ function layoutImages({ texts }: ArchiveTexts): ArchivedImage[] {
     if (!config || layers.some(({ mediaType }) => mediaType?.includes('in-toto'))) return below;
     const image: ArchivedImage = {
       names,
-      digests: isOfRegistry(layers) ? digests : [],
+      ...(isOfRegistry(layers) ? { digests } : { digests: [], localDigests: digests }),
       ...describe(texts, pathOf(config)),
       layers: layers.map(pathOf),
     };

@@ -7,7 +7,7 @@ import { pipeline as pipeStreams, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { pack } from 'tar-stream';
+import { type Pack, pack } from 'tar-stream';
 import { DrillError, reasonOf } from '../../support/errors.ts';
 import { eachEntry } from '../../support/program/tar-entries.ts';
 import { cached, keyOf } from '../image/cache.mjs';
@@ -18,7 +18,10 @@ import { type ArchivedImage, type ArchiveTexts, imagesIn } from './archive-index
 const TEXT_LIMIT = 4 * 1024 * 1024;
 
 /** Part of the cache key. Raise it if lists made by older code must not be used. */
-const LIST_VERSION = 1;
+const LIST_VERSION = 2;
+
+/** The files in which an archive lists its images. */
+const LISTS = ['manifest.json', 'index.json', 'oci-layout', 'repositories'];
 
 /** Lists the images in an archive. Cached, because reading gigabytes takes seconds. @throws DrillError `image-archive` */
 export async function listArchive(path: string): Promise<readonly ArchivedImage[]> {
@@ -26,7 +29,7 @@ export async function listArchive(path: string): Promise<readonly ArchivedImage[
     const { size, mtimeMs, ino } = await stat(path);
     const name = join('archives', `${keyOf(LIST_VERSION, path, size, mtimeMs, ino)}.json`);
     const list = await cached(name, async (file) =>
-      writeFile(file, JSON.stringify(imagesIn(await readTexts(path)))),
+      writeFile(file, JSON.stringify(imagesIn(await readTexts(await openTar(path))))),
     );
     return JSON.parse(await readFile(list, 'utf8')) as ArchivedImage[];
   } catch (cause) {
@@ -47,29 +50,31 @@ function whatIsWrong(error: unknown): string {
   return /invalid tar header/i.test(reason) ? 'it is not a tar archive' : reason;
 }
 
-/** Reads the names of all files, and the JSON files. */
-async function readTexts(path: string): Promise<ArchiveTexts> {
+/** Reads the names of all files, and the JSON files. @param copy gets every file, except for the lists of images */
+export async function readTexts(archive: Readable, copy?: Pack): Promise<ArchiveTexts> {
   const texts = new Map<string, string>();
   const files = new Set<string>();
   const links = new Map<string, string>();
-  await eachEntry(await openTar(path), async ({ name: written, type, size, linkname }, content) => {
+  await eachEntry(archive, async ({ name: written, type, size, linkname }, content) => {
     const name = posix.normalize(written);
     if (type === 'symlink') links.set(name, posix.join(posix.dirname(name), linkname ?? ''));
     if (type === 'link') links.set(name, posix.normalize(linkname ?? ''));
     if (type !== 'file') return;
     files.add(name);
-    if (size > TEXT_LIMIT) return;
-    const bytes = await buffer(content);
-    if (bytes[0] === 0x7b || bytes[0] === 0x5b) texts.set(name, bytes.toString('utf8'));
+    const bytes = size > TEXT_LIMIT ? undefined : await buffer(content);
+    if (bytes?.[0] === 0x7b || bytes?.[0] === 0x5b) texts.set(name, bytes.toString('utf8'));
+    if (copy && !LISTS.includes(name)) await pipeline(bytes ? [bytes] : content, copy.entry({ name, size }));
   });
   return { texts, files, links };
 }
 
+interface RenamedImage {
+  readonly image: Pick<ArchivedImage, 'config' | 'layers'>;
+  readonly name: string;
+}
+
 /** Returns a tar for `docker load` with some images of the archive under new names. */
-export function streamImages(
-  path: string,
-  images: readonly { readonly image: ArchivedImage; readonly name: string }[],
-): Readable {
+export function streamImages(path: string, images: readonly RenamedImage[]): Readable {
   const tar = pack();
   const needed = new Set(images.flatMap(({ image }) => [image.config, ...image.layers]));
   const write = async (): Promise<void> => {
@@ -78,16 +83,21 @@ export function streamImages(
       if (header.type !== 'file' || !needed.delete(name)) return;
       await pipeline(content, tar.entry({ name, size: header.size ?? 0, mode: 0o644 }));
     });
-    const manifest = images.map(({ image: { config, layers }, name }) => ({
-      Config: config,
-      RepoTags: [name],
-      Layers: layers,
-    }));
-    tar.entry({ name: 'manifest.json' }, JSON.stringify(manifest));
-    tar.finalize();
+    finishArchive(tar, images);
   };
   write().catch((error: unknown) => tar.destroy(error as Error));
   return Readable.from(tar);
+}
+
+/** Ends a tar for `docker load` with the list of its images. */
+export function finishArchive(tar: Pack, images: readonly RenamedImage[]): void {
+  const manifest = images.map(({ image: { config, layers }, name }) => ({
+    Config: config,
+    RepoTags: [name],
+    Layers: layers,
+  }));
+  tar.entry({ name: 'manifest.json' }, JSON.stringify(manifest));
+  tar.finalize();
 }
 
 async function openTar(path: string): Promise<Readable> {

@@ -7,7 +7,7 @@ import { howToGet, type Unavailable } from '../image/availability.ts';
 import { canBuildImages, builtFact, builtOf } from '../image/images.ts';
 import { debianImage } from '../image/debian.ts';
 import type { ImageFact, ImageRecipe, LabFacts, MissingImage, NamedImage } from '../lab.ts';
-import type { ArchivedImage } from './archive-index.ts';
+import { type ArchivedImage, describeMissing } from './archive-index.ts';
 import { listArchive, streamImages } from './archive.ts';
 import { fullName, type ImageName, parseImageName } from './name.ts';
 import { type PullFailure, pullFailure } from './pull-failure.ts';
@@ -192,6 +192,8 @@ export function findInArchive(
   const image = [name.platform, platform].flatMap((wanted) =>
     same.filter((one) => one.platform === wanted),
   )[0];
+  const { missing } = image ?? same.find((one) => one.missing !== undefined) ?? {};
+  if (missing !== undefined) return `${path} has only a part of ${name.local}: ${describeMissing(missing)}`;
   if (!image)
     return `${path} has the image for ${same.map((one) => one.platform).join(', ')}, but the lab runs on ${platform}`;
   const isUnchecked = digest !== undefined && image.digests.length === 0;
@@ -200,7 +202,8 @@ export function findInArchive(
     fact: {
       role: name.local,
       reference: name.local,
-      digest: digest !== undefined && !isUnchecked ? digest : image.id,
+      digest: (isUnchecked ? undefined : digest) ?? image.digests[0] ?? image.id,
+      aliases: [image.id, ...image.digests, ...(image.localDigests ?? [])],
       source: `archive ${path}${isUnchecked ? `, which keeps no digests: not compared with ${digest}` : ''}`,
       origin: 'archive',
     },

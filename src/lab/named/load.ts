@@ -12,7 +12,7 @@ type Load = ImageLoad<Pick<ImageFact, 'reference'>>;
 
 const BETWEEN_LINES_MS = 10_000;
 
-/** @throws DrillError `image-load` */
+/** @throws DrillError `image-load`, `image-save` */
 export async function loadAll(loads: readonly Load[], run: LoadRunner): Promise<void> {
   const state = { done: 0, bytes: 0 };
   const say = (): void =>
@@ -39,7 +39,8 @@ async function loadOne(
   });
   const names = images.map(({ reference }) => reference);
   const input = pipeline(await open(), counting, () => undefined);
-  const printed = await run(argv, input).catch((error: unknown) => {
+  await run(argv, input).catch((error: unknown) => {
+    if (input.errored instanceof DrillError) throw input.errored;
     if (!(error instanceof DrillError) || error.code !== 'command-failed') throw error;
     throw new DrillError(`${names.join(', ')} could not be loaded into a node`, {
       code: 'image-load',
@@ -47,8 +48,4 @@ async function loadOne(
       output: error.output,
     });
   });
-  // An image that was saved by digest has no name.
-  const [, id] = /^Loaded image ID: (\S+)$/m.exec(printed) ?? [];
-  const [name] = names;
-  if (id !== undefined && name !== undefined) await run(['docker', 'tag', id, name]);
 }

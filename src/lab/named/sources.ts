@@ -1,6 +1,6 @@
 // Sources of users' images: the lab's engine, which may pull them; or this machine, if that engine has no network.
 import { createReadStream } from 'node:fs';
-import type { EngineInfo } from '../engine/api.ts';
+import type { EngineInfo, ImageInspection } from '../engine/api.ts';
 import type { Engine } from '../engine/engine.ts';
 import { connect } from '../engine/connect.ts';
 import { findEngine } from '../engine/endpoint.ts';
@@ -13,6 +13,7 @@ import { requireEmulation } from '../image/emulation.ts';
 import { otherPlatform, platformOf } from '../image/platform.ts';
 import { pullThrough } from '../image/pull.ts';
 import { type ImageName, repositoryOf } from './name.ts';
+import { saveImage, type SaveOptions } from './save.ts';
 import { discardTar, pullImage, tarOf } from './skopeo.ts';
 import { progress } from '../progress.mjs';
 import { noteUseOfOurs } from '../uses.ts';
@@ -47,11 +48,13 @@ export function engineSource(engine: Engine, info: EngineInfo): ImageSource {
       const image = existing ?? (await inspect());
       const other = otherPlatform(image, platform);
       if (other !== undefined) await requireEmulation(engine, reference, other);
-      const { Id, RepoDigests } = image;
-      const digest = name.digest ?? RepoDigests[0]?.split('@')[1] ?? Id;
+      const aliases = digestsOf(image);
+      const digest = name.digest ?? aliases[0] ?? image.Id;
       const source = existing === undefined ? 'registry' : HAD_IT;
       const gone = existing && (await whyGone(engine, info, reference));
-      return loadOf(name, { digest, source, ...(gone && { gone }) }, () => engine.images.save(reference));
+      return loadOf(name, { digest, aliases, source, ...(gone && { gone }) }, () =>
+        saveImage(engine, reference, { name }),
+      );
     },
   };
 }
@@ -63,7 +66,7 @@ export const hostSource: ImageSource = {
     const { host: found } = await findEngine();
     const host = found && (addressOfContext(found) ?? found);
     if (!host?.startsWith('unix:')) return undefined;
-    return findIn(connect(host), name, 'the engine of this machine');
+    return findIn(connect(host), name, 'the engine of this machine', { isReadOnly: true });
   },
   async pull(name) {
     const loadWith = (digest: string, source: string): ImageLoad =>
@@ -75,14 +78,27 @@ export const hostSource: ImageSource = {
   },
 };
 
-async function findIn({ images }: Engine, name: ImageName, source: string): Promise<ImageLoad | undefined> {
-  const image = await ignoreNotFound(images.inspect(name.local));
-  return image && loadOf(name, { digest: image.Id, source }, () => images.save(name.local));
+async function findIn(
+  engine: Engine,
+  name: ImageName,
+  source: string,
+  options: SaveOptions = {},
+): Promise<ImageLoad | undefined> {
+  const image = await ignoreNotFound(engine.images.inspect(name.local));
+  if (!image) return undefined;
+  const fact = { digest: image.Id, aliases: digestsOf(image), source };
+  return loadOf(name, fact, () => saveImage(engine, name.local, { ...options, name }));
 }
+
+/** One for each repository that the image was pulled from or pushed to, and then its ID. */
+const digestsOf = ({ Id, RepoDigests }: ImageInspection): string[] => [
+  ...RepoDigests.flatMap((reference) => reference.split('@')[1] ?? []),
+  Id,
+];
 
 const loadOf = (
   { local, platform }: ImageName,
-  fact: Pick<ImageFact, 'digest' | 'source' | 'gone'>,
+  fact: Pick<ImageFact, 'digest' | 'aliases' | 'source' | 'gone'>,
   open: ImageLoad['open'],
 ): ImageLoad => ({
   images: [{ role: local, reference: local, ...fact, origin: 'registry' }],

@@ -30,7 +30,7 @@ export interface Layer {
 }
 
 /** An image that is built from a recipe has the recipe's digest in its reference. */
-export type Unpackable = ImageLoad<Pick<ImageFact, 'reference'> & { readonly digest?: string }>;
+export type Unpackable = ImageLoad<Pick<ImageFact, 'reference' | 'aliases'> & { readonly digest?: string }>;
 
 export const unpackedDirectory = (): string => join(cacheDirectory(), 'unpacked');
 export const layersDirectory = (): string => join(unpackedDirectory(), 'layers');
@@ -39,7 +39,7 @@ export const recordFile = (key: string): string => join(recordsDirectory(), `${k
 
 /** Versions of an image have the same text before the `@`. */
 export const keyIn = ({ argv, platform }: Unpackable, image: Unpackable['images'][number]): string =>
-  `${keyOf(image.reference, platform)}@${keyOf(image.digest, argv)}`;
+  `${keyOf(image.reference, platform)}@${keyOf(image.digest, argv, ...(image.aliases ?? []))}`;
 
 /** Only root may enter: images have programs that run as root. */
 export async function createDirectories(): Promise<void> {

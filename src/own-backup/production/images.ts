@@ -10,6 +10,7 @@ interface LabImage {
   readonly fullName: string;
   readonly imageId: string;
   readonly digest: string | undefined;
+  readonly aliases?: readonly string[] | undefined;
 }
 
 /** An ID also matches a digest, because the containerd image store uses the digest as the ID. */
@@ -26,7 +27,9 @@ export function findOtherImages(
       const current = all.some(({ isRunning }) => isRunning) ? all.filter(({ isRunning }) => isRunning) : all;
       const known = current.flatMap(({ imageId, digests }) => [imageId, ...digests]);
       const lab = inLab.find((one) => one.fullName === fullName);
-      if (!lab || !current[0] || known.some((id) => id === lab.imageId || id === lab.digest)) return [];
+      if (!lab || !current[0]) return [];
+      const ofLab = [lab.imageId, lab.digest, ...(lab.aliases ?? [])];
+      if (known.some((id) => ofLab.includes(id))) return [];
       return {
         service: nameOf({ name, fullName }, stacks),
         production: current[0].imageId,

@@ -1,4 +1,5 @@
 // Records in the journal which manifests the drill uses, and whether the lab ran other images than production.
+import { fullName, parseImageName } from '../../lab/named/name.ts';
 import type { Manifest } from '../../manifest/format.ts';
 import type { ProductionFact } from '../../model/production.ts';
 import { reportFact } from '../../support/trace.ts';
@@ -34,12 +35,11 @@ async function compareImages({ swarm, stacks }: Session, manifests: readonly Man
   const containers = await Promise.all(
     swarm.nodes.map(async ({ engine }) => listOfService(engine).catch(() => [])),
   );
-  const running = containers.flat().map((one) => ({
-    fullName: serviceOf(one),
-    imageId: one.ImageID,
-    // Nodes get their images through `docker load`, which drops the registry digest.
-    digest: swarm.lab.images.find(({ reference }) => [one.Image, `${one.Image}:latest`].includes(reference))
-      ?.digest,
-  }));
+  // Nodes get their images through `docker load`, which drops the registry digest. A swarm shortens names such as docker.io/library/redis.
+  const inFull = (image: string): string => fullName(parseImageName(image));
+  const running = containers.flat().map((one) => {
+    const fact = swarm.lab.images.find(({ reference }) => inFull(reference) === inFull(one.Image));
+    return { fullName: serviceOf(one), imageId: one.ImageID, digest: fact?.digest, aliases: fact?.aliases };
+  });
   return findOtherImages(manifests, stacks, running);
 }

@@ -11,6 +11,7 @@ import {
 } from '../../lab/image/images.ts';
 import type { ImageFact, ImageRecipe } from '../../lab/lab.ts';
 import { CACHE_LABEL } from '../../lab/labels.ts';
+import { saveImage } from '../../lab/named/save.ts';
 import { makeOurs, usesOf } from '../../lab/uses.ts';
 import { once } from '../../support/once.ts';
 
@@ -55,7 +56,7 @@ export class HelperImages {
     if (!isAlike) await this.provide(recipes);
     for (const { reference } of images)
       if (!(await ignoreNotFound(engine.images.inspect(reference))))
-        await makeOurs(engine, reference, async () => engine.images.load(await other.images.save(reference)));
+        await makeOurs(engine, reference, async () => engine.images.load(await saveImage(other, reference)));
   }
 
   /** Makes the image the user's: neither this restore nor `clean` removes it. */

@@ -2,7 +2,7 @@
 // engine has namespaces of its own. What it asks Docker Hub goes to the registry of the test; packages come from the network.
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFile, chown, mkdir, mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, chown, mkdir, mkdtemp, open, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -11,10 +11,11 @@ import { connect, unreachableReason } from '../../../src/lab/engine/connect.ts';
 import type { Engine } from '../../../src/lab/engine/engine.ts';
 import { debianImage } from '../../../src/lab/image/debian.ts';
 import { nodeRecipe } from '../../../src/lab/image/engine-versions.ts';
+import { cacheDirectory } from '../../../src/support/cache-directory.mjs';
 import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { childrenOf } from '../processes.ts';
-import { type ProgramResult, ROOT } from '../program.ts';
+import { MAIN, type ProgramResult, ROOT } from '../program.ts';
 import { Registry } from './registry.ts';
 
 const CAPSULE = join(ROOT, 'src/lab/capsule.sh');
@@ -80,6 +81,47 @@ export class DockerHost implements AsyncDisposable {
     return connect(`unix://${join(this.#place, 'socket/docker.sock')}`);
   }
 
+  /** Lists what the engine has. */
+  async contents(): Promise<Record<string, string[]>> {
+    const { containers, volumes, networks, images } = this.engine;
+    const all = {
+      containers: (await containers.list({ all: true })).map(({ Id, Image }) => `${Id} ${Image}`),
+      volumes: (await volumes.list()).map(({ Name }) => Name),
+      networks: (await networks.list()).map(({ Name }) => Name),
+      images: (await images.list()).map(({ Id, RepoTags }) => `${Id} ${String(RepoTags)}`),
+    };
+    return Object.fromEntries(Object.entries(all).map(([kind, names]) => [kind, names.sort()]));
+  }
+
+  /** Runs swarm-drill in the engine's network, where skopeo finds the registry. Its cache shares only the images that Debian's packages make. */
+  async swarmDrillAsRoot(args: readonly string[]): Promise<ProgramResult> {
+    const [settings, cache] = [join(this.#place, 'settings/etc'), join(this.#place, 'cache')];
+    if (await mkdir(cache, { recursive: true }))
+      await symlink(join(cacheDirectory(), 'images'), join(cache, 'images'));
+    const [first] = await childrenOf(this.#processes[0]?.pid ?? 0);
+    const withHosts = [
+      'unshare',
+      '--mount',
+      'sh',
+      '-c',
+      'mount --bind "$0" /etc/hosts && exec "$@"',
+      join(settings, 'hosts'),
+    ];
+    const env = {
+      HOME: cache,
+      PATH: '/usr/sbin:/usr/bin:/sbin:/bin',
+      NO_COLOR: '1',
+      SWARM_DRILL_CACHE: cache,
+      SSL_CERT_FILE: join(this.#place, 'registry/cert.pem'),
+    };
+    const { exitCode, stdout, stderr } = await execa(
+      'nsenter',
+      [`--net=/proc/${first?.pid}/ns/net`, ...withHosts, process.execPath, MAIN, ...args],
+      { cwd: ROOT, env, extendEnv: false, reject: false },
+    );
+    return { exitCode, stdout, stderr };
+  }
+
   /** Runs the clone's swarm-drill as the user. */
   async swarmDrill(args: readonly string[], options: UserOptions = {}): Promise<ProgramResult> {
     const { exitCode, stdout, stderr } = await this.start(args, options);
@@ -115,7 +157,7 @@ export class DockerHost implements AsyncDisposable {
 
   /** Writes files of the user below the project, where drills have to be. @returns their directory, as the user sees it */
   async writeFiles(
-    files: Readonly<Record<string, string>>,
+    files: Readonly<Record<string, string | Buffer>>,
   ): Promise<AsyncDisposable & { readonly path: string }> {
     await mkdir(join(ROOT, 'reports'), { recursive: true });
     const place = await mkdtemp(join(ROOT, 'reports/user-'));

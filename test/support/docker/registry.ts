@@ -52,16 +52,14 @@ export class Registry {
     this.#directory = directory;
   }
 
-  /** Adds an image with the file system of a recipe, e.g. as `library/postgres:17`. */
-  async add(name: string, base: ImageRecipe): Promise<void> {
+  /** Adds an image with the file system of a recipe, e.g. as `library/postgres:17`. @param settings beyond those of the recipe */
+  async add(name: string, base: ImageRecipe, settings: object = {}): Promise<void> {
     const { digest } = await builtFact(base);
     const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
-    await this.#add(
-      name,
-      { path: await debianImage(base), digest },
-      architecture,
-      configOf({ names: [name], base }),
-    );
+    await this.#add(name, { path: await debianImage(base), digest }, architecture, {
+      ...configOf({ names: [name], base }),
+      ...settings,
+    });
   }
 
   /** Adds an image whose only program is for a processor that nobody has here. */

@@ -19,7 +19,6 @@ test('unpacks the images once for two first runs side by side, in a container th
     if (command === 'version') found.push(...(await engine.containers.list()));
     return {};
   };
-  engine.images.save = async () => Readable.from(['an image']);
   const [first, second] = await Promise.all([prepare(engine, options), prepare(engine, options)]);
   expect(first).toEqual(second);
   expect(found).toEqual([
@@ -30,25 +29,25 @@ test('unpacks the images once for two first runs side by side, in a container th
   expect(await engine.containers.list({ all: true })).toEqual([]);
 });
 
-test('gives an image that was saved by its digest the name that services ask for', async () => {
-  const commands: string[] = [];
+test('has a template for each digest of an image, and for each platform of an index', async () => {
   const engine = new InMemoryEngine(new InMemoryCluster(), {}, []);
   vi.spyOn(engine.imageNames, 'has').mockReturnValue(true);
-  engine.programs['docker'] = async ({ argv }) => {
-    commands.push(argv.join(' '));
-    return argv[1] === 'load' ? { stdout: 'Loaded image ID: sha256:1234\n' } : {};
-  };
-  engine.images.save = async () => Readable.from(['an image']);
+  engine.programs['docker'] = async () => ({});
   const image = { role: 'web:1', reference: 'web:1', source: '', origin: 'registry' } as const;
-  const load = (digest: string) => ({
-    images: [{ ...image, digest }],
+  const load = (digest: string, ...aliases: string[]) => ({
+    images: [{ ...image, digest, aliases }],
     argv: ['docker', 'load'],
     open: async () => Readable.from(['an image']),
   });
-  const first = await prepare(engine, { ...options, named: [load('sha256:5678')] });
-  expect(commands).toContain('docker tag sha256:1234 web:1');
-  const second = await prepare(engine, { ...options, named: [load('sha256:9abc')] });
-  expect(new Set([first.template, second.template, (await prepare(engine, options)).template]).size).toBe(3);
+  const templates = new Set<string>();
+  for (const named of [
+    [],
+    [load('sha256:5678')],
+    [load('sha256:9abc', 'amd64')],
+    [load('sha256:9abc', 'arm64')],
+  ])
+    templates.add((await prepare(engine, { ...options, named })).template);
+  expect(templates.size).toBe(4);
 });
 
 test('refuses an engine on which no node can start a container, and keeps no template of it', async () => {
@@ -59,7 +58,6 @@ test('refuses an engine on which no node can start a container, and keeps no tem
     if (command === 'images') return { stdout: 'd34bcbe57fab\n' };
     return command === 'run' ? { exitCode: 125, stderr: said } : {};
   };
-  engine.images.save = async () => Readable.from(['an image']);
   for (const _ of ['first run', 'second run'])
     await expect(prepare(engine, options)).rejects.toMatchObject({
       code: 'unfit-engine',

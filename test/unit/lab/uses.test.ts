@@ -1,5 +1,4 @@
 // What runs leave in a user's engine from night to night: images that they pulled, and the templates made of them.
-import { Readable } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
 import { nodeRecipe } from '../../../src/lab/image/engine-versions.ts';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
@@ -22,7 +21,6 @@ function startEngine(): InMemoryEngine {
     nodeRecipe.registry,
     toolsRecipe.role,
   ]);
-  engine.images.save = async () => Readable.from(['an image']);
   engine.images.inspectInRegistry = async () => ({});
   engine.images.build = async (name) => void engine.imageNames.add(name);
   engine.fill('shop_uploads', { 'photo.jpg': 'a photo' });

@@ -56,7 +56,10 @@ const saved = (): Promise<Buffer> =>
   );
 
 /** As `skopeo copy --all … oci-archive:` writes it: a list for all platforms. */
-function layout(annotations: object): { tar: Promise<Buffer>; list: string; arm: string } {
+function layout(
+  annotations: object,
+  compression = '+gzip',
+): { tar: Promise<Buffer>; list: string; arm: string } {
   const files: Record<string, string> = {};
   const add = (content: object | string): { digest: string } => {
     const text = typeof content === 'string' ? content : JSON.stringify(content);
@@ -67,7 +70,10 @@ function layout(annotations: object): { tar: Promise<Buffer>; list: string; arm:
     add({
       config: add(configOf('web', architecture)),
       layers: [
-        { ...add(`layer for ${architecture}`), mediaType: 'application/vnd.oci.image.layer.v1.tar+gzip' },
+        {
+          ...add(`layer for ${architecture}`),
+          mediaType: `application/vnd.oci.image.layer.v1.tar${compression}`,
+        },
       ],
     }),
   );
@@ -135,6 +141,7 @@ test.for([
       role: 'docker.io/shop/web:1.4',
       reference: 'docker.io/shop/web:1.4',
       digest: digestOf(configOf('web')),
+      aliases: [digestOf(configOf('web'))],
       source: `archive ${path}`,
       origin: 'archive',
     },
@@ -167,6 +174,41 @@ test('takes from an OCI layout the image for the platform of the lab, and compar
   ]);
 });
 
+test.for(['+gzip', ''])(
+  'knows the IDs that the containerd image store gives an image with "tar%s" layers',
+  async (compression) => {
+    const { tar, list, arm } = layout({ 'io.containerd.image.name': 'web:1' }, compression);
+    const path = await write(`ids${compression}.tar`, await tar);
+    const aliasesOn = async (platform: string) =>
+      (await loaded(['web:1'], [path], platform)).facts[0]?.aliases;
+    expect(await aliasesOn('linux/arm64')).toEqual([digestOf(configOf('web', 'arm64')), list, arm]);
+    expect(await aliasesOn('linux/amd64')).not.toContain(arm);
+  },
+);
+
+test.for(['web.json', 'b/layer.tar'])(
+  'names the cause if an image lacks %s, and loads the others',
+  async (lost) => {
+    const { [lost]: _, ...files }: Files = {
+      'web.json': configOf('web'),
+      'db.json': configOf('db'),
+      'a/layer.tar': 'a',
+      'b/layer.tar': 'b',
+      'manifest.json': JSON.stringify([
+        { Config: 'db.json', RepoTags: ['db:1'], Layers: ['a/layer.tar'] },
+        { Config: 'web.json', RepoTags: ['web:1'], Layers: ['b/layer.tar'] },
+      ]),
+    };
+    const path = await write(`lacks-${lost[0]}.tar`, await tarOf(files));
+    const { contents, missing } = await loaded(['db:1', 'web:1'], [path]);
+    expect(Object.keys(contents)).toEqual(['db:1']);
+    expect(missing).toHaveLength(1);
+    expect(missing[0]?.reason).toContain(
+      `has only a part of web:1: ${lost} is missing. The containerd image store`,
+    );
+  },
+);
+
 test('takes an image without a name by its digest, and never by a tag alone', async () => {
   const { tar, list } = layout({ 'org.opencontainers.image.ref.name': '1.4' });
   const path = await write('unnamed.tar', await tar);
@@ -197,11 +239,6 @@ test.for([
     'a compressed copy that broke off',
     async () => gzipSync(await saved()).subarray(0, 200),
     'it is truncated',
-  ],
-  [
-    'a copy without a layer',
-    () => tarOf({ 'manifest.json': JSON.stringify([{ Config: 'c.json', RepoTags: null, Layers: [] }]) }),
-    'it is truncated: c.json is missing',
   ],
   ['a damaged index', () => tarOf({ 'manifest.json': '[{' }), 'manifest.json is damaged'],
 ] as const)('says what is wrong with %s', async ([name, bytes, reason]) => {

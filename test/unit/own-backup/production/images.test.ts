@@ -23,11 +23,16 @@ const bytes = await manifestBytes(new Date(), {}, [
   { ...db, imageId: 'id', digests: ['digest'] },
 ]);
 const manifest = await readManifest(async () => Readable.from([bytes]), 'it');
-const compare = (imageId: string, digest?: string) =>
-  findOtherImages([manifest], [stack], [{ fullName: 'shop_db', imageId, digest }]);
+const compare = (imageId: string, digest?: string, aliases?: string[]) =>
+  findOtherImages([manifest], [stack], [{ fullName: 'shop_db', imageId, digest, aliases }]);
 
 test('the same ID or the same digest is the same image', () => {
   expect([...compare('id'), ...compare('of another platform', 'digest')]).toEqual([]);
+});
+
+test('an image is also the same under one of its other digests', () => {
+  expect(compare('config', 'index', ['manifest', 'id'])).toEqual([]);
+  expect(compare('config', 'index', ['manifest'])).toHaveLength(1);
 });
 
 test.for(['newer', 'stopped', 'wiki'])('the image "%s" is not the one that production runs', (lab) => {
