@@ -4,7 +4,8 @@
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { Readable } from 'node:stream';
 import { swarmState } from '../../src/method/swarm/swarm-state.ts';
-import { ENGINE_VERSIONS, type EngineVersion, type Lab } from '../../src/lab/lab.ts';
+import type { EngineVersion, Lab } from '../../src/lab/lab.ts';
+import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { monotonic } from '../../src/support/clock.ts';
 import { reasonOf } from '../../src/support/errors.ts';
 import { Scope } from '../../src/support/scope.ts';

@@ -1,10 +1,19 @@
 // Declares a drill: validates its plan, names it after its file and registers it for runners.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { EXPECTED_VERSION, isEngineVersion } from '../support/engine-version.ts';
 import { usage } from '../support/errors.ts';
 import { callingFiles } from '../support/backports/backports.ts';
 import type { Backups } from './backups.ts';
-import type { Conditions, Drill, Plan, Rehearsal, Restored, Seeded } from './plan.ts';
+import {
+  type Conditions,
+  type Drill,
+  engineVersionsOf,
+  type Plan,
+  type Rehearsal,
+  type Restored,
+  type Seeded,
+} from './plan.ts';
 import { TAGS } from './tags.ts';
 import { onlyWorkloadOf } from './workload-defaults.ts';
 
@@ -89,6 +98,9 @@ function validate(name: string, plan: Conditions): void {
       `expected 0 to ${MOST_WORKERS} workers, got ${workers}`,
       `In the drill "${name}", change the number of workers in \`topology\`.`,
     );
+  for (const version of engineVersionsOf(plan))
+    if (!isEngineVersion(version))
+      throw usage(`expected ${EXPECTED_VERSION} as a string, got ${JSON.stringify(version)}`, hint);
   if (tags && (tags.length === 0 || tags.some((tag) => !TAGS.includes(tag))))
     throw usage(`expected tags (one or several of ${TAGS.join(', ')}), got [${tags.join(', ')}]`, hint);
   if (runsAlone !== undefined && (typeof runsAlone !== 'string' || runsAlone.trim() === ''))

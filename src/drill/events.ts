@@ -172,6 +172,8 @@ export type JournalEvent = { readonly t: number } & (
       readonly isProject?: true;
       /** The command that does the same restore on a real engine, if there is one. */
       readonly restoreCommand?: string;
+      /** Engine versions of its nodes that this release was not tested with. */
+      readonly untestedEngines?: readonly string[];
       /** Set in a run with `--shard`. */
       readonly shard?: ShardFact;
       /** UTC. */

@@ -1,5 +1,6 @@
 // The phases of a drill, one function each, in the order in which `runDrill` calls them.
 import { relative } from 'node:path';
+import { isTested } from '../support/engine-version.ts';
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
 import type { Aftermath } from '../model/disaster.ts';
@@ -22,7 +23,7 @@ import { separate, type Separated } from './backups.ts';
 import { coverageOf } from './coverage.ts';
 import { JOURNAL_VERSION, type Phase, recordObjectives } from './events.ts';
 import { isJobPlan } from './job-plan.ts';
-import type { Plan, Restored, Seeded } from './plan.ts';
+import { engineVersionsOf, type Plan, type Restored, type Seeded } from './plan.ts';
 import { readRecordedText } from './shown-text.ts';
 import { readChecks } from './read-checks.ts';
 import { effectiveRto } from './rto.ts';
@@ -71,6 +72,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
   const ownRpo = options.at === undefined ? plan.objectives.rpo : undefined;
   const { rto = plan.objectives.rto, rpo = ownRpo } = options.objectives;
   const isReplaced = rto !== plan.objectives.rto || rpo !== plan.objectives.rpo;
+  const untestedEngines = engineVersionsOf(plan, options.engineVersion).filter((one) => !isTested(one));
   journal.write({
     event: 'plan',
     journal: JOURNAL_VERSION,
@@ -104,6 +106,7 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     ...(plan.inParts && { inParts: plan.inParts }),
     ...(plan.isProject && { isProject: true }),
     ...(options.at !== undefined && { earlier: options.at }),
+    ...(untestedEngines.length > 0 && { untestedEngines }),
     ...(options.shard && { shard: options.shard }),
     at: utcNow(),
     pid: process.pid,

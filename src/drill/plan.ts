@@ -296,3 +296,12 @@ export interface Drill<P extends Conditions = Conditions> {
 
 /** A drill that backs up and restores what it seeds. */
 export type Rehearsal = Drill<Plan>;
+
+/** Returns the engine versions that a drill asks for. @param ofRun from --engine-version */
+export function engineVersionsOf(
+  plan: Pick<Conditions, 'engineVersion' | 'otherEngineVersions'>,
+  ofRun?: EngineVersion,
+): EngineVersion[] {
+  const { engineVersion = ofRun, otherEngineVersions = [] } = plan;
+  return [...new Set([engineVersion ?? [], otherEngineVersions].flat())];
+}

@@ -10,17 +10,11 @@ import { startCapsule } from './capsule.ts';
 import { createHome, KEPT, removeLab, sweepEmbedded } from './embedded-homes.ts';
 import { debianImage } from './image/debian.ts';
 import { nodeRecipe, nodeRecipeOf, nodeRole } from './image/engine-versions.ts';
+import { isTested, ENGINE_VERSIONS, type TestedVersion } from '../support/engine-version.ts';
 import { builtFrom, isNamed, isRecipe, localReference, toolsRecipe } from './image/images.ts';
+import { pullUntested } from './image/untested-versions.ts';
 import { ownerOf } from './labels.ts';
-import {
-  ENGINE_VERSIONS,
-  type EngineVersion,
-  type ImageFact,
-  type ImageRecipe,
-  type Lab,
-  type LabOptions,
-  type MissingEngine,
-} from './lab.ts';
+import type { ImageFact, ImageRecipe, Lab, LabOptions, MissingEngine } from './lab.ts';
 import { factsOf, findImages, importOf } from './named/find.ts';
 import { hostSource } from './named/sources.ts';
 import { inTemplate } from './prepare.ts';
@@ -41,24 +35,26 @@ export function embeddedObstacle(): string | undefined {
 export async function openEmbedded(options: LabOptions): Promise<Lab> {
   const { keep = false } = options;
   await sweepEmbedded();
-  const { versions, ofNodes, named, missingEngines } = await gatherImages(options);
+  const { versions, untested, ofNodes, named, missingEngines } = await gatherImages(options);
   // The vault runs on the lab's engine, its clients in the nodes.
   const ofLab = [nodeRecipe, toolsRecipe, ...versions.map(nodeRecipeOf)];
   const home = await createHome(`${process.pid}-${randomBytes(3).toString('hex')}`);
   const data = join(home, 'data');
   const loads = new Map([...ofLab, ...ofNodes].map((recipe) => [localReference(recipe), loadOf(recipe)]));
-  const unpacked = await provideImages(home, [...loads.values(), ...named.loads]).catch(
+  const unpacked = await provideImages(home, [...loads.values(), ...untested.loads, ...named.loads]).catch(
     async (error: unknown) => {
       await removeLab(home);
       throw error;
     },
   );
   const imageOf = (recipe: ImageRecipe) => unpacked.get(localReference(recipe)) as UnpackedImage;
-  const ofUser = named.loads.flatMap(({ images }) =>
-    images.flatMap((one) => unpacked.get(one.reference) ?? []),
-  );
-  await linkImages(data, ofLab.map(imageOf));
-  await linkImages(join(data, 'volumes', TEMPLATE, '_data'), [...ofNodes.map(imageOf), ...ofUser]);
+  const imagesOf = (some: readonly Unpackable[]): UnpackedImage[] =>
+    some.flatMap(({ images }) => images.flatMap((one) => unpacked.get(one.reference) ?? []));
+  await linkImages(data, [...ofLab.map(imageOf), ...imagesOf(untested.loads)]);
+  await linkImages(join(data, 'volumes', TEMPLATE, '_data'), [
+    ...ofNodes.map(imageOf),
+    ...imagesOf(named.loads),
+  ]);
   const capsule = await startCapsule(home, filesOf(imageOf(nodeRecipe)), data, { keep });
   if (keep) {
     await writeAtomically(join(home, 'owner'), ownerOf(capsule.process.pid ?? 0));
@@ -68,6 +64,7 @@ export async function openEmbedded(options: LabOptions): Promise<Lab> {
   const images = [
     ...[nodeRecipe, ...ofNodes].map(factOf),
     ...versions.map((version) => ({ ...factOf(nodeRecipeOf(version)), role: nodeRole(version) })),
+    ...untested.images,
   ];
   return {
     host: capsule.host,
@@ -95,14 +92,15 @@ const loadOf = (recipe: ImageRecipe): Unpackable => importOf({ reference: localR
 /** Pulls and builds what the cache lacks, while other runs may unpack their images. */
 async function gatherImages({ images, engineVersions = [], onMissing }: LabOptions) {
   const ofNodes = [toolsRecipe, ...inTemplate(images.filter(isRecipe))];
-  const [{ available, missing }, named] = await Promise.all([
-    buildEngineVersions(engineVersions),
+  const [{ available, missing }, untested, named] = await Promise.all([
+    buildEngineVersions(engineVersions.filter(isTested)),
+    pullUntested(engineVersions, hostSource),
     findImages(images.filter(isNamed), hostSource),
   ]);
   onMissing?.(named.missing);
   for (const built of await Promise.allSettled([nodeRecipe, ...ofNodes].map(build)))
     if (built.status === 'rejected') throw built.reason;
-  return { versions: available, ofNodes, named, missingEngines: missing };
+  return { versions: available, untested, ofNodes, named, missingEngines: [...missing, ...untested.missing] };
 }
 
 async function build(recipe: ImageRecipe): Promise<void> {
@@ -110,7 +108,7 @@ async function build(recipe: ImageRecipe): Promise<void> {
 }
 
 /** A version that can't be built only affects the drills that need it. */
-async function buildEngineVersions(versions: readonly EngineVersion[]) {
+async function buildEngineVersions(versions: readonly TestedVersion[]) {
   const missing: MissingEngine[] = [];
   await Promise.all(
     versions.map((version) =>

@@ -1,10 +1,8 @@
 // Types of the lab: an engine on which drills may create and destroy anything. open.ts opens one.
+import type { EngineVersion } from '../support/engine-version.ts';
 import type { Blame } from '../support/errors.ts';
 
-/** Engine versions for nodes, oldest first. */
-export const ENGINE_VERSIONS = ['20.10', '26.1', '28.5'] as const;
-/** An engine version for nodes: major and minor number, e.g. `28.5`. */
-export type EngineVersion = (typeof ENGINE_VERSIONS)[number];
+export type { EngineVersion };
 
 /** What a process needs to use a lab. Plain data, to be passed to other processes. */
 export interface LabFacts {
@@ -45,6 +43,8 @@ export interface MissingImage {
 export interface MissingEngine {
   readonly version: string;
   readonly reason: string;
+  /** Set if the image was only to be pulled: what to do. */
+  readonly hint?: string;
 }
 
 /** An open lab; disposing it closes it. */

@@ -11,6 +11,7 @@ import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
 import { nodeRecipe } from './image/engine-versions.ts';
 import { isNamed, isRecipe, toolsRecipe } from './image/images.ts';
+import { pullUntested } from './image/untested-versions.ts';
 import type { Lab, LabOptions } from './lab.ts';
 import { factsOf, findImages } from './named/find.ts';
 import { engineSource } from './named/sources.ts';
@@ -76,11 +77,12 @@ async function openEngine(
   const info = await engine.info();
   requireFit(address, info);
   await sweep(engine, { all: false });
+  const source = engineSource(engine, info);
   const workloads = images.filter(isRecipe);
   const lacking = findUnavailable(engine, info, [nodeRecipe, toolsRecipe, ...workloads]);
   lacking.catch(() => undefined); // awaited below, when the answers about named images are there
   // Everything that is missing is named at once, and nothing is pulled for a run that can't start.
-  const named = await findImages(images.filter(isNamed), engineSource(engine, info), async (missing) => {
+  const named = await findImages(images.filter(isNamed), source, async (missing) => {
     const unavailable = await lacking;
     if (unavailable.length > 0) throw unavailableError(unavailable, missing);
     onMissing?.(missing);
@@ -90,6 +92,7 @@ async function openEngine(
     named: named.loads,
     engineVersions,
   });
+  const untested = await pullUntested(engineVersions, source);
   const { ServerVersion, OperatingSystem } = info;
   const held = opened.move();
   return {
@@ -97,8 +100,9 @@ async function openEngine(
     address,
     kind: 'engine',
     description: `Docker ${ServerVersion} on ${OperatingSystem}; each drill on its own internal network, without a route out`,
-    ...prepared,
-    ...factsOf(prepared, named),
+    template: prepared.template,
+    ...factsOf({ images: [...prepared.images, ...untested.images] }, named),
+    missingEngines: [...prepared.missingEngines, ...untested.missing],
     [Symbol.asyncDispose]: () => held.disposeAsync(),
   };
 }

@@ -11,6 +11,7 @@ import { keyOf } from './image/cache.mjs';
 import { ignoreNotFound } from './engine/errors.ts';
 import { execInContainer } from './engine/process.ts';
 import { nodeRecipe, nodeRecipeOf, nodeRole } from './image/engine-versions.ts';
+import { isTested } from '../support/engine-version.ts';
 import {
   builtFact,
   canBuildImages,
@@ -34,7 +35,7 @@ export const NODE_START = join(import.meta.dirname, 'node-start.sh');
 interface PrepareOptions {
   /** Images that the drills need beyond those of nodes and helpers. */
   readonly workloads: readonly ImageRecipe[];
-  /** Engine versions that the drills need beyond the lab's own. */
+  /** Engine versions that the drills need beyond the lab's own. Only the tested ones are prepared here. */
   readonly engineVersions: readonly EngineVersion[];
   /** Images that users name. */
   readonly named: readonly ImageLoad[];
@@ -158,7 +159,7 @@ async function requireContainers(engine: Engine, node: string): Promise<void> {
 async function prepareEngineVersions(engine: Engine, versions: readonly EngineVersion[]) {
   const images: ImageFact[] = [];
   const missing: MissingEngine[] = [];
-  for (const version of versions)
+  for (const version of versions.filter(isTested))
     try {
       const fact = await ensureImage(engine, nodeRecipeOf(version), 'registry');
       images.push({ ...fact, role: nodeRole(version) });

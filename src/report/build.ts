@@ -121,6 +121,7 @@ export function buildReport(events: readonly JournalEvent[], around: ReportConte
     disaster: proof,
     topologies: { before: nodesAt('before'), after: nodesAt('after') },
     environment: selectEvents(events, 'environment').at(-1)?.environment ?? null,
+    ...(plan?.untestedEngines && { untestedEngines: plan.untestedEngines }),
     logs: selectFacts(events, 'log'),
     ...(attachments.length > 0 && { attachments }),
     failure: failures[0] ?? null,

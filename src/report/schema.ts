@@ -218,6 +218,10 @@ export const Report = z.object({
   disaster: z.array(z.object({ what: z.string(), id: z.string(), before: z.string(), after: z.string() })),
   topologies: z.object({ before: z.array(TopologyNode), after: z.array(TopologyNode) }),
   environment: Environment.nullable(),
+  untestedEngines: z
+    .array(z.string())
+    .optional()
+    .describe('engine versions of the nodes that swarm-drill was not tested with'),
   logs: z.array(z.object({ node: z.string(), file: z.string(), bytes: count })),
   attachments: z.array(AttachmentFact).optional().describe('files added with `attach`; not redacted'),
   failure: FailureFact.nullable(),

@@ -1,5 +1,6 @@
 // Which engine versions a run needs, and what to say about those that it does not use or can't have.
-import type { Drill } from '../drill/plan.ts';
+import { type Drill, engineVersionsOf } from '../drill/plan.ts';
+import { describeUntested, isTested } from '../support/engine-version.ts';
 import type { LabFacts, EngineVersion } from '../lab/lab.ts';
 
 type Versioned = Pick<Drill, 'name'> & {
@@ -11,11 +12,7 @@ export function requiredEngineVersions(
   drills: readonly Versioned[],
   ofRun: EngineVersion | undefined,
 ): readonly EngineVersion[] {
-  const named = drills.flatMap(({ plan: { engineVersion = ofRun, otherEngineVersions = [] } }) => [
-    engineVersion,
-    ...otherEngineVersions,
-  ]);
-  return [...new Set(named.filter((version) => version !== undefined))];
+  return [...new Set(drills.flatMap(({ plan }) => engineVersionsOf(plan, ofRun)))];
 }
 
 /** Returns what the person who started the run should know, a line each. */
@@ -29,6 +26,9 @@ export function versionNotices(
     ...(ofRun !== undefined && fixed.length > 0
       ? [`--engine-version does not apply to ${fixed.join(', ')}: the drill sets its own engine version`]
       : []),
+    ...requiredEngineVersions(drills, ofRun)
+      .filter((version) => !isTested(version))
+      .map((version) => `lab: ${describeUntested(version)}`),
     ...missingEngines.map(({ version, reason }) => `lab: no nodes with engine ${version}: ${reason}`),
   ];
 }

@@ -31,7 +31,11 @@ test.each([
   ['a drill limit of nothing', ['run', '--drill-limit', '0'], ['minutes above 0 and at most 10000, got "0"']],
   ['an empty objective', ['run', '--rto='], ['seconds above 0, got ""']],
   ['an unknown size', ['run', '--size', 'huge'], ['Expected small, medium, large, got "huge"']],
-  ['an unknown engine version', ['run', '--engine-version', '19'], ['Allowed choices are 20.10, 26.1, 28.5']],
+  [
+    'an engine version that is none',
+    ['run', '--engine-version', '29-dind'],
+    ['a Docker version like 29, 28.5 or 29.1.3, got "29-dind"'],
+  ],
   ['an option without its value', ['run', '--seed'], ["'--seed <text>' argument missing"]],
   [
     'report without a directory',

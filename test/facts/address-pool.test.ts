@@ -1,6 +1,6 @@
 // docs/reference/swarm-facts.md: a forced initialisation and the address pool.
 import { describe, expect, test } from 'vitest';
-import { ENGINE_VERSIONS } from '../../src/lab/lab.ts';
+import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import {
   docker,
   forceNewCluster,

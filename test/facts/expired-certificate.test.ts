@@ -1,6 +1,6 @@
 // docs/reference/swarm-facts.md: a manager with an expired certificate refuses a forced initialisation, until docker-state.json is set aside.
 import { describe, expect, test } from 'vitest';
-import { ENGINE_VERSIONS } from '../../src/lab/lab.ts';
+import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { expiredCertificateOf, NODE_CERTIFICATE, useOwnRoot } from '../support/expired-certificate.ts';
 import { failureOf } from '../support/method-lab.ts';

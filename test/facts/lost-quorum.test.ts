@@ -1,6 +1,6 @@
 // docs/reference/swarm-facts.md: a manager that lost its quorum, and whose engine was started again, takes a forced initialisation.
 import { describe, expect, test } from 'vitest';
-import { ENGINE_VERSIONS } from '../../src/lab/lab.ts';
+import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { monotonic, seconds } from '../../src/support/clock.ts';
 import {
   docker,

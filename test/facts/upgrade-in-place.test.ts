@@ -1,7 +1,7 @@
 // docs/reference/swarm-facts.md: the engine of a manager can be replaced by a newer or an older one, on the same disk.
 import { expect, test } from 'vitest';
 import { requireEngineVersion } from '../../src/lab/image/engine-versions.ts';
-import { ENGINE_VERSIONS } from '../../src/lab/lab.ts';
+import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { imageReference } from '../../src/lab/image/images.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';

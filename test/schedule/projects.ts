@@ -152,7 +152,7 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
   runbooks: { when: 'saturday', files: ['runbooks/*'], workers: 1 },
   // What `init` asks and writes for runbooks and backup jobs in the shape of public ones, and whether that recovers.
   init: { when: 'saturday', files: ['init/*'], workers: 1 },
-  // An ordinary user with Docker and a registry: messages, pulls, drills, what stays.
+  // An ordinary user with Docker and a registry: messages, pulls, drills, what stays; the containerd image store; untested versions.
   docker: {
     when: 'saturday',
     files: ['docker/**/*'],

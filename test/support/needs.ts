@@ -60,6 +60,7 @@ const KNOWN = {
   restic: tool('restic'),
   script: tool('bsdutils'),
   shellcheck: tool('shellcheck'),
+  skopeo: tool('skopeo'),
   slirp4netns: tool('slirp4netns'),
   sqlite3: tool('sqlite3'),
   ssh: { ...tool('openssh-client'), ...allOf('ssh', 'ssh-keygen') },

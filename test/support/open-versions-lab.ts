@@ -2,7 +2,7 @@
 import type { TestProject } from 'vitest/node';
 import { workloadImages } from '../../fixtures/images/recipes.ts';
 import { provideLab } from './provide-lab.ts';
-import { ENGINE_VERSIONS } from '../../src/lab/lab.ts';
+import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 
 export default (project: TestProject): Promise<() => Promise<void>> =>
   provideLab(project, workloadImages, ENGINE_VERSIONS);

@@ -1,5 +1,6 @@
 // What the engine of each node says of itself: its version, whether it takes part in its swarm, and whether its certificate is valid.
 import { X509Certificate } from 'node:crypto';
+import { matchesVersion } from '../../support/engine-version.ts';
 import type { EngineVersion } from '../../lab/lab.ts';
 import type { Check, Observation } from '../../model/check.ts';
 import type { Node } from '../../swarm/node/node.ts';
@@ -28,7 +29,7 @@ export const nodesRunEngine = (swarm: Swarm, expected: EngineVersion): Check => 
   observe: () =>
     observeNodes(swarm, async ({ engine }) => {
       const { ServerVersion } = await engine.info();
-      return ServerVersion.startsWith(`${expected}.`)
+      return matchesVersion(ServerVersion, expected)
         ? undefined
         : `expected engine ${expected}, got ${ServerVersion}`;
     }),

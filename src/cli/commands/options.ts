@@ -2,7 +2,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { SIZES } from '../../drill/plan.ts';
 import { TAGS } from '../../drill/tags.ts';
-import { ENGINE_VERSIONS } from '../../lab/lab.ts';
+import { EXPECTED_VERSION, isEngineVersion, ENGINE_VERSIONS } from '../../support/engine-version.ts';
 import { minutes, type Seconds, seconds } from '../../support/clock.ts';
 import type { Shard } from '../../runner/select/shard.ts';
 import { REDACT } from '../../terminal/audience.ts';
@@ -90,8 +90,8 @@ export const enginesOption = (): Option => engineOption().argParser(repeated(Str
 export const engineVersionOption = (): Option =>
   new Option(
     '--engine-version <version>',
-    "engine version of the nodes, for drills that do not set one (default: the lab's version)",
-  ).choices(ENGINE_VERSIONS);
+    `engine version of the nodes, for drills that do not set one; tested: ${ENGINE_VERSIONS.join(', ')} (default: the lab's version)`,
+  ).argParser(parser(EXPECTED_VERSION, (text) => (isEngineVersion(text) ? text : undefined)));
 
 export const jsonOption = (what: string): Option => new Option('--json', `print ${what} as JSON`);
 

@@ -1,6 +1,7 @@
-// Node images for each engine version: pulled by digest, or built from the Debian release that has the version.
+// Node images for the tested engine versions: pulled by digest, or built from the Debian release that has the version.
 import { DrillError, labFailure } from '../../support/errors.ts';
-import { type DebianRecipe, type EngineVersion, type ImageRecipe, type LabFacts } from '../lab.ts';
+import type { DebianRecipe, EngineVersion, ImageRecipe, LabFacts } from '../lab.ts';
+import { matchesVersion, type TestedVersion } from '../../support/engine-version.ts';
 import { isOffline } from '../named/offline.ts';
 
 const OTHER_PACKAGES = ['iptables', 'iproute2', 'procps', 'mount', 'netcat-openbsd', 'openssl'];
@@ -35,7 +36,7 @@ const debianWith = (version: EngineVersion, suite: string, packages: readonly st
 });
 
 /** Digests are those of multi-platform images. `requireEngineVersion` verifies the version of each node. */
-const RECIPES: Readonly<Record<EngineVersion, Omit<ImageRecipe, 'role'>>> = {
+const RECIPES: Readonly<Record<TestedVersion, Omit<ImageRecipe, 'role'>>> = {
   '20.10': {
     registry: 'docker:20.10-dind@sha256:af96c680a7e1f853ebdd50c1e0577e5df4089b033102546dd6417419564df3b5',
     debian: debianWith('20.10', 'bookworm', ['docker.io']),
@@ -57,13 +58,13 @@ export const nodeRecipe = {
   debian: debian26,
 } satisfies ImageRecipe;
 
-export const nodeRecipeOf = (version: EngineVersion): ImageRecipe => ({ role: 'node', ...RECIPES[version] });
+export const nodeRecipeOf = (version: TestedVersion): ImageRecipe => ({ role: 'node', ...RECIPES[version] });
 
 /** Role of a node image in the lab. @param version default: the lab's own */
 export const nodeRole = (version: EngineVersion | undefined): string =>
   version === undefined ? nodeRecipe.role : `${nodeRecipe.role}-${version}`;
 
-/** The embedded lab builds its images, and never pulls them. */
+/** The embedded lab builds the images of tested versions, and never pulls them. */
 function howToGetNodeImage(kind: LabFacts['kind']): string {
   if (kind === 'embedded')
     return 'Check that this machine can download Debian packages, and run the drill again.';
@@ -80,12 +81,12 @@ export function nodeImage({ kind, images, missingEngines = [] }: LabFacts, versi
   const missing = missingEngines.find((one) => one.version === version);
   if (missing)
     throw labFailure(
-      kind === 'embedded'
+      kind === 'embedded' && missing.hint === undefined
         ? `the image for lab nodes with Docker ${missing.version} could not be built from Debian packages: ${missing.reason}`
         : `this machine has no image for lab nodes with Docker ${missing.version}: ${missing.reason}`,
       {
         code: 'no-image',
-        hint: `${howToGetNodeImage(kind)} Or choose another Docker version, in the drill or with --engine-version.`,
+        hint: `${missing.hint ?? howToGetNodeImage(kind)} Or choose another Docker version, in the drill or with --engine-version.`,
       },
     );
   throw new DrillError(
@@ -100,7 +101,7 @@ export function nodeImage({ kind, images, missingEngines = [] }: LabFacts, versi
 
 /** @param actual as the engine reports it, e.g. `26.1.5+dfsg1` @throws DrillError `engine-version` */
 export function requireEngineVersion(node: string, expected: EngineVersion, actual: string): void {
-  if (actual.startsWith(`${expected}.`)) return;
+  if (matchesVersion(actual, expected)) return;
   throw labFailure(
     `the node ${node} should run Docker ${expected}, but its image contains Docker ${actual}`,
     {

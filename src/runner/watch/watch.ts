@@ -11,7 +11,7 @@ import { rememberAside } from '../jobs/remember-aside.ts';
 import { settingsIn } from '../jobs/settings.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { removeLeftovers } from '../leftovers.ts';
-import { requiredEngineVersions } from '../version-selection.ts';
+import { requiredEngineVersions, versionNotices } from '../version-selection.ts';
 import { selectDrills } from '../select/drill-files.ts';
 import { followKeys } from './keys.ts';
 import { audienceOf } from '../../terminal/audience.ts';
@@ -62,6 +62,7 @@ async function watchInLab(drill: Drill, request: WatchRequest): Promise<boolean>
   });
   const [lab] = opened.labs;
   if (!lab) return false;
+  for (const notice of versionNotices([drill], run.engineVersion, lab)) print(notice);
   let reopen = false;
   const watched = startDrillProcess({
     drill,

@@ -41,6 +41,11 @@ test.each([
   [{ topology: { managers: 8, workers: 0 } }, 'expected 1 to 7 managers, got 8'],
   [{ topology: { managers: 1, workers: 10.5 } }, 'expected 0 to 10 workers, got 10.5'],
   [{ objectives: { rto: seconds(0) } }, 'expected an RTO above 0 seconds, got 0'],
+  [{ engineVersion: 29 as never }, 'expected a Docker version like 29, 28.5 or 29.1.3 as a string, got 29'],
+  [
+    { otherEngineVersions: ['29' as const, 'latest' as never] },
+    'expected a Docker version like 29, 28.5 or 29.1.3 as a string, got "latest"',
+  ],
   [{ tags: [] }, 'expected tags (one or several of smoke, nightly, weekly), got []'],
   [
     { tags: ['smoke' as const, 'hourly' as never] },

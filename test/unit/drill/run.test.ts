@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Application, Plan } from '../../../src/drill/plan.ts';
 import { renderReport } from '../../../src/report/html.ts';
 import type { Check } from '../../../src/model/check.ts';
+import { listWarnings } from '../../../src/report/view/drill/notices-view.ts';
 import { buildFigures } from '../../../src/report/view/drill/objectives-view.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { DrillError } from '../../../src/support/errors.ts';
@@ -275,6 +276,21 @@ test.concurrent('records the drill’s own objectives next to those of the comma
   });
   expect(buildFigures(replaced)[0]?.note).toBe('RTO 400 s (drill: 60 s)');
   expect(await runInMemory(plan)).not.toHaveProperty('drillObjectives');
+});
+
+test.concurrent('warns in the report of the engine versions that were never tested', async () => {
+  const report = await runInMemory({
+    ...recoveredPlan(),
+    engineVersion: '29',
+    otherEngineVersions: ['28.5'],
+  });
+  expect(report).toMatchObject({ verdict: 'recovered', untestedEngines: ['29'] });
+  expect(listWarnings(report)).toMatchObject([
+    { text: expect.stringContaining('not been tested with Docker 29') as string },
+  ]);
+  expect(await runInMemory({ ...recoveredPlan(), engineVersion: '28.5' })).not.toHaveProperty(
+    'untestedEngines',
+  );
 });
 
 test.concurrent('says why it was stopped, and not how a program ended that was stopped with it', async () => {

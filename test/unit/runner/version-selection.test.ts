@@ -23,3 +23,10 @@ test('says which drills keep their version, and which version is missing', () =>
   ]);
   expect(versionNotices([any, upgrade], undefined, {})).toEqual([]);
 });
+
+test('says that a version is untested, if a drill uses it', () => {
+  expect(versionNotices([any], '29', {})).toEqual([
+    'lab: swarm-drill has not been tested with Docker 29 in its lab nodes',
+  ]);
+  expect(versionNotices([upgrade], '29', {}).join()).not.toContain('tested');
+});

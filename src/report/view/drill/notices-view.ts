@@ -1,5 +1,6 @@
 // What needs the reader's attention: failures, warnings, and what was not checked, each with the next command if there is one.
 import { describeShare } from '../../../drill/describe-part.ts';
+import { describeUntested } from '../../../support/engine-version.ts';
 import { splitAdvice } from '../../../model/advised-text.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import { isOfKind } from '../../../model/released-words.ts';
@@ -59,8 +60,12 @@ export const listUnproven = ({ checks }: Report): Notice[] =>
   checks.filter((check) => isUnresolved(check) && check.required).flatMap(noticesOf);
 
 export function listWarnings(report: Report): Notice[] {
-  const { checks } = report;
+  const { checks, untestedEngines = [] } = report;
   return [
+    ...untestedEngines.map((version) => ({
+      text: describeUntested(version),
+      next: 'If the drill does not recover, compare it with a run on a tested version',
+    })),
     ...refusalsOf(report).map(({ subject, detail, fix }) => ({
       text: `A real restore would refuse to start. ${subject}: ${detail}`,
       next: fix,

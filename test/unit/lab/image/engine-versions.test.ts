@@ -7,8 +7,9 @@ import {
   nodeRole,
   requireEngineVersion,
 } from '../../../../src/lab/image/engine-versions.ts';
+import { isEngineVersion, ENGINE_VERSIONS } from '../../../../src/support/engine-version.ts';
 import { recipeKey } from '../../../../src/lab/image/debian.ts';
-import { type LabFacts, ENGINE_VERSIONS } from '../../../../src/lab/lab.ts';
+import type { LabFacts } from '../../../../src/lab/lab.ts';
 
 const image = (role: string) => ({
   role,
@@ -50,6 +51,10 @@ test.each([
   ['28.5', '28.5.2', true],
   ['28.5', '28.50.1', false],
   ['20.10', '26.1.5', false],
+  ['29', '29.1.3', true],
+  ['29.1.3', '29.1.3', true],
+  ['26.1.5', '26.1.5+dfsg1', true],
+  ['29.1.3', '29.1.30', false],
 ] as const)('of a node that should have %s, %s is accepted: %s', (expected, actual, accepted) => {
   const check = (): void => requireEngineVersion('manager-1', expected, actual);
   if (accepted) expect(check).not.toThrow();
@@ -57,6 +62,12 @@ test.each([
     expect(check).toThrow(
       `the node manager-1 should run Docker ${expected}, but its image contains Docker ${actual}`,
     );
+});
+
+test('accepts one to three numbers as a version, and nothing else', () => {
+  const versions = ['29', '29.1', '29.1.3', '19.03', ...ENGINE_VERSIONS];
+  const nonsense = ['', '2', '290', '29.', 'v29', '29-dind', '29.1.3.4', '29\n', 'latest', '29@sha256:a'];
+  expect([...versions, ...nonsense].filter(isEngineVersion)).toEqual(versions);
 });
 
 test('has a separate image for each version, pinned by digest, and builds the default one only once', () => {
