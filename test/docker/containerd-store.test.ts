@@ -93,6 +93,7 @@ describe(
       const { registry, engine } = host;
       await registry.add('library/docker:28.5.2-dind', nodeRecipe);
       await registry.add('library/debian:trixie-slim', toolsRecipe);
+      await registry.add('library/postgres:17.6-trixie', postgresImage);
       await registry.add('shop/db:1', postgresImage, { Healthcheck: HEALTHCHECK });
       for (const name of ['shop/archived:1', 'shop/pinned:1']) await registry.add(name, valkeyImage);
       // An import compresses the layers that the registry has uncompressed.
@@ -109,11 +110,13 @@ describe(
       expect(exitCode, `${stdout}${stderr}`).toBe(0);
       expect(stdout).toMatch(/^recovered: single-manager: /m);
       expect(stdout).toMatch(/^recovered: shop: /m);
-      const exported = [...stdout.matchAll(/can't save the image (\S+):\w+: .* Exporting/g)].map(
+      const exported = [...stdout.matchAll(/can't save the image ([^\s:]+):\S+: .* Exporting/g)].map(
         ([, name]) => name,
       );
       expect(exported.sort()).toEqual(
-        run === 'first' ? ['registry.example/shop/db', 'swarm-drill/tools-on-debian-trixie-slim'] : [],
+        run === 'first'
+          ? ['postgres', 'registry.example/shop/db', 'swarm-drill/tools-on-debian-trixie-slim']
+          : [],
       );
       expect(stdout.match(/\w+(?= ran a different image)/g)).toEqual(['outdated']);
       expect(Object.values(await findLabelled(host.engine, RUN_LABEL)).flat()).toEqual([]);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodeRecipe } from '../../src/lab/image/engine-versions.ts';
 import { toolsRecipe } from '../../src/lab/image/images.ts';
+import { postgresImage } from '../../src/lab/image/recipes.ts';
 import type { Report } from '../../src/report/schema.ts';
 import { AsyncDisposableStack } from '../../src/support/backports/backports.ts';
 import { DockerHost } from '../support/docker/docker-host.ts';
@@ -23,6 +24,7 @@ describe(
       for (const tag of ['28.5.2', '26', '29.1'])
         await host.registry.add(`library/docker:${tag}-dind`, nodeRecipe);
       await host.registry.add('library/debian:trixie-slim', toolsRecipe);
+      await host.registry.add('library/postgres:17.6-trixie', postgresImage);
     }, 120_000);
     afterAll(() => undo.disposeAsync(), 60_000);
 
