@@ -1,15 +1,17 @@
 // The routing mesh and virtual IPs: real traffic through every node, if the kernel supports it.
-import { text } from 'node:stream/consumers';
+import { orTimedOut } from '../support/abort.ts';
 import { seconds } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
 import { waitUntil } from '../support/poll.ts';
-import { hasIpvs } from '../swarm/node/kernel.ts';
+import { scaled } from '../support/timeout-scale.ts';
 import type { Node } from '../swarm/node/node.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 import type { Check } from '../model/check.ts';
 
 /** A new node may learn the addresses of the others' tasks only with the next sync of all, 30 s later (moby#47396). */
 const LIMIT = seconds(45);
+const ANSWER_LIMIT = seconds(5);
+const LONGEST_LINE = 80;
 
 /**
  * Sends an HTTP request for `path` to the published `port` on every node, and expects status 200. Unproven if the kernel has no IPVS:
@@ -21,8 +23,7 @@ export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'
   doesNotProve: 'that a load balancer in front of it finds the nodes',
   covers: ['routing mesh'],
   async observe() {
-    const [first] = swarm.nodes;
-    if (!first || !(await hasIpvs(first)))
+    if (!swarm.kernel.hasIpvs)
       return {
         unproven: 'the kernel has no IPVS (ip_vs): virtual IPs and the routing mesh carry no traffic here',
       };
@@ -34,9 +35,9 @@ export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'
             const answer = await ask(node, port, path);
             return /^HTTP\/1\.[01] 200/.test(answer)
               ? { done: undefined }
-              : { notYet: answer.slice(0, 80) || 'no answer' };
+              : { notYet: answer || 'no answer' };
           },
-          { limit: LIMIT },
+          { limit: LIMIT, blame: 'finding' },
         ).catch((error: unknown) => reasonOf(error)),
       ),
     );
@@ -47,11 +48,17 @@ export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'
   },
 });
 
+/** Returns the status line. A server may keep the connection open, and many drop a request whose client has closed its side. */
 async function ask(node: Node, port: number, path: string): Promise<string> {
   const socket = await node.dial(port, node.address);
-  const limit = setTimeout(() => socket.destroy(), 5000);
-  socket.write(`GET ${path} HTTP/1.0\r\nHost: mesh\r\n\r\n`);
-  return text(socket)
-    .catch((error: unknown) => String(error))
-    .finally(() => clearTimeout(limit));
+  const readLine = async (): Promise<string> => {
+    socket.write(`GET ${path} HTTP/1.0\r\nHost: mesh\r\n\r\n`);
+    let answer = '';
+    for await (const chunk of socket) {
+      answer += String(chunk);
+      if (answer.includes('\n') || answer.length > LONGEST_LINE) break;
+    }
+    return answer.slice(0, LONGEST_LINE).split(/\r?\n/)[0] ?? '';
+  };
+  return orTimedOut(scaled(ANSWER_LIMIT), readLine).finally(() => socket.destroy());
 }

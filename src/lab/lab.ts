@@ -24,11 +24,19 @@ export interface LabFacts {
   readonly images: readonly ImageFact[];
   /** The volume with the unpacked workload images, from which the disks of nodes are made. */
   readonly template: string;
+  /** What the kernel under the nodes can do. Default: not known, which counts as nothing. */
+  readonly kernel?: readonly KernelFeature[];
   /** Requested engine versions that could not be prepared. */
   readonly missingEngines?: readonly MissingEngine[];
   /** Requested images that were not found. */
   readonly missingImages?: readonly MissingImage[];
 }
+
+/**
+ * Without `ip_vs`, virtual IPs and the routing mesh carry no traffic, although everything looks healthy. Without `esp`, encrypted overlay
+ * networks carry none between nodes.
+ */
+export type KernelFeature = 'overlay' | 'vxlan' | 'ip_vs' | 'esp';
 
 export interface MissingImage {
   readonly name: string;

@@ -10,7 +10,7 @@ import { howToReach } from './engine/reach.ts';
 import { findUnavailable } from './image/ask.ts';
 import { unavailableError } from './image/availability.ts';
 import { nodeRecipe } from './image/engine-versions.ts';
-import { isNamed, isRecipe, toolsRecipe } from './image/images.ts';
+import { imageReference, isNamed, isRecipe, toolsRecipe } from './image/images.ts';
 import { pullUntested } from './image/untested-versions.ts';
 import type { Lab, LabOptions } from './lab.ts';
 import { factsOf, findImages } from './named/find.ts';
@@ -20,6 +20,7 @@ import { withProgress } from './progress.mjs';
 import { requireFit } from './settings.ts';
 import { sweep } from './sweep.ts';
 import { chooseEngine } from './choose-engine.ts';
+import { probeKernel } from './kernel.ts';
 
 /** @throws DrillError as `chooseEngine`; `engine-in-swarm`; `no-image` */
 export const openLab = ({ progress = () => {}, ...options }: LabOptions): Promise<Lab> =>
@@ -28,8 +29,15 @@ export const openLab = ({ progress = () => {}, ...options }: LabOptions): Promis
 async function findLab(options: LabOptions): Promise<Lab> {
   await sweepPrivateFolders();
   const chosen = await chooseEngine(options);
-  if (chosen.kind === 'embedded') return openEmbedded(options);
-  return openEngine(chosen.address, options, { isFound: chosen.kind === 'found' });
+  await using opened = new AsyncDisposableStack();
+  const lab = opened.use(
+    chosen.kind === 'embedded'
+      ? await openEmbedded(options)
+      : await openEngine(chosen.address, options, { isFound: chosen.kind === 'found' }),
+  );
+  const kernel = await probeKernel(connect(lab.host), imageReference(lab, toolsRecipe.role));
+  opened.move();
+  return { ...lab, kernel };
 }
 
 /** Opens a lab on each engine, or on one that is found if none is named. Closes all if one fails. @throws as `openLab` */

@@ -144,13 +144,16 @@ export const retryAsWritten: typeof retryWhile = (what, attempt, endsByItself, o
  * don't pile up. A look that fails is ignored. It does not keep the program from exiting.
  */
 export function pollEvery(pauseMs: number, look: () => Promise<unknown>): Disposable {
-  const end = new AbortController();
-  const repeat = async (): Promise<never> => {
-    for (;;) {
-      await sleep(pauseMs, undefined, { signal: end.signal, ref: false });
-      await look().catch(() => undefined);
-    }
+  let isOver = false;
+  const lookAndPause = async (): Promise<void> => {
+    await look().catch(() => undefined);
+    if (!isOver) timer.refresh();
   };
-  repeat().catch(() => undefined);
-  return { [Symbol.dispose]: () => end.abort() };
+  const timer = setTimeout(() => void lookAndPause(), pauseMs).unref();
+  return {
+    [Symbol.dispose]() {
+      isOver = true;
+      clearTimeout(timer);
+    },
+  };
 }

@@ -191,6 +191,12 @@ export class Swarm {
     return disk && join(disk, 'volumes', source, '_data');
   }
 
+  /** @internal What the kernel of its nodes can do. */
+  get kernel(): { readonly hasIpvs: boolean; readonly hasEsp: boolean } {
+    const { kernel = [] } = this.lab;
+    return { hasIpvs: kernel.includes('ip_vs'), hasEsp: kernel.includes('esp') };
+  }
+
   /** @internal Whether containers of the node can mount the folders of this process. Those of a lab never can. */
   isThisMachine(_node: Node): boolean {
     return false;

@@ -1,11 +1,11 @@
-// Checks whether drills can run on this machine, and says how to fix problems. Changes nothing.
+// Checks whether drills can run on this machine, and says how to fix problems. Downloads and keeps nothing.
 import { platform } from 'node:os';
-import { addressOfContext, namedEngine, isEmbedded } from '../engine/contexts.ts';
+import { namedEngine, isEmbedded } from '../engine/contexts.ts';
 import { findEngine } from '../engine/endpoint.ts';
 import { isForbidden } from '../engine/reach.ts';
 import { checkEmbeddedLab } from './embedded-rows.ts';
 import { checkEngine } from './engine-rows.ts';
-import { checkKernel, OTHER_KERNEL } from './kernel-rows.ts';
+import { checkKernelOf, checkThisKernel, OTHER_KERNEL } from './kernel-rows.ts';
 import { checkProjects } from './project-rows.ts';
 import { type DoctorRow, ok } from './row.ts';
 
@@ -22,14 +22,13 @@ export async function runDoctor(engine?: string) {
     usesEmbedded ? checkEmbeddedLab() : [],
   ]);
   const deciding = usesEmbedded ? labRows : engineRows;
-  const address = named === undefined ? 'unix:' : (addressOfContext(named) ?? named);
-  const isHere = platform() === 'linux' && address.startsWith('unix:');
+  const withoutEngine = named === undefined && platform() === 'linux' ? checkThisKernel() : [OTHER_KERNEL];
   const observed: DoctorRow[] = [
     ok('Node.js', `${process.version} on ${platform()} ${process.arch}`),
     ...engineRows,
     ...labRows,
     ...(await checkProjects(engine)),
-    ...(isHere ? checkKernel() : [OTHER_KERNEL]),
+    ...(usesEmbedded || found.host === undefined ? withoutEngine : await checkKernelOf(found.host)),
   ];
   return { observed, lab: deciding.every(({ state }) => state !== "can't") };
 }

@@ -1,33 +1,65 @@
 // What `doctor` finds of the kernel, on which the nodes run, too.
 import { existsSync, readFileSync } from 'node:fs';
-import { release } from 'node:os';
+import { hostname, release } from 'node:os';
 import { join } from 'node:path';
+import { reasonOf } from '../../support/errors.ts';
+import { connect } from '../engine/connect.ts';
+import { openEndpoint } from '../engine/endpoint.ts';
+import { findImage, toolsRecipe } from '../image/images.ts';
+import { probeKernel } from '../kernel.ts';
+import type { KernelFeature } from '../lab.ts';
 import { type DoctorRow, ok } from './row.ts';
 
-export const OTHER_KERNEL: DoctorRow = {
+const MODULES = [
+  { module: 'overlay', state: "can't", consequence: 'lab nodes have no fast storage driver' },
+  { module: 'vxlan', state: 'unproven', consequence: 'overlay networks carry no traffic between nodes' },
+  { module: 'ip_vs', state: 'unproven', consequence: 'virtual IPs and the routing mesh carry no traffic' },
+] as const;
+
+const notChecked = (why: string): DoctorRow => ({
   subject: 'kernel',
   state: 'unproven',
-  detail:
-    'not checked, because the Docker engine may run on another machine; each drill checks the kernel features that it needs',
-};
+  detail: `not checked, because ${why}; each drill checks the kernel features that it needs`,
+});
 
-/** Kernel features that nodes need. */
-export function checkKernel(): DoctorRow[] {
-  return [
-    kernelPart('overlay', "can't", 'lab nodes have no fast storage driver'),
-    kernelPart('vxlan', 'unproven', 'overlay networks carry no traffic between nodes'),
-    kernelPart('ip_vs', 'unproven', 'virtual IPs and the routing mesh carry no traffic'),
-    existsSync('/sys/fs/cgroup/cgroup.controllers')
-      ? ok('cgroups', 'version 2')
-      : {
-          subject: 'cgroups',
-          state: 'unproven',
-          detail:
-            'this machine uses version 1, which Docker has deprecated. Drills work with it today, but may not with a future Docker release. You need not change anything now',
-        },
-    ...checkProfiles(readProfiles()),
-  ];
+export const OTHER_KERNEL = notChecked('the Docker engine may run on another machine');
+
+/** For the embedded lab, and an engine on this machine. It loads no module: a run does. */
+export const checkThisKernel = (): DoctorRow[] => [
+  ...moduleRows(release(), (module) => isLoaded(module) || isAvailable(module)),
+  cgroupRow(existsSync('/sys/fs/cgroup/cgroup.controllers')),
+  ...checkProfiles(readProfiles()),
+];
+
+/** A socket on this machine may lead to another kernel, as that of Docker Desktop or of a tunnel does. */
+export async function checkKernelOf(address: string): Promise<DoctorRow[]> {
+  await using endpoint = await openEndpoint(address);
+  const engine = connect(endpoint.host);
+  const { KernelVersion, Name, CgroupVersion } = await engine.info();
+  if (KernelVersion === release() && Name === hostname()) return checkThisKernel();
+  const cgroups = CgroupVersion === undefined ? [] : [cgroupRow(CgroupVersion !== '1')];
+  try {
+    const tools = await findImage(engine, toolsRecipe, 'registry');
+    if (!tools) {
+      const why = `the engine runs on ${Name} (kernel ${KernelVersion}), and gets the image for this check with its first drill`;
+      return [notChecked(why), ...cgroups];
+    }
+    const features = await probeKernel(engine, tools.reference);
+    return [...moduleRows(KernelVersion, (module) => features.includes(module)), ...cgroups];
+  } catch (error) {
+    return [notChecked(`the container for this check failed (${reasonOf(error)})`), ...cgroups];
+  }
 }
+
+const cgroupRow = (isVersion2: boolean): DoctorRow =>
+  isVersion2
+    ? ok('cgroups', 'version 2')
+    : {
+        subject: 'cgroups',
+        state: 'unproven',
+        detail:
+          "the engine's machine uses version 1, which Docker has deprecated. Drills work with it today, but may not with a future Docker release. You need not change anything now",
+      };
 
 /** AppArmor attaches a profile by the path of a program, also in the containers of a node. @param loaded a line for each profile */
 export function checkProfiles(loaded: string): DoctorRow[] {
@@ -55,27 +87,17 @@ function readProfiles(): string {
   }
 }
 
-function kernelPart(module: string, state: "can't" | 'unproven', consequence: string): DoctorRow {
-  const subject = `kernel: ${module}`;
-  if (isLoaded(module) || (isAvailable(module) && !NOT_LOADED_ON_DEMAND.includes(module)))
-    return ok(subject, `available in kernel ${release()}`);
-  if (isAvailable(module))
+const moduleRows = (version: string, has: (module: KernelFeature) => boolean): DoctorRow[] =>
+  MODULES.map(({ module, state, consequence }) => {
+    const subject = `kernel: ${module}`;
+    if (has(module)) return ok(subject, `available in kernel ${version}`);
     return {
       subject,
       state,
-      detail: `the module is not loaded, so ${consequence}`,
-      fix: `Run \`sudo modprobe ${module}\`.`,
+      detail: `kernel ${version} does not have this module, so ${consequence}`,
+      fix: `On the engine's machine, install the package of your distribution that provides the module ${module}, or boot a kernel that has it.`,
     };
-  return {
-    subject,
-    state,
-    detail: `kernel ${release()} does not have this module, so ${consequence}`,
-    fix: `Install the package of your distribution that provides the module ${module}, or boot a kernel that has it.`,
-  };
-}
-
-/** Docker runs `modprobe` for it, which can't reach the host's modules from inside a node. */
-const NOT_LOADED_ON_DEMAND = ['ip_vs'];
+  });
 
 /** Modules that have parameters, as these do, are in /sys also when they are built in. */
 const isLoaded = (module: string): boolean => existsSync(`/sys/module/${module}`);

@@ -29,6 +29,7 @@ export interface EngineInfo {
   readonly SecurityOptions?: readonly string[] | null;
   /** `none` if the engine may not limit containers. */
   readonly CgroupDriver?: string;
+  readonly CgroupVersion?: '1' | '2';
   readonly RegistryConfig?: { readonly Mirrors?: readonly string[] | null } | null;
   /** OCI runtimes, by name. */
   readonly Runtimes?: Readonly<Record<string, unknown>> | null;

@@ -8,7 +8,6 @@ import { commandLine } from '../../support/program/shell.ts';
 import { step, operatorCommand } from '../../support/trace.ts';
 import { stackDeployOptions } from '../../swarm/docker-cli.ts';
 import { editMember } from '../../swarm/membership.ts';
-import { hasEsp, hasIpvs } from '../../swarm/node/kernel.ts';
 import { editService, updateByForce } from '../../swarm/service/edit-service.ts';
 import type { StackFacts } from '../compose/facts.ts';
 import { servicesOf, type Session } from './session.ts';
@@ -23,7 +22,7 @@ import type { ServiceSpec } from '../../lab/engine/api.ts';
  * @throws DrillError `stack-refused` with the reason of `docker stack deploy`
  */
 export async function deployStacks(session: Session): Promise<string[]> {
-  const adapted = await adaptStacks(session);
+  const adapted = adaptStacks(session);
   for (const [index, stack] of session.stacks.entries())
     await deployStack(session, stack, adapted[index]?.overlay ?? {});
   const edits = adapted.flatMap((one) => [...one.edits]);
@@ -31,12 +30,10 @@ export async function deployStacks(session: Session): Promise<string[]> {
   return adapted.flatMap(({ differences }) => differences);
 }
 
-export async function adaptStacks(session: Session) {
+export function adaptStacks(session: Session) {
   const { swarm, stacks, nodes, leftOut, addedVolumes, reach } = session;
-  const manager = await swarm.manager();
-  const kernel = { hasIpvs: await hasIpvs(manager), hasEsp: await hasEsp(manager) };
   return stacks.map((stack) =>
-    adaptStack(stack, { ...kernel, dropped: nodes.dropped, leftOut, addedVolumes, reach }),
+    adaptStack(stack, { ...swarm.kernel, dropped: nodes.dropped, leftOut, addedVolumes, reach }),
   );
 }
 

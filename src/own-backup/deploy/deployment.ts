@@ -14,7 +14,7 @@ const stackDeployment = (session: Session): Deployment => ({
     await createExternals(session.swarm, lacking, values);
     return deployStacks(session);
   },
-  describeChanges: async () => (await adaptStacks(session)).flatMap(({ differences }) => differences),
+  describeChanges: async () => adaptStacks(session).flatMap(({ differences }) => differences),
   // A swarm starts them by itself.
   release: (_limit, services) => releaseServices(session, services),
   hold: () => holdServices(session),

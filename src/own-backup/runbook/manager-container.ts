@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { managerWith } from '../../lab/image/recipes.ts';
 import { TOOL_LABEL } from '../../lab/labels.ts';
 import { createTool, removeTool, uploadFiles } from '../../lab/tool-container.ts';
-import { hasEsp, hasIpvs } from '../../swarm/node/kernel.ts';
 import type { Node } from '../../swarm/node/node.ts';
 import type { Reach } from '../deploy/reach.ts';
 import type { Session } from '../deploy/session.ts';
@@ -44,8 +43,7 @@ export async function withManagerContainer<T>(
   const { engine } = node;
   const others = paths.filter((path) => !SHARED.some((shared) => isWithin(path, shared)));
   const settings = {
-    hasIpvs: await hasIpvs(node),
-    hasEsp: await hasEsp(node),
+    ...swarm.kernel,
     nodes: swarm.nodes.map(({ name }) => name),
     leftOut: [...leftOut],
     tool: TOOL_LABEL,

@@ -60,7 +60,7 @@ test('fails with the error of the input', async () => {
 });
 
 test('does not cut off the output of a process that has all of its input, however long its end takes', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   try {
     const abort = vi.fn();
     const running = { ...endsAfterFirstInput(5000), abort };
@@ -74,7 +74,7 @@ test('does not cut off the output of a process that has all of its input, howeve
 });
 
 test('does not cut off a process that gets the rest of its input while the engine is asked whether it has ended', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   try {
     const abort = vi.fn();
     let answer: (ended: boolean) => void = () => undefined;
@@ -96,7 +96,7 @@ test('does not cut off a process that gets the rest of its input while the engin
 });
 
 test('asks whether a process has ended that reads no more of its input', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval'] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   try {
     let fail: (error: Error) => void = () => undefined;
     const io = new Duplex({ read() {}, write: (_chunk, _encoding, done) => void (fail = done) });
