@@ -132,12 +132,12 @@ export async function retryWhile<T>(
 }
 
 /** `waitUntil` for the code of drills and workloads: a limit that their author wrote is exact. */
-export const waitAsWritten: typeof waitUntil = (what, predicate, options = {}) =>
-  waitUntil(what, predicate, { isExact: options.limit !== undefined, ...options });
+export const waitAsWritten: typeof waitUntil = (what, predicate, options) =>
+  waitUntil(what, predicate, { isExact: options?.limit !== undefined, ...options });
 
 /** `retryWhile` for the code of drills and workloads. */
-export const retryAsWritten: typeof retryWhile = (what, attempt, endsByItself, options = {}) =>
-  retryWhile(what, attempt, endsByItself, { isExact: options.limit !== undefined, ...options });
+export const retryAsWritten: typeof retryWhile = (what, attempt, endsByItself, options) =>
+  retryWhile(what, attempt, endsByItself, { isExact: options?.limit !== undefined, ...options });
 
 /**
  * Calls `look` after each pause until it is disposed of. The pause begins when the last look has ended, so that looks at a slow engine

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ServiceInspection, TaskInspection } from '../../../../src/lab/engine/api.ts';
 import type { Engine } from '../../../../src/lab/engine/engine.ts';
-import { findMissingTasks } from '../../../../src/swarm/service/convergence.ts';
+import { findMissingTasks, firstStarts } from '../../../../src/swarm/service/convergence.ts';
 import type { Node } from '../../../../src/swarm/node/node.ts';
 
 const BIND = 'invalid mount config for type "bind": bind source path does not exist: /srv/gone';
@@ -117,3 +117,16 @@ test.for([
     expect(await missing(1, [task])).toBeUndefined();
   },
 );
+
+test('a slow first start is still going on, and the start after a crash is not', async () => {
+  const starts = firstStarts();
+  const see = async (...states: State[]) => {
+    starts.see((await missing(1, states))?.starting ?? []);
+    return starts.isAnyOngoing();
+  };
+  expect(await see({ State: 'pending', Err: 'no suitable node' })).toBe(false);
+  expect(await see({ State: 'preparing' })).toBe(true);
+  expect(await see({ State: 'starting' })).toBe(true);
+  const crashed = { State: 'failed', Err: 'task: non-zero exit (1)', desired: 'shutdown' };
+  expect(await see(crashed, { State: 'starting' })).toBe(false);
+});
