@@ -160,6 +160,8 @@ export const PROJECTS: Readonly<Record<string, Project>> = {
     limit: 600,
     env: { SWARM_DRILL_OFFLINE: '' },
   },
+  // Drills and a real restore in a slow guest whose kernel has IPVS.
+  ipvs: { when: 'sunday', files: ['ipvs/*'], workers: 1 },
   // The package and a drill on each Node.js.
   'node-versions': { when: 'saturday', files: ['node-versions/*'], workers: 1, limit: 900 },
   // Real Gitea, MediaWiki and DokuWiki: two good nights, and each damage on a first night.

@@ -55,6 +55,10 @@ const KNOWN = {
   groovyc: large('groovy', 'default-jre-headless'),
   promtool: large('prometheus'),
   python3: tool('python3'),
+  QEMU: {
+    ...large('qemu-system-x86', 'socat', 'e2fsprogs', 'iproute2'),
+    ...allOf('qemu-system-x86_64', 'socat', 'mke2fs', 'ip'),
+  },
   qpdf: tool('qpdf'),
   rclone: tool('rclone'),
   restic: tool('restic'),
