@@ -2,7 +2,6 @@
 import Docker from 'dockerode';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { Agent } from 'node:http';
 import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
@@ -12,6 +11,7 @@ import { reasonOf, usage } from '../../support/errors.ts';
 import { configDirectory } from './contexts.ts';
 import { type Engine, engineOver } from './engine.ts';
 import { dialThrough } from './process.ts';
+import { DialingAgent } from './dialing-agent.ts';
 
 /** @throws DrillError `usage` */
 export function clientAt(host: string): Docker {
@@ -93,14 +93,7 @@ export function clientInside(outer: Engine, container: string, root?: string): D
     }
     return dialThrough(outer, container, dialStdio);
   };
-  const agent = new Agent({ keepAlive: true, maxSockets: 8 });
-  agent.createConnection = (_options, done: (error: Error | null, socket?: Duplex) => void) => {
-    dial().then(
-      (socket) => done(null, socket),
-      (error: unknown) => done(error as Error),
-    );
-    return undefined;
-  };
+  const agent = new DialingAgent(dial);
   return createClient({ protocol: 'http', host: 'node', port: 80, agent } as Docker.DockerOptions);
 }
 
