@@ -9,7 +9,7 @@ import { findImage, toolsRecipe } from '../../src/lab/image/images.ts';
 import type { Report } from '../../src/report/schema.ts';
 import { bootGuest, type Guest } from '../support/guest/guest.ts';
 import { needs } from '../support/needs.ts';
-import { MAIN } from '../support/program.ts';
+import { MAIN, ROOT } from '../support/program.ts';
 
 const env = { NO_COLOR: '1', SWARM_DRILL_TIMEOUT_SCALE: '5' };
 
@@ -28,18 +28,21 @@ describe('a kernel with IPVS', needs('root', 'QEMU', { 'x86-64': process.arch ==
     await rm(cwd, { recursive: true, force: true });
   });
 
-  const swarmDrill = (...args: string[]) =>
-    execa(process.execPath, [MAIN, ...args], { cwd, env, reject: false, all: true });
+  const swarmDrill = (args: string[], project = cwd) =>
+    execa(process.execPath, [MAIN, ...args], { cwd: project, env, reject: false, all: true });
 
-  async function expectRecovered(file: string, name: string): Promise<Report> {
-    const { exitCode, all } = await swarmDrill('run', file, '--engine', engine, '--rto', '30m', '--no-check');
+  /** @param project the directory that has the drill */
+  async function expectRecovered(file: string, name: string, project = cwd): Promise<Report> {
+    const reports = join(cwd, 'reports');
+    const args = ['run', file, '--engine', engine, '--rto', '30m', '--no-check', '--reports', reports];
+    const { exitCode, all } = await swarmDrill(args, project);
     expect(exitCode, all).toBe(0);
-    return JSON.parse(await readFile(join(cwd, 'reports/latest', name, 'report.json'), 'utf8')) as Report;
+    return JSON.parse(await readFile(join(reports, 'latest', name, 'report.json'), 'utf8')) as Report;
   }
 
   // The first drill of the guest: nothing has loaded the module yet.
   test('the routing mesh of two restored nodes answers, and a node without its rule does not', async () => {
-    const { checks } = await expectRecovered(join(import.meta.dirname, 'mesh.drill.ts'), 'mesh');
+    const { checks } = await expectRecovered('test/ipvs/mesh.drill.ts', 'mesh', ROOT);
     const named = (name: string) => checks.find((check) => check.name.startsWith(name));
     expect(named('routing mesh answers')).toMatchObject({ result: 'pass', compared: 2 });
     expect(named('readers reach notes')).toMatchObject({ result: 'pass', compared: 2 });
@@ -48,7 +51,7 @@ describe('a kernel with IPVS', needs('root', 'QEMU', { 'x86-64': process.arch ==
 
   test("doctor describes the engine's kernel, and not this machine's", async () => {
     const { KernelVersion } = await connect(engine).info();
-    const { stdout } = await swarmDrill('doctor', '--engine', engine, '--json');
+    const { stdout } = await swarmDrill(['doctor', '--engine', engine, '--json']);
     expect((JSON.parse(stdout) as { observed: unknown }).observed).toContainEqual({
       subject: 'kernel: ip_vs',
       state: 'ok',
@@ -57,7 +60,7 @@ describe('a kernel with IPVS', needs('root', 'QEMU', { 'x86-64': process.arch ==
   });
 
   test('the example recovers', async () => {
-    await swarmDrill('init', '--example');
+    await swarmDrill(['init', '--example']);
     await expectRecovered('drills/example.drill.yml', 'example');
   });
 
@@ -74,7 +77,7 @@ describe('a kernel with IPVS', needs('root', 'QEMU', { 'x86-64': process.arch ==
     onTestFinished(async () => {
       await docker('swarm', 'leave', '--force');
     });
-    const { exitCode, all } = await swarmDrill('restore', 'site', '--engine', engine, '--yes');
+    const { exitCode, all } = await swarmDrill(['restore', 'site', '--engine', engine, '--yes']);
     expect(exitCode, all).toBe(0);
     const ask = 'import urllib.request as r; print(r.urlopen("http://127.0.0.1:8080/").read())';
     expect(await docker('run', '--rm', '--network', 'host', reference, 'python3', '-c', ask)).toContain(
