@@ -50,7 +50,9 @@ export const routingMeshAnswers = (swarm: Swarm, port: number, path = '/healthz'
 
 /** Returns the status line. A server may keep the connection open, and many drop a request whose client has closed its side. */
 async function ask(node: Node, port: number, path: string): Promise<string> {
-  const socket = await node.dial(port, node.address);
+  const limit = scaled(ANSWER_LIMIT);
+  // Without a limit of its own, each attempt would leave a program on the node that still tries to connect.
+  const socket = await node.dial(port, node.address, limit);
   const readLine = async (): Promise<string> => {
     socket.write(`GET ${path} HTTP/1.0\r\nHost: mesh\r\n\r\n`);
     let answer = '';
@@ -60,5 +62,5 @@ async function ask(node: Node, port: number, path: string): Promise<string> {
     }
     return answer.slice(0, LONGEST_LINE).split(/\r?\n/)[0] ?? '';
   };
-  return orTimedOut(scaled(ANSWER_LIMIT), readLine).finally(() => socket.destroy());
+  return orTimedOut(limit, readLine).finally(() => socket.destroy());
 }

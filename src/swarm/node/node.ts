@@ -10,7 +10,7 @@ import { imageReference } from '../../lab/image/images.ts';
 import { DRILL_LABEL, OWNER_LABEL, RUN_LABEL } from '../../lab/labels.ts';
 import type { LabFacts, EngineVersion } from '../../lab/lab.ts';
 import { startTool, type ToolOptions } from '../../lab/tool-container.ts';
-import { seconds } from '../../support/clock.ts';
+import { type Seconds, seconds } from '../../support/clock.ts';
 import { commandReason } from '../../support/program/command-reason.ts';
 import { reasonOf } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
@@ -142,9 +142,10 @@ export class Node extends AnyNode {
     return this.parts.outer.containers.startProcess(this.id, argv);
   }
 
-  /** Connects to a port of the node from the node itself. */
-  dial(port: number, address = '127.0.0.1'): Promise<Duplex> {
-    return dialThrough(this.parts.outer, this.id, ['nc', address, String(port)]);
+  /** Connects to a port of the node from the node itself. @param limit after which the connection closes if nothing answers. Default none */
+  dial(port: number, address = '127.0.0.1', limit?: Seconds): Promise<Duplex> {
+    const timeout = limit === undefined ? [] : ['-w', String(Math.ceil(limit))];
+    return dialThrough(this.parts.outer, this.id, ['nc', ...timeout, address, String(port)]);
   }
 
   /** Runs a program as root in a throwaway container on this node. */
