@@ -2,16 +2,19 @@
 import { runsSql } from '../../databases/recognise.ts';
 import type { RestoreRecorder } from '../../drill/job-plan.ts';
 import { patientLimit } from '../../drill/rto.ts';
+import { seconds } from '../../support/clock.ts';
 import { DrillError, reworded } from '../../support/errors.ts';
 import { reportFact } from '../../support/trace.ts';
 import type { Swarm } from '../../swarm/swarm.ts';
 import type { RestoredStacks } from '../checks/restored.ts';
 import { listStarted } from '../deploy/containers.ts';
-import { awaitServers, inRecovery } from '../deploy/running.ts';
+import { readLives } from '../deploy/lives.ts';
+import { awaitRunning, awaitServers, inRecovery, isNotRunning } from '../deploy/running.ts';
 import { servicesToStart, type Session } from '../deploy/session.ts';
 import { prepareSwarm, restoreBackup } from '../restore-backup.ts';
 import { startServers } from '../restore/fill-servers.ts';
 import { type FoundBackup, restorerOf } from '../restorer.ts';
+import type { DataSet } from './baseline/data-set.ts';
 import type { Snapshot } from './baseline/snapshot.ts';
 import { type TakenBackup, takeSnapshot } from './take-backup.ts';
 
@@ -49,18 +52,30 @@ export async function restoreJob(
   );
   reportFact({ event: 'adapted', differences: stacks.data.differences });
   // A runbook starts the application itself.
-  if (stacks.runbook) await awaitStartedServers(stacks.session);
+  if (stacks.runbook) await awaitStartedServers(stacks.session, backup.data);
   snapshot ??= await readRestored(stacks.session);
   return { backup, stacks: { ...stacks, queried, canStart: backup.canStart }, snapshot };
 }
 
-/** Skips a server that the runbook has not started. */
-async function awaitStartedServers(session: Session): Promise<void> {
-  const started = await listStarted(session.swarm);
-  const servers = servicesToStart(session).filter(
-    (one) => runsSql(one) && started.get(one.fullName) === true,
-  );
-  await awaitServers(session.swarm, servers, inRecovery(patientLimit()));
+/** Waits for the SQL servers that a runbook has started. The comparison reports one that does not run. */
+async function awaitStartedServers({ swarm }: Session, data: DataSet): Promise<void> {
+  const started = await listStarted(swarm);
+  const servers = data.servers
+    .map(({ service }) => service)
+    .filter((one) => runsSql(one) && started.get(one.fullName) === true);
+  const limit = patientLimit();
+  try {
+    await awaitRunning(swarm, servers, { limit, patience: seconds(10) });
+    const lives = await Promise.all(servers.map(({ fullName }) => readLives(swarm, fullName)));
+    // The runbook may have left a service scaled to 0.
+    await awaitServers(
+      swarm,
+      servers.filter((_, index) => lives[index]?.running),
+      inRecovery(limit),
+    );
+  } catch (error) {
+    if (!isNotRunning(error)) throw error;
+  }
 }
 
 /** An error about an empty or damaged file begins with its path in the backup, which need not say whose data it held. */

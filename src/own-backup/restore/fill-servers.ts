@@ -67,11 +67,7 @@ export async function fillServers(
     ...artifacts.map(({ name, restore }) => step(`restore ${name}`, restore)),
     ...loads.map(async (one) => {
       const loaded = written.get(one) ?? (await runTool(one));
-      entries.set(one.target.name, {
-        ...loaded,
-        kind: 'load',
-        ...(await countLoaded(session, one.target)),
-      });
+      entries.set(one.target.name, { ...loaded, kind: 'load', ...(await countLoaded(session, one.target)) });
     }),
   ]);
   const inOrder = [...dumps, ...loads].map(
