@@ -1,17 +1,19 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { step } from '../../support/trace.ts';
+import { reportFact, step } from '../../support/trace.ts';
 import type { Session } from '../deploy/session.ts';
 import { copiesOf } from '../drill-file/targets.ts';
 import { findBackup } from '../find-backup.ts';
 import { isWithin } from '../places/project.ts';
 import { type ReadDrill, withSources } from '../read-drill.ts';
 import { type FoundBackup, restorerOf } from '../restorer.ts';
+import type { BucketNote } from '../runbook/servers/bucket-notes.ts';
 import { readSnapshot, type Snapshot } from './baseline/snapshot.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import type { JobDrill } from './read-job.ts';
 import { runJob } from './run/run-job.ts';
+import { blameUnserved, describeNote, isFinding } from './storage/s3-calls.ts';
 
 /** What outlives the nodes. */
 export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {
@@ -31,16 +33,23 @@ export const takeSnapshot = async (
   { data, directory }: Pick<Seeded, 'data' | 'directory'>,
 ): Promise<Snapshot> => readSnapshot(session, data, await mkdtemp(join(directory, 'snapshot-')));
 
-/** @throws DrillError a finding if the job fails, or its backup lacks a restore target */
+/** @throws DrillError if the job fails, or its backup lacks a restore target: a finding, or `call-not-served` */
 export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
   const { session, storage, data, directory, canStart } = seeded;
   const record = (when: string): Promise<Snapshot> =>
     step(`record the baseline ${when} the job`, () => takeSnapshot(session, seeded), { harness: true });
   const before = await record('before');
-  await runJob(session, drill.job);
+  await runJob(session, drill.job).catch(async (error: unknown) => {
+    throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
+  });
+  const notes = await reportNotes(seeded);
+  // A script without `set -e` exits with code 0 after a refused upload.
+  const orUnserved = (error: unknown): never => {
+    throw blameUnserved(error, notes);
+  };
   const [after] = await Promise.all([
     record('after'),
-    step('copy the backup out of the lab', () => storage.collect(copyIn(directory))),
+    step('copy the backup out of the lab', () => storage.collect(copyIn(directory))).catch(orUnserved),
   ]);
   const read = withSources(drill.read, drill.storage.localDrill(copyIn(directory)));
   // A directory that the backup restores must not get its files from the working tree.
@@ -52,6 +61,12 @@ export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string
   const origins = { ofProject, missingEntries: [], remarks: [] };
   const found = await step('find the backup', () =>
     findBackup(read, restorerOf(read), { at: undefined, origins }),
-  );
+  ).catch(orUnserved);
   return { read, found, data, directory, canStart, marker, before, after };
+}
+
+async function reportNotes({ storage }: Seeded): Promise<BucketNote[]> {
+  const notes = await storage.readNotes();
+  if (notes.length > 0) reportFact({ event: 'adapted', differences: notes.map(describeNote) });
+  return notes;
 }

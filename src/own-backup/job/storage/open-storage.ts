@@ -5,6 +5,7 @@ import type { Reach } from '../../deploy/reach.ts';
 import { homeOf, type Session } from '../../deploy/session.ts';
 import { usersOf } from '../../places/lookup.ts';
 import { isWithin } from '../../places/project.ts';
+import type { BucketNote } from '../../runbook/servers/bucket-notes.ts';
 import { reachServers } from '../../runbook/servers/reach.ts';
 import { openServers } from '../../runbook/servers/serve.ts';
 import type { ServerDirectory } from '../../runbook/servers/server.ts';
@@ -18,6 +19,8 @@ export interface OpenStorage {
   readonly reach: Reach;
   /** What is not as in production, one sentence each. */
   readonly differences: string[];
+  /** Returns what the S3 server has noted about the job's calls. Call it before `collect`. */
+  readNotes(): Promise<BucketNote[]>;
   /** Copies all stores to where `localDrill(directory)` reads them, and removes the servers. @throws DrillError `nothing-stored`, a finding */
   collect(directory: string): Promise<void>;
 }
@@ -35,7 +38,7 @@ const isOnNodes = (location: Location): location is NodeLocation =>
 export async function openStorage(session: Session, plan: StoragePlan): Promise<OpenStorage> {
   const { swarm } = session;
   const { stores } = plan;
-  const [{ servers, directoryOf }, repositories] = await Promise.all([
+  const [{ servers, directoryOf, readNotes }, repositories] = await Promise.all([
     openServers(
       session,
       stores.flatMap(({ location }) => (isOnNodes(location) ? [] : location)),
@@ -63,6 +66,7 @@ export async function openStorage(session: Session, plan: StoragePlan): Promise<
         ? `${address}: is assumed to survive the loss of all nodes`
         : `${address}: is a server of the lab that accepts any key: production's credentials are not tested`,
     ),
+    readNotes,
     async collect(directory) {
       for (const collect of collectors) await collect(directory);
       await Promise.all(servers.map(({ server }) => server.engine.containers.remove(server.container)));

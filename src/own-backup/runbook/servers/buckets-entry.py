@@ -18,7 +18,9 @@ def without_chunks(environment):
     while size := int(source.readline().split(b";")[0], 16):
         body.write(source.read(size))
         source.readline()
-    source.read()
+    # A trailer has the checksum that other uploads have in a header.
+    for name, value in re.findall(r"^(x-amz-checksum-\w+):(\S+)", source.read().decode(), re.MULTILINE):
+        environment[f"HTTP_{name.upper().replace('-', '_')}"] = value
     environment.update({"wsgi.input": body, "CONTENT_LENGTH": str(body.tell())})
     body.seek(0)
     for name in ("CONTENT_ENCODING", "TRANSFER_ENCODING", "X_AMZ_DECODED_CONTENT_LENGTH"):

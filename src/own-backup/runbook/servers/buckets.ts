@@ -7,10 +7,14 @@ import { waitUntil } from '../../../support/poll.ts';
 import type { Swarm } from '../../../swarm/swarm.ts';
 import { swiftCommand, swiftImage } from '../../../vault/object-store/swift.ts';
 import type { BucketAddress } from '../../drill-file/address.ts';
+import { type BucketNote, NOTES_FILE, parseNotes } from './bucket-notes.ts';
 import { type OpenServer, putOnServer, readScript } from './server.ts';
 
 /** Those of swift.sh. */
 const OWN_PORTS = [6200, 6201, 6202];
+
+/** Between a client and Swift's s3api, in this order. */
+const FILTERS = ['entry', 'notes', 'features'];
 
 /** For another region, a drill names its server. */
 const REGIONS = Object.entries({
@@ -44,10 +48,14 @@ function endpointsOf({ server }: BucketAddress): Endpoint[] {
   return server ? [server, ...all] : all;
 }
 
+export interface OpenBuckets extends OpenServer<BucketAddress> {
+  readonly readNotes: () => Promise<BucketNote[]>;
+}
+
 export async function openBuckets(
   { site, nodes }: Swarm,
   addresses: readonly BucketAddress[],
-): Promise<OpenServer<BucketAddress>> {
+): Promise<OpenBuckets> {
   const endpoints = addresses.flatMap((address) =>
     endpointsOf(address).flatMap((one): (Endpoint & { readonly bucket?: string })[] => {
       const { bucket } = address;
@@ -70,12 +78,8 @@ export async function openBuckets(
   const { engine, container } = server;
   const exec = (argv: readonly string[], input = ''): Promise<string> =>
     execInContainer(engine, container, argv, { input });
-  await uploadFiles(
-    engine,
-    container,
-    { 'etc/swift/buckets_entry.py': readScript('buckets-entry.py') },
-    0o644,
-  );
+  const filters = FILTERS.map((name) => [`etc/swift/buckets_${name}.py`, readScript(`buckets-${name}.py`)]);
+  await uploadFiles(engine, container, Object.fromEntries(filters), 0o644);
   await engine.containers.start(container);
   const listens = [
     'bash',
@@ -97,6 +101,7 @@ export async function openBuckets(
     })),
     trust: endpoints.some(({ hasTls }) => hasTls) ? { certificate } : {},
     server,
+    readNotes: async () => parseNotes(await exec(['cat', NOTES_FILE])),
     directoryOf: ({ bucket, path }) => ({
       server,
       path: `/vault/new/${bucket}${path}`,

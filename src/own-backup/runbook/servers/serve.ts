@@ -12,6 +12,7 @@ import type { Arrived } from '../../restore/files.ts';
 import type { FoundInStores } from '../../restore/restore-stacks.ts';
 import type { RestoredData, RestoredEntry } from '../../restore/restored-data.ts';
 import { artifactOf, type StoredTarget, withRecord } from '../../locate/find-stored.ts';
+import type { BucketNote } from './bucket-notes.ts';
 import { openBuckets } from './buckets.ts';
 import { NO_SERVERS, type Reach } from '../../deploy/reach.ts';
 import { reachServers } from './reach.ts';
@@ -100,6 +101,7 @@ export async function openServers({ swarm }: Session, addresses: readonly Addres
     inBuckets[0] && (await step('start a server for the buckets', () => openBuckets(swarm, inBuckets)));
   return {
     servers: [...hosts.values(), ...(buckets ? [buckets] : [])],
+    readNotes: async (): Promise<BucketNote[]> => (await buckets?.readNotes()) ?? [],
     /** Undefined for a path of the manager. */
     directoryOf: (address: Address): ServerDirectory | undefined => {
       if (address.kind === 'ssh') return hosts.get(address.host)?.directoryOf(address);
