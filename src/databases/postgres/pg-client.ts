@@ -3,9 +3,11 @@ import type { Duplex } from 'node:stream';
 import { knowSecrets } from '../../support/redaction/names.ts';
 import type { PgClient, PgOptions, SqlAccount } from '../sql-server.ts';
 import { findServer, readPassword } from './server.ts';
+import { scaled } from '../../support/timeout-scale.ts';
+import { seconds } from '../../support/clock.ts';
 
 const DEFAULT_PORT = 5432;
-const CONNECT_TIMEOUT_MS = 30_000;
+const CONNECT_TIMEOUT = seconds(30);
 
 export async function connectPg(
   account: SqlAccount,
@@ -25,7 +27,7 @@ export async function connectPg(
       return secret;
     },
     ssl: false,
-    connectionTimeoutMillis: CONNECT_TIMEOUT_MS,
+    connectionTimeoutMillis: scaled(CONNECT_TIMEOUT) * 1000,
     stream: () => socket,
   });
   // The disaster breaks idle connections. The next query reports that.
