@@ -18,9 +18,13 @@ if [ -f /sys/fs/cgroup/cgroup.controllers ]; then
   done
 fi
 
-# For kernels without nftables, Docker's image also has the older iptables.
-if ! iptables -nL >/dev/null 2>&1 && [ -d /usr/local/sbin/.iptables-legacy ]; then
-  export PATH="/usr/local/sbin/.iptables-legacy:$PATH"
+# For kernels without nftables, Docker's image and Debian's also have the older iptables.
+if ! iptables -nL >/dev/null 2>&1; then
+  if [ -d /usr/local/sbin/.iptables-legacy ]; then
+    export PATH="/usr/local/sbin/.iptables-legacy:$PATH"
+  else
+    update-alternatives --quiet --set iptables /usr/sbin/iptables-legacy || true
+  fi
 fi
 
 # Mount the parts of the disk with a limited size, which are file systems in files.

@@ -13,75 +13,79 @@ import { MAIN, ROOT } from '../support/program.ts';
 
 const env = { NO_COLOR: '1', SWARM_DRILL_TIMEOUT_SCALE: '5' };
 
-describe('a kernel with IPVS', needs('root', 'QEMU', { 'x86-64': process.arch === 'x64' }), () => {
-  let guest: Guest | undefined;
-  let engine: string;
-  let cwd: string;
+describe(
+  'a kernel with IPVS',
+  needs('root', 'ip', 'mke2fs', 'socat', { 'x86-64': process.arch === 'x64' }),
+  () => {
+    let guest: Guest | undefined;
+    let engine: string;
+    let cwd: string;
 
-  beforeAll(async () => {
-    engine = process.env['IPVS_ENGINE'] ?? (guest = await bootGuest()).address;
-    cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-ipvs-'));
-    await cp(join(import.meta.dirname, 'site'), cwd, { recursive: true });
-  });
-  afterAll(async () => {
-    await guest?.[Symbol.asyncDispose]();
-    await rm(cwd, { recursive: true, force: true });
-  });
-
-  const swarmDrill = (args: string[], project = cwd) =>
-    execa(process.execPath, [MAIN, ...args], { cwd: project, env, reject: false, all: true });
-
-  /** @param project the directory that has the drill */
-  async function expectRecovered(file: string, name: string, project = cwd): Promise<Report> {
-    const reports = join(cwd, 'reports');
-    const args = ['run', file, '--engine', engine, '--rto', '30m', '--no-check', '--reports', reports];
-    const { exitCode, all } = await swarmDrill(args, project);
-    expect(exitCode, all).toBe(0);
-    return JSON.parse(await readFile(join(reports, 'latest', name, 'report.json'), 'utf8')) as Report;
-  }
-
-  // The first drill of the guest: nothing has loaded the module yet.
-  test('the routing mesh of two restored nodes answers, and a node without its rule does not', async () => {
-    const { checks } = await expectRecovered('test/ipvs/mesh.drill.ts', 'mesh', ROOT);
-    const named = (name: string) => checks.find((check) => check.name.startsWith(name));
-    expect(named('routing mesh answers')).toMatchObject({ result: 'pass', compared: 2 });
-    expect(named('readers reach notes')).toMatchObject({ result: 'pass', compared: 2 });
-    expect(named('broken mesh')?.detail).toMatch(/^1 of 2 differ.* an answer from manager-1/);
-  });
-
-  test("doctor describes the engine's kernel, and not this machine's", async () => {
-    const { KernelVersion } = await connect(engine).info();
-    const { stdout } = await swarmDrill(['doctor', '--engine', engine, '--json']);
-    expect((JSON.parse(stdout) as { observed: unknown }).observed).toContainEqual({
-      subject: 'kernel: ip_vs',
-      state: 'ok',
-      detail: `available in kernel ${KernelVersion}`,
+    beforeAll(async () => {
+      engine = process.env['IPVS_ENGINE'] ?? (guest = await bootGuest()).address;
+      cwd = await mkdtemp(join(tmpdir(), 'swarm-drill-ipvs-'));
+      await cp(join(import.meta.dirname, 'site'), cwd, { recursive: true });
     });
-  });
-
-  test('the example recovers', async () => {
-    await swarmDrill(['init', '--example']);
-    await expectRecovered('drills/example.drill.yml', 'example');
-  });
-
-  test('a runbook restores a stack, which keeps its virtual IP and both tasks', async () => {
-    const report = await expectRecovered('drills/runbook.drill.yml', 'runbook');
-    expect(JSON.stringify(report)).not.toContain('IPVS');
-  });
-
-  test('a real restore starts a stack that answers through the mesh', async () => {
-    const docker = async (...args: string[]) => (await execa('docker', ['--host', engine, ...args])).stdout;
-    const { reference = '' } = (await findImage(connect(engine), toolsRecipe, 'registry')) ?? {};
-    await docker('tag', reference, 'python:3.13-slim');
-    await docker('swarm', 'init');
-    onTestFinished(async () => {
-      await docker('swarm', 'leave', '--force');
+    afterAll(async () => {
+      await guest?.[Symbol.asyncDispose]();
+      await rm(cwd, { recursive: true, force: true });
     });
-    const { exitCode, all } = await swarmDrill(['restore', 'site', '--engine', engine, '--yes']);
-    expect(exitCode, all).toBe(0);
-    const ask = 'import urllib.request as r; print(r.urlopen("http://127.0.0.1:8080/").read())';
-    expect(await docker('run', '--rm', '--network', 'host', reference, 'python3', '-c', ask)).toContain(
-      'Welcome',
-    );
-  });
-});
+
+    const swarmDrill = (args: string[], project = cwd) =>
+      execa(process.execPath, [MAIN, ...args], { cwd: project, env, reject: false, all: true });
+
+    /** @param project the directory that has the drill */
+    async function expectRecovered(file: string, name: string, project = cwd): Promise<Report> {
+      const reports = join(cwd, 'reports');
+      const args = ['run', file, '--engine', engine, '--rto', '30m', '--no-check', '--reports', reports];
+      const { exitCode, all } = await swarmDrill(args, project);
+      expect(exitCode, all).toBe(0);
+      return JSON.parse(await readFile(join(reports, 'latest', name, 'report.json'), 'utf8')) as Report;
+    }
+
+    // The first drill of the guest: nothing has loaded the module yet.
+    test('the routing mesh of two restored nodes answers, and a node without its rule does not', async () => {
+      const { checks } = await expectRecovered('test/ipvs/mesh.drill.ts', 'mesh', ROOT);
+      const named = (name: string) => checks.find((check) => check.name.startsWith(name));
+      expect(named('routing mesh answers')).toMatchObject({ result: 'pass', compared: 2 });
+      expect(named('readers reach notes')).toMatchObject({ result: 'pass', compared: 2 });
+      expect(named('broken mesh')?.detail).toMatch(/^1 of 2 differ.* an answer from manager-1/);
+    });
+
+    test("doctor describes the engine's kernel, and not this machine's", async () => {
+      const { KernelVersion } = await connect(engine).info();
+      const { stdout } = await swarmDrill(['doctor', '--engine', engine, '--json']);
+      expect((JSON.parse(stdout) as { observed: unknown }).observed).toContainEqual({
+        subject: 'kernel: ip_vs',
+        state: 'ok',
+        detail: `available in kernel ${KernelVersion}`,
+      });
+    });
+
+    test('the example recovers', async () => {
+      await swarmDrill(['init', '--example']);
+      await expectRecovered('drills/example.drill.yml', 'example');
+    });
+
+    test('a runbook restores a stack, which keeps its virtual IP and both tasks', async () => {
+      const report = await expectRecovered('drills/runbook.drill.yml', 'runbook');
+      expect(JSON.stringify(report)).not.toContain('IPVS');
+    });
+
+    test('a real restore starts a stack that answers through the mesh', async () => {
+      const docker = async (...args: string[]) => (await execa('docker', ['--host', engine, ...args])).stdout;
+      const { reference = '' } = (await findImage(connect(engine), toolsRecipe, 'registry')) ?? {};
+      await docker('tag', reference, 'python:3.13-slim');
+      await docker('swarm', 'init');
+      onTestFinished(async () => {
+        await docker('swarm', 'leave', '--force');
+      });
+      const { exitCode, all } = await swarmDrill(['restore', 'site', '--engine', engine, '--yes']);
+      expect(exitCode, all).toBe(0);
+      const ask = 'import urllib.request as r; print(r.urlopen("http://127.0.0.1:8080/").read())';
+      expect(await docker('run', '--rm', '--network', 'host', reference, 'python3', '-c', ask)).toContain(
+        'Welcome',
+      );
+    });
+  },
+);

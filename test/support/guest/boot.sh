@@ -1,12 +1,18 @@
 #!/bin/sh
-# Runs the guest whose files are in the working directory, in a network namespace that has nothing else. Its engine listens at docker.sock.
+# Runs the guest in the working directory, as the first process of new network, mount and process namespaces. Its engine listens at
+# docker.sock. The kernel is a program that needs the libraries of the guest's Debian release, so it runs in the guest's files.
 set -eu
 ip tuntap add guest mode tap
 ip address add 198.51.100.1/24 dev guest
 ip link set guest up
-socat -t 86400 UNIX-LISTEN:docker.sock,fork,unlink-early,backlog=128 TCP:198.51.100.2:2375,nodelay 2>/dev/null &
-exec qemu-system-x86_64 -nodefaults -no-reboot -display none -serial stdio \
-  -accel tcg,tb-size=1024 -cpu Nehalem -smp 2 -m 4G \
-  -kernel vmlinuz -initrd initrd.img -append 'root=/dev/vda rw init=/init console=ttyS0 quiet panic=-1 mitigations=off' \
-  -drive file=disk,format=raw,if=virtio,cache=unsafe -device virtio-rng-pci \
-  -nic tap,ifname=guest,script=no,downscript=no,model=virtio-net-pci
+socat -t 86400 UNIX-LISTEN:docker.sock,fork,backlog=128 TCP:198.51.100.2:2375,nodelay 2>/dev/null &
+
+# This kernel can miss a tick of its timer, and would then sleep forever. A first process ignores the signal until it has a handler.
+while sleep 1; do kill -ALRM 1; done &
+
+mount --rbind /dev root/dev
+mount -t proc proc root/proc
+# The kernel has one processor, and switches between its own processes much faster if they share a core.
+core=$(taskset --cpu-list --pid $$ | sed 's/.*[ ,-]//')
+exec taskset --cpu-list "$core" chroot root linux.uml quiet mem=4G ubd0=/disk rw init=/init \
+  con=null con0=null,fd:1 vec0:transport=tap,ifname=guest

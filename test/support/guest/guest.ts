@@ -1,7 +1,7 @@
-// A virtual machine with Debian's kernel, which has IPVS and nftables, and with a Docker engine. QEMU emulates its processors, so it needs
-// no KVM, and it is also a host that is many times slower than this one. It has no route out.
+// A guest with IPVS and a Docker engine. Its kernel is User-Mode Linux, which needs no KVM, and is several times faster than an emulator. It
+// is still a slow host, and it has no nftables and no route out.
 import { readFileSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -16,17 +16,29 @@ const RECIPE: ImageRecipe = {
   role: 'guest',
   registry: 'none',
   debian: {
-    packages: ['linux-image-cloud-amd64', 'tiny-initramfs', 'kmod', 'docker.io', 'iproute2', 'socat'],
+    packages: ['user-mode-linux', 'kmod', 'docker.io', 'iproute2', 'iptables', 'socat'],
+    // Its nftables lacks IPv4. Without the module, programs can tell that they have to use the older iptables.
     after: [
-      `chroot "$1" sh -ec 'cp /boot/vmlinuz-* /boot/vmlinuz
-        mktirfs -o /boot/initrd.img -m no -M no --include-modules=virtio_blk $(ls /usr/lib/modules)'`,
+      `chroot "$1" sh -ec 'mv /usr/lib/uml/modules /usr/lib/modules
+        find /usr/lib/modules -name "nf_tables.ko*" -delete
+        depmod $(ls /usr/lib/modules)
+        update-alternatives --set iptables /usr/sbin/iptables-legacy'`,
     ],
     files: { init: readFileSync(join(import.meta.dirname, 'init.sh'), 'utf8') },
   },
 };
 
 /** The guest ends with this process. */
-const ISOLATED = ['--pdeathsig', 'KILL', 'unshare', '--net', '--pid', '--fork', '--kill-child=KILL'];
+const ISOLATED = [
+  '--pdeathsig',
+  'KILL',
+  'unshare',
+  '--net',
+  '--mount',
+  '--pid',
+  '--fork',
+  '--kill-child=KILL',
+];
 
 export interface Guest extends AsyncDisposable {
   /** For --engine. */
@@ -70,7 +82,6 @@ async function makeDisk(cwd: string): Promise<void> {
     '--directory',
     root,
   ]);
-  for (const name of ['vmlinuz', 'initrd.img']) await copyFile(join(root, 'boot', name), join(cwd, name));
   await execa('mke2fs', ['-q', '-t', 'ext4', '-O', '^has_journal', '-d', root, 'disk', '30G'], { cwd });
-  await rm(root, { recursive: true });
+  await rename(join(cwd, 'disk'), join(root, 'disk'));
 }

@@ -1,9 +1,8 @@
 #!/bin/sh
 # The first process of the guest. It loads no module of a swarm, as on a host that never was in one.
 export PATH=/usr/sbin:/usr/bin
-mountpoint -q /proc || mount -t proc proc /proc
-mountpoint -q /sys || mount -t sysfs sysfs /sys
-mountpoint -q /dev || mount -t devtmpfs dev /dev
+mount -t proc proc /proc
+mount -t sysfs sysfs /sys
 mkdir -p /dev/pts
 mount -t devpts devpts /dev/pts
 mount -t cgroup2 cgroup2 /sys/fs/cgroup
@@ -11,10 +10,9 @@ mount -t tmpfs tmpfs /run
 mount --make-rshared /
 hostname guest
 
-modprobe virtio_net
 ip link set lo up
-ip address add 198.51.100.2/24 dev eth0
-ip link set eth0 up
+ip address add 198.51.100.2/24 dev vec0
+ip link set vec0 up
 
 # An engine gives up on a containerd of its own that starts slowly.
 containerd --log-level error &
