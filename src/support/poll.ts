@@ -24,7 +24,7 @@ export interface WaitOptions extends Partial<
   /** Set for a limit that the user wrote, or that is scaled already. */
   readonly isExact?: boolean;
   /**
-   * Asked when a limit that is not exact runs out during a recovery. While the answer is yes, the wait goes on until the RTO is over.
+   * Asked when a limit that is not exact runs out. While the answer is yes, a wait in a recovery goes on until the RTO is over.
    * @param thrown what the predicate threw last, if it did
    */
   readonly isStillStarting?: (thrown: unknown) => boolean | Promise<boolean>;
@@ -81,12 +81,15 @@ export async function waitUntil<T>(
     last = answer.notYet;
     const waited = monotonic() + pause / 1000 - began;
     if (waited > allowed) {
-      const untilRto = isExact ? 0 : (rtoDeadline.getStore() ?? 0) - began;
-      if (untilRto <= waited || !(await isStillStarting?.(cause)))
-        throw timedOut(`waited ${formatSeconds(allowed)} for ${what}: ${last}`, cause, {
-          ...detail,
-          isExact,
-        });
+      const isStarting = isExact ? false : await isStillStarting?.(cause);
+      const untilRto = (rtoDeadline.getStore() ?? 0) - began;
+      if (!isStarting || untilRto <= waited) {
+        const reason = `waited ${formatSeconds(allowed)} for ${what}: ${last}`;
+        const output = cause instanceof DrillError ? cause.output : undefined;
+        const ended = { code: 'wait-timeout', ...detail, cause, output };
+        // More time helps neither a limit that the user chose, nor what has crashed.
+        throw isStarting === false ? new DrillError(reason, ended) : tooSlow(reason, ended);
+      }
       allowed = Math.min(waited + limit, untilRto);
     }
     await sleep(pause, undefined, { signal }).catch(() => signal.throwIfAborted());
@@ -94,13 +97,13 @@ export async function waitUntil<T>(
   }
 }
 
-function timedOut(reason: string, cause: unknown, { isExact, ...options }: WaitOptions): DrillError {
-  const output = cause instanceof DrillError ? cause.output : undefined;
-  const detail = { code: 'wait-timeout', ...options, cause, output };
-  if (isExact) return new DrillError(reason, detail);
-  if (options.blame === 'finding' || options.refused)
-    return new DrillError(reason, { ...detail, hint: withScaleHint(options.hint ?? hintOf(cause)) });
-  return harnessTimeout(reason, { ...detail, hint: options.hint ?? hintOf(cause) });
+function tooSlow(reason: string, detail: ErrorDetail): DrillError {
+  const hint = detail.hint ?? hintOf(detail.cause);
+  if (detail.blame !== 'finding' && !detail.refused) return harnessTimeout(reason, { ...detail, hint });
+  return new DrillError(reason, {
+    ...detail,
+    hint: withScaleHint(hint ?? 'Look for the cause in the logs.'),
+  });
 }
 
 /** Whether a wait ended because its time was up. */

@@ -67,6 +67,13 @@ test('what is still starting gets until the RTO, and nothing else does', async (
   expect(await waitFor(60, starting).catch(reasonOf)).toMatch(/^waited 50 ms/);
 });
 
+test('advises more time for what is still starting, and not for what has crashed', async () => {
+  const hintIf = async (isStarting: boolean) =>
+    (await failureOf(waitFor(60, { refused: true, isStillStarting: () => isStarting }))).hint;
+  expect(await hintIf(true)).toContain('SWARM_DRILL_TIMEOUT_SCALE');
+  expect(await hintIf(false)).toBeUndefined();
+});
+
 test('no poll starts before the previous one has answered, or after the end', async () => {
   const answers: (() => void)[] = [];
   const look = () => new Promise<void>((answer) => answers.push(answer));
