@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
 import { connect } from '../../../src/lab/engine/connect.ts';
-import { outputOf } from '../../../src/lab/engine/process.ts';
+import { outputOf, retryUnstarted } from '../../../src/lab/engine/process.ts';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
 import { debianImage } from '../../../src/lab/image/debian.ts';
 import { ensureImage, localReference, toolsRecipe } from '../../../src/lab/image/images.ts';
@@ -175,8 +175,8 @@ export class Hoster implements AsyncDisposable {
     await containers.start(id);
     const shellOf = (user: string, env: readonly string[] = []): Shell => {
       const sh = async (script: string): Promise<Ended> => {
-        const { exitCode, stdout } = await outputOf(
-          await containers.startProcess(id, ['bash', '-ec', `exec 2>&1\n${script}`], { user, env }),
+        const { exitCode, stdout } = await retryUnstarted(async () =>
+          outputOf(await containers.startProcess(id, ['bash', '-ec', `exec 2>&1\n${script}`], { user, env })),
         );
         if (process.env['SHOW']) process.stderr.write(`${user}@${name}$ ${script}\n${stdout}[${exitCode}]\n`);
         return { exitCode, said: stdout };
