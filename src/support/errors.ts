@@ -69,6 +69,10 @@ export class DrillError extends Error {
 export const finding = (reason: string, detail: Omit<ErrorDetail, 'blame'>): DrillError =>
   new DrillError(reason, { ...detail, blame: 'finding' });
 
+/** Whether the error itself blames the backup or the restore. */
+export const isFinding = (error: unknown): error is DrillError =>
+  error instanceof DrillError && error.blame === 'finding';
+
 /** Creates an error whose cause is the lab: what ran on it proves nothing about a backup. */
 export const labFailure = (reason: string, detail: Omit<ErrorDetail, 'blame'>): DrillError =>
   new DrillError(reason, { ...detail, blame: 'lab' });

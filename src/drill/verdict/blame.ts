@@ -1,6 +1,6 @@
 // Who is to blame for the error that ended a drill. Whoever makes an error says what it means, and one that says nothing blames no backup: the
 // table in docs/reference/typescript.md (Errors) lists the kinds.
-import { causesOf, DrillError } from '../../support/errors.ts';
+import { causesOf, DrillError, isFinding } from '../../support/errors.ts';
 import { isWaitTimeout } from '../../support/poll.ts';
 import type { Phase } from '../events.ts';
 import { isBrokenConnection, isOfLab, refusesData } from './error-meaning.ts';
@@ -33,8 +33,7 @@ export function blameFor(error: unknown, phase: Phase): 'finding' | 'harness' {
 /** Whether a limit of the harness ran out, and the last answer before that did not blame the restore. */
 export function wasTooSlow(error: unknown): boolean {
   const timeout = harnessTimeoutIn(error);
-  const blames = (answer: unknown): boolean =>
-    (answer instanceof DrillError && answer.blame === 'finding') || refusesData(answer);
+  const blames = (answer: unknown): boolean => isFinding(answer) || refusesData(answer);
   return timeout !== undefined && !causesOf(timeout.cause).some(blames);
 }
 

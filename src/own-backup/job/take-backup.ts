@@ -1,6 +1,7 @@
 // Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isFinding } from '../../support/errors.ts';
 import { reportFact, step } from '../../support/trace.ts';
 import type { Session } from '../deploy/session.ts';
 import { copiesOf } from '../drill-file/targets.ts';
@@ -13,7 +14,7 @@ import { readSnapshot, type Snapshot } from './baseline/snapshot.ts';
 import type { Seeded } from './deploy-seeded.ts';
 import type { JobDrill } from './read-job.ts';
 import { runJob } from './run/run-job.ts';
-import { blameUnserved, describeNote, isFinding } from './storage/s3-calls.ts';
+import { blameUnserved, describeNote } from './storage/s3-calls.ts';
 
 /** What outlives the nodes. */
 export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {

@@ -1,5 +1,5 @@
 // What a job's calls to the lab's S3 server mean for the drill: what it has not tested, and who is to blame for a failure.
-import { DrillError, labFailure } from '../../../support/errors.ts';
+import { isFinding, labFailure } from '../../../support/errors.ts';
 import type { BucketNote } from '../../runbook/servers/bucket-notes.ts';
 
 const MOST_NAMED = 3;
@@ -14,9 +14,6 @@ const DIFFERENCES: Readonly<Record<BucketNote['kind'], (text: string) => string>
 
 /** Returns how the lab differs from production, as one sentence. */
 export const describeNote = ({ kind, text }: BucketNote): string => DIFFERENCES[kind](text);
-
-export const isFinding = (error: unknown): error is DrillError =>
-  error instanceof DrillError && error.blame === 'finding';
 
 /** Turns a finding into a failure of the lab if an unserved call came before it: the job may work with a real server. */
 export function blameUnserved(error: unknown, notes: readonly BucketNote[]): unknown {
