@@ -86,7 +86,7 @@ export async function carryOut(plan: Plan, options: Options): Promise<CarriedOut
 }
 
 const asCleanUp = <T>(work: () => Promise<T>): Promise<T> =>
-  withSignal(AbortSignal.timeout(Math.round(scaled(CLEAN_UP) * 1000)), work);
+  withSignal(AbortSignal.timeout(scaled(CLEAN_UP) * 1000), work);
 
 async function runSteps(agreed: Plan, begun: Begun, { reports, onRollback }: Options): Promise<Outcome> {
   const { job } = agreed;

@@ -16,8 +16,11 @@ export function timeoutScale(): number {
   );
 }
 
-/** Returns one of swarm-drill's own limits, multiplied by the setting. */
-export const scaled = (limit: Seconds): Seconds => seconds(limit * timeoutScale());
+/**
+ * Returns one of swarm-drill's own limits, multiplied by the setting. It grows by whole seconds, because `AbortSignal.timeout` refuses a
+ * fraction of a millisecond.
+ */
+export const scaled = (limit: Seconds): Seconds => seconds(limit + Math.round(limit * (timeoutScale() - 1)));
 
 /** Returns a hint that names the setting, after `hint` if there is one. */
 export function withScaleHint(hint?: string): string {

@@ -5,7 +5,7 @@ import { blameFor } from '../../../src/drill/verdict/blame.ts';
 import { monotonic, seconds } from '../../../src/support/clock.ts';
 import { type DrillError, finding, reasonOf } from '../../../src/support/errors.ts';
 import { pollEvery, waitUntil, type WaitOptions, withRtoDeadline } from '../../../src/support/poll.ts';
-import { harnessTimeout, timeoutScale } from '../../../src/support/timeout-scale.ts';
+import { harnessTimeout, scaled, timeoutScale } from '../../../src/support/timeout-scale.ts';
 import * as workload from '../../../src/workload.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -49,6 +49,14 @@ test("the setting multiplies the harness's limits, and none that the author of a
   const error = await failureOf(workload.waitUntil('the import', never, { limit, blame: 'finding' }));
   expect(error).toMatchObject({ message: 'waited 50 ms for the import: it is starting', hint: undefined });
   expect(blameFor(error, 'restore')).toBe('finding');
+});
+
+test.for(['1.1', '2.3', '33.33'])('the scale %s gives limits that a timeout signal accepts', (written) => {
+  vi.stubEnv('SWARM_DRILL_TIMEOUT_SCALE', written);
+  for (const usual of [3, 15, 30, 120]) {
+    expect(() => AbortSignal.timeout(scaled(seconds(usual)) * 1000)).not.toThrow();
+    expect(Math.abs(scaled(seconds(usual)) - usual * Number(written))).toBeLessThanOrEqual(0.5);
+  }
 });
 
 test.for(['0.5', '0', '-1', '101', 'fast', '2,5', '1e2'])('refuses the scale %s', (written) => {
