@@ -29,7 +29,7 @@ writeFileSync(join(target, 'commit'), `${readCommit()}\n`);
 const { buildBundle } = await import('./bundle/build.mjs');
 writeFileSync(join(target, 'swarm-drill.mjs'), await buildBundle());
 
-/** In a fresh clone, `npm pack` is started before anything is installed. @returns {Promise<import('typescript')>} */
+/** In a fresh clone, `npm pack` is started before anything is installed. @returns {Promise<typeof import('typescript')>} */
 async function loadCompiler() {
   const require = createRequire(import.meta.url);
   try {

@@ -105,7 +105,7 @@ const ServerRecord = z.object({
 });
 export type ServerRecord = Fact<typeof ServerRecord>;
 
-// eslint-disable-next-line no-restricted-syntax -- a tag of the file format
+// oxlint-disable-next-line swarm-drill/no-database-name -- a tag of the file format
 export const SQLITE_RECORD = 'sqlite';
 
 /** The suffix of a file that belongs to the SQLite database next to it. */

@@ -9,6 +9,7 @@ export const SLOW: readonly string[] = [
   'programs/database-integrity',
   'programs/discovery/projects',
   'programs/ledger-branch',
+  'programs/lint',
   'programs/runbook/unchanged',
   'programs/store/file-age',
   'programs/store/manifests',

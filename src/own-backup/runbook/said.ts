@@ -25,7 +25,7 @@ const SPEAKS_AS: Readonly<Record<string, string>> = {
   bunzip2: 'bzip2',
   unzstd: 'zstd',
   zstdcat: 'zstd',
-  // eslint-disable-next-line no-restricted-syntax -- the name of a program
+  // oxlint-disable-next-line swarm-drill/no-database-name -- the name of a program
   mysql: 'mariadb',
 };
 

@@ -20,7 +20,7 @@ export function withResolvers<T>(): Resolvers<T> {
 
 /** Returns the file of each function that is running, as a path or URL. The first is that of the caller. */
 export function callingFiles(count: number): string[] {
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- it is only put back
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
     Error.stackTraceLimit = count;

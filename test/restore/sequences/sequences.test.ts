@@ -72,7 +72,7 @@ describe.for(CHOSEN_STORE ? [CHOSEN_STORE] : IMAGE_STORES)(
             (hasDatabase, start, actions) => play(hasDatabase, [...start, ...actions]),
           ),
           // Shrinking would take hours.
-          { seed, numRuns: 1, unbiased: true, endOnFailure: true },
+          { seed, numRuns: 1, plugins: [fc.unbiased()], endOnFailure: true },
         ),
     );
   },
