@@ -3,7 +3,7 @@
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
-import type { Report } from '../src/report/schema.ts';
+import type { Report } from '../src/pipeline/report/schema.ts';
 import { usage } from '../src/support/errors.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { PACKAGE } from '../src/support/project.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createRuntime } from '../src/runner/jobs/runtime.ts';
 import { runDrill } from '../src/drill/run.ts';
 import type { Lab } from '../src/lab/lab.ts';
-import { writeDrillReport } from '../src/report/write.ts';
+import { writeDrillReport } from '../src/pipeline/report/write.ts';
 import { id, median, turns } from './measure.ts';
 
 export async function drill(lab: Lab): Promise<void> {

@@ -8,7 +8,7 @@ import { resolveSettings } from '../src/runner/jobs/settings.ts';
 import { selectDrills } from '../src/runner/select/drill-files.ts';
 import type { Drill } from '../src/drill/plan.ts';
 import type { Lab } from '../src/lab/lab.ts';
-import { writeRunReport } from '../src/report/write.ts';
+import { writeRunReport } from '../src/pipeline/report/write.ts';
 import { monotonic } from '../src/support/clock.ts';
 import { median, turns } from './measure.ts';
 

@@ -5,13 +5,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { filesMatch } from '../src/check/files/files.ts';
-import { readManifest } from '../src/check/files/manifest.ts';
+import { filesMatch } from '../src/pipeline/verify/baseline/files/files.ts';
+import { readManifest } from '../src/pipeline/verify/baseline/files/manifest.ts';
 import { outputOf } from '../src/lab/engine/process.ts';
 import type { Lab } from '../src/lab/lab.ts';
 import { Scope } from '../src/support/scope.ts';
-import type { Node } from '../src/swarm/node/node.ts';
-import { Site } from '../src/swarm/site.ts';
+import type { Node } from '../src/lab/swarm/node/node.ts';
+import { Site } from '../src/lab/swarm/site.ts';
 import { against, id } from './measure.ts';
 
 const SEEDER = readFileSync(join(import.meta.dirname, '../fixtures/ledger/seed-files.py'), 'utf8');

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, readlink, rename, rm, writeFile } from 'node:
 import { join } from 'node:path';
 import { describeProgress } from '../src/drill/describe-part.ts';
 import { toolsRecipe } from '../src/lab/image/images.ts';
-import type { Report, Step } from '../src/report/schema.ts';
+import type { Report, Step } from '../src/pipeline/report/schema.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { writeImageArchive } from '../test/support/image-archive.ts';
 

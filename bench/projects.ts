@@ -2,7 +2,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Report } from '../src/report/schema.ts';
+import type { Report } from '../src/pipeline/report/schema.ts';
 import { monotonic } from '../src/support/clock.ts';
 import { runProgram } from '../src/support/program/command.ts';
 import { backUpMachine, writeSmallProjects } from '../test/restore/support/lost-machine.ts';

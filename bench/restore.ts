@@ -2,26 +2,26 @@
 // the same connection. What else a restore does is proof, and each proof has its price.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Swarm } from '../src/swarm/swarm.ts';
+import { Swarm } from '../src/lab/swarm/swarm.ts';
 import { outputOf } from '../src/lab/engine/process.ts';
 import type { Lab } from '../src/lab/lab.ts';
-import { borg } from '../src/method/volume/borg.ts';
-import { volumeCompanion } from '../src/method/volume/volume-companion.ts';
-import { dockerCp } from '../src/method/volume/docker-cp.ts';
+import { borg } from '../src/pipeline/backup/methods/volume/borg.ts';
+import { volumeCompanion } from '../src/pipeline/backup/methods/volume/volume-companion.ts';
+import { dockerCp } from '../src/pipeline/backup/methods/volume/docker-cp.ts';
 import type { Method } from '../src/model/method.ts';
-import { restic } from '../src/method/volume/restic.ts';
-import { rsync } from '../src/method/volume/rsync.ts';
-import { Vault } from '../src/vault/vault.ts';
-import { volumeArchive } from '../src/method/volume/volume-archive.ts';
-import { volumePlugin } from '../src/method/volume/volume-plugin.ts';
+import { restic } from '../src/pipeline/backup/methods/volume/restic.ts';
+import { rsync } from '../src/pipeline/backup/methods/volume/rsync.ts';
+import { Vault } from '../src/lab/vault/vault.ts';
+import { volumeArchive } from '../src/pipeline/backup/methods/volume/volume-archive.ts';
+import { volumePlugin } from '../src/pipeline/backup/methods/volume/volume-plugin.ts';
 import { installSnapshotPlugin, SNAPSHOT_DRIVER } from '../fixtures/volume-plugin/install.ts';
-import type { Volume } from '../src/containers/volume.ts';
+import type { Volume } from '../src/lab/containers/volume.ts';
 import { monotonic } from '../src/support/clock.ts';
 import { waitUntil } from '../src/support/poll.ts';
 import { Scope } from '../src/support/scope.ts';
 import { type TraceSink, withTrace } from '../src/support/trace.ts';
-import type { Node } from '../src/swarm/node/node.ts';
-import { Site } from '../src/swarm/site.ts';
+import type { Node } from '../src/lab/swarm/node/node.ts';
+import { Site } from '../src/lab/swarm/site.ts';
 import { id, median, timed, turns } from './measure.ts';
 
 type VolumeMethod = Method<Volume, Volume, unknown>;

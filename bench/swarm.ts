@@ -1,7 +1,7 @@
 // A three-node swarm, workload images included, against the plain way to make one with Testcontainers.
-import { Swarm } from '../src/swarm/swarm.ts';
+import { Swarm } from '../src/lab/swarm/swarm.ts';
 import type { Lab } from '../src/lab/lab.ts';
-import { Site } from '../src/swarm/site.ts';
+import { Site } from '../src/lab/swarm/site.ts';
 import { against, id } from './measure.ts';
 import { plainSwarm } from './plain.ts';
 

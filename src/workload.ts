@@ -13,16 +13,16 @@ export { operatorCommand as typed } from './support/trace.ts';
 export { orAborted } from './support/abort.ts';
 
 /** Compose files may need what only newer CLIs know. */
-export { readCliVersion } from './swarm/docker-cli.ts';
+export { readCliVersion } from './lab/swarm/docker-cli.ts';
 
 // Report what is wrong.
 export { DrillError, finding, reasonOf } from './support/errors.ts';
 
 // Compare.
-export { compareFiles, type Comparison } from './check/files/compare-files.ts';
-export type { Entry } from './check/files/entry.ts';
-export type { FileManifest } from './check/files/manifest.ts';
-export { differencesBetween } from './swarm/differences.ts';
+export { compareFiles, type Comparison } from './pipeline/verify/baseline/files/compare-files.ts';
+export type { Entry } from './pipeline/verify/baseline/files/entry.ts';
+export type { FileManifest } from './pipeline/verify/baseline/files/manifest.ts';
+export { differencesBetween } from './lab/swarm/differences.ts';
 export {
   compareMariadb,
   readMariadbObjects,
@@ -44,30 +44,41 @@ export {
   KEY_VALUE_ASPECTS,
   STORAGE_ASPECTS,
 } from './model/aspect.ts';
-export type { InventoryKind, Objects } from './swarm/inventory.ts';
+export type { InventoryKind, Objects } from './lab/swarm/inventory.ts';
 
 // Volumes and images.
 export type { ImageRecipe, NamedImage } from './lab/lab.ts';
 export { mariadbImage, mysqlImage, postgresImage, valkeyImage } from './lab/image/recipes.ts';
-export { measurePackAndUnpack } from './method/volume/baseline-timing.ts';
-export { evictAndEmptyVolume } from './containers/evict.ts';
-export { withServicesStopped } from './containers/stop-services.ts';
-export type { Volume } from './containers/volume.ts';
+export { measurePackAndUnpack } from './pipeline/backup/methods/volume/baseline-timing.ts';
+export { evictAndEmptyVolume } from './lab/containers/evict.ts';
+export { withServicesStopped } from './lab/containers/stop-services.ts';
+export type { Volume } from './lab/containers/volume.ts';
 
 // Databases, key-value servers and secrets, as the methods see them.
 export { loadMariadbDump, type LoadedDump, type LoadOptions } from './databases/mariadb/load-dump.ts';
 export { mariadbQuery, type MariadbService } from './databases/mariadb/server.ts';
 export type { PostgresService } from './databases/postgres/server.ts';
-export { combineWithWal } from './method/postgres/point-in-time.ts';
-export type { PointInTimeResult, PointInTimeTarget } from './method/postgres/wal/replay.ts';
-export { readWalPosition, type PostgresArchive, type RestoredWal } from './method/postgres/wal-archive.ts';
+export { combineWithWal } from './pipeline/backup/methods/postgres/point-in-time.ts';
+export type { PointInTimeResult, PointInTimeTarget } from './pipeline/backup/methods/postgres/wal/replay.ts';
+export {
+  readWalPosition,
+  type PostgresArchive,
+  type RestoredWal,
+} from './pipeline/backup/methods/postgres/wal-archive.ts';
 export { openKeyValueClient, type KeyValueClient, type KeyValueService } from './databases/valkey/client.ts';
-export type { RedeployedStack, StackSource, StackTarget } from './method/stack/git-stack/git-stack.ts';
-export type { RebuildTarget, RebuiltServices } from './method/stack/service-export/service-export.ts';
+export type {
+  RedeployedStack,
+  StackSource,
+  StackTarget,
+} from './pipeline/backup/methods/stack/git-stack/git-stack.ts';
+export type {
+  RebuildTarget,
+  RebuiltServices,
+} from './pipeline/backup/methods/stack/service-export/service-export.ts';
 export {
   createAgeIdentity,
   sealSecrets,
   type SealedSecrets,
   type SecretValues,
-} from './method/stack/sealed-secrets.ts';
-export { readSecretsInTasks } from './method/stack/secrets-in-tasks.ts';
+} from './pipeline/backup/methods/stack/sealed-secrets.ts';
+export { readSecretsInTasks } from './pipeline/backup/methods/stack/secrets-in-tasks.ts';

@@ -1,168 +1,137 @@
-// Which folder may import which.
+// Which folder may import which. A layer is a folder of `src/` without the layers inside it.
 
-/** The rooms of `src/own-backup/`, along the way of a backup. Each may import those before it, and what `src/own-backup/` itself may. */
-const OWN_BACKUP_ROOMS = [
-  'compose',
-  'places',
-  'drill-file',
-  'locate',
-  'origins',
-  'backed-up',
-  'accounting',
-  'deploy',
-  'copies',
-  'restore',
-  'runbook',
-  'expect',
-  'application',
-  'production',
-  'checks',
-  'init',
-  'typescript',
-].map((name) => `own-backup/${name}`);
-const BELOW_OWN_BACKUP = [
-  'support',
-  'lab',
-  'swarm',
-  'model',
-  'containers',
-  'databases',
-  'vault',
-  'method',
-  'check',
-  'store',
-  'contents',
-  'manifest',
-  'swarmBackup',
-  'drill',
-];
+const BASICS = ['support', 'lab', 'lab/swarm', 'model'];
+const METHODS = 'pipeline/backup/methods';
+const BASELINE = 'pipeline/verify/baseline';
+const TRENDS = 'pipeline/verify/trends';
+const MANIFEST = 'pipeline/verify/production/manifest';
+const REPORT = 'pipeline/report';
+const EVIDENCE_FORMAT = 'records/evidence/format';
 
-/** Every folder below the entry files. */
-const ROOMS = [
-  ...OWN_BACKUP_ROOMS,
-  'support',
-  'lab',
-  'swarm',
-  'model',
-  'containers',
-  'databases',
-  'vault',
-  'swarmBackup',
-  'method',
-  'disaster',
-  'recovery',
-  'operator',
-  'check',
-  'store',
-  'contents',
-  'manifest',
-  'drill',
-  'ownBackup',
-  'report',
-  'evidenceFormat',
-  'history',
-  'evidence',
-  'nights',
-  'verify',
-  'export',
-  'vitest',
-  'realRestore',
+/** What knows neither compose files nor drill files. */
+const TOOLS = [...BASICS, 'lab/containers', 'lab/vault', 'databases', 'sources', 'swarm-backup', 'drill'];
+const PROJECT = ['project/compose', 'project/mounts', 'project/drill-file'];
+const LOCATE = ['', '/origins', '/backed-up', '/accounting'].map((folder) => `pipeline/locate${folder}`);
+
+/** The steps that work on a user's project, and the kinds of drill. Each may import those before it. */
+const STEPS = [
+  ...LOCATE,
+  'pipeline/deploy',
+  'pipeline/locate/copies',
+  'pipeline/restore',
+  'pipeline/restore/runbook',
+  'pipeline/verify/expect',
+  'pipeline/verify/application',
+  'pipeline/verify/production',
+  'pipeline/verify/checks',
+  'pipeline/verify/baseline/stack',
+  'pipeline/verify/baseline/job',
+  'pipeline/deploy/app',
+  'pipeline/seed',
+  'pipeline/backup/storage',
+  'pipeline/backup/job',
+  'drill-kinds/stored-backup',
+  'drill-kinds/scenario',
+  'drill-kinds/backup-job',
+  'drill-kinds',
 ];
+const BELOW_STEPS = [...TOOLS, ...PROJECT, METHODS, BASELINE, TRENDS, MANIFEST];
+const BELOW_RECORDS = ['support', 'model', 'drill', REPORT];
 
 /**
- * Each folder, where it is, and what it may import in addition to itself. `types` may be imported as types only.
- * The last two match what no folder above does: the entry files in `src/`.
- * @type {Record<string, { at: string, may: string[], types?: string[] }>}
+ * What a layer may import in addition to itself. `types` may be imported as types only.
+ * @typedef {{ readonly may: readonly string[], readonly types?: readonly string[] }} Layer
  */
-const LAYERS = {
-  support: { at: 'src/support', may: [] },
-  loader: { at: 'src/loader', may: [] },
-  build: { at: 'src/build', may: ['support', 'loader'] },
-  lab: { at: 'src/lab', may: ['support'] },
-  swarm: { at: 'src/swarm', may: ['support', 'lab'] },
-  model: { at: 'src/model', may: [], types: ['support', 'lab', 'swarm'] },
-  containers: { at: 'src/containers', may: ['support', 'lab', 'swarm', 'model'] },
-  databases: {
-    at: 'src/databases',
-    may: ['support', 'lab', 'swarm', 'model', 'containers'],
-    types: ['store'],
+
+/** @param {readonly string[]} order @param {readonly string[]} below @returns {Record<string, Layer>} */
+const inOrder = (order, below) =>
+  Object.fromEntries(order.map((layer, index) => [layer, { may: [...below, ...order.slice(0, index)] }]));
+
+/** @type {Record<string, Layer>} */
+const LIBRARY = {
+  support: { may: [] },
+  lab: { may: ['support'] },
+  'lab/swarm': { may: ['support', 'lab'] },
+  model: { may: [], types: BASICS },
+  'lab/containers': { may: BASICS },
+  'lab/vault': { may: BASICS },
+  sources: { may: ['support'] },
+  databases: { may: [...BASICS, 'lab/containers'], types: ['sources'] },
+  'swarm-backup': { may: BASICS },
+  drill: { may: ['support', 'model'], types: ['lab', 'lab/swarm', 'lab/vault'] },
+  ...inOrder(PROJECT, TOOLS),
+
+  // A TypeScript drill combines these freely, so they don't import each other.
+  [METHODS]: { may: [...BASICS, 'lab/containers', 'databases', 'lab/vault', 'swarm-backup'] },
+  'pipeline/destroy': { may: [...BASICS, 'databases', 'lab/vault'] },
+  'pipeline/restore/recoveries': { may: [...BASICS, 'databases', 'lab/vault'] },
+  [BASELINE]: { may: [...BASICS, 'lab/vault'] },
+  'drill-kinds/scenario/operator': { may: [...BASICS, 'lab/containers', 'lab/vault'] },
+
+  [TRENDS]: { may: ['support', 'model'] },
+  [MANIFEST]: { may: ['support', 'model'] },
+  [REPORT]: { may: ['support', 'model', 'drill'] },
+  ...inOrder(STEPS, BELOW_STEPS),
+
+  [EVIDENCE_FORMAT]: { may: [...BELOW_RECORDS, TRENDS] },
+  'records/history': { may: [...BELOW_RECORDS, EVIDENCE_FORMAT] },
+  'records/evidence': { may: [...BELOW_RECORDS, TRENDS, EVIDENCE_FORMAT, 'records/history'] },
+  // The verifier shares only the file formats with the code that writes evidence.
+  'records/evidence/verify': { may: [...BELOW_RECORDS, EVIDENCE_FORMAT] },
+  'records/nights': {
+    may: [...BELOW_RECORDS, 'lab', TRENDS, EVIDENCE_FORMAT, 'records/history', 'records/evidence'],
   },
-  vault: { at: 'src/vault', may: ['support', 'lab', 'swarm', 'model'] },
-  swarmBackup: { at: 'src/swarm-backup', may: ['support', 'lab', 'swarm', 'model'] },
-  method: {
-    at: 'src/method',
-    may: ['support', 'lab', 'swarm', 'model', 'containers', 'databases', 'vault', 'swarmBackup'],
-  },
-  disaster: { at: 'src/disaster', may: ['support', 'lab', 'swarm', 'model', 'databases', 'vault'] },
-  recovery: { at: 'src/recovery', may: ['support', 'lab', 'swarm', 'model', 'databases', 'vault'] },
-  operator: {
-    at: 'src/operator',
-    may: ['support', 'lab', 'swarm', 'model', 'containers', 'vault', 'method'],
-  },
-  check: { at: 'src/check', may: ['support', 'lab', 'swarm', 'model', 'vault'] },
-  store: { at: 'src/store', may: ['support'] },
-  contents: { at: 'src/contents', may: ['support', 'model'] },
-  manifest: {
-    at: 'src/manifest',
-    may: ['support', 'lab', 'swarm', 'model', 'containers', 'databases', 'store'],
-  },
-  ...Object.fromEntries(
-    OWN_BACKUP_ROOMS.map((room, index) => [
-      room,
-      { at: `src/${room}`, may: [...BELOW_OWN_BACKUP, ...OWN_BACKUP_ROOMS.slice(0, index)] },
-    ]),
-  ),
-  // Includes `job/`, which builds on the drill of a stored backup.
-  ownBackup: { at: 'src/own-backup', may: [...BELOW_OWN_BACKUP, ...OWN_BACKUP_ROOMS] },
-  drill: {
-    at: 'src/drill',
-    may: ['support', 'model'],
-    types: ['lab', 'swarm', 'vault', 'method', 'disaster', 'recovery', 'check'],
-  },
-  report: { at: 'src/report', may: ['support', 'model', 'drill'] },
-  nights: {
-    at: 'src/nights',
-    may: ['support', 'lab', 'model', 'contents', 'drill', 'report', 'evidence', 'evidenceFormat', 'history'],
-  },
-  evidenceFormat: { at: 'src/evidence/format', may: ['support', 'model', 'contents', 'drill', 'report'] },
-  history: { at: 'src/history', may: ['support', 'model', 'drill', 'report', 'evidenceFormat'] },
-  evidence: {
-    at: 'src/evidence',
-    may: ['support', 'model', 'contents', 'drill', 'report', 'evidenceFormat', 'history'],
-  },
-  verify: { at: 'src/evidence/verify', may: ['support', 'model', 'drill', 'report', 'evidenceFormat'] },
-  export: {
-    at: 'src/evidence/export',
-    may: ['support', 'model', 'drill', 'report', 'evidence', 'evidenceFormat', 'history', 'nights', 'verify'],
-  },
-  vitest: { at: 'src/vitest', may: ['support', 'model', 'drill', 'report'] },
-  realRestore: {
-    at: 'src/real-restore',
-    // Its planner reads the rooms up to `deploy`. It reaches the later ones only through `own-backup/shared-restore.ts`.
+  'records/evidence/export': {
     may: [
-      ...BELOW_OWN_BACKUP,
-      ...OWN_BACKUP_ROOMS.slice(0, OWN_BACKUP_ROOMS.indexOf('own-backup/deploy') + 1),
-      'ownBackup',
-      'report',
-      'history',
+      ...BELOW_RECORDS,
+      ...['evidence', 'evidence/format', 'evidence/verify', 'history', 'nights'].map(
+        (one) => `records/${one}`,
+      ),
     ],
   },
-  terminal: { at: 'src/terminal', may: ROOMS },
-  runner: { at: 'src/runner', may: [...ROOMS, 'terminal', 'loader', 'build', 'entry'] },
-  cli: { at: 'src/cli', may: [...ROOMS, 'terminal', 'runner', 'loader', 'build', 'entry'] },
+  vitest: { may: BELOW_RECORDS },
+
+  'commands/manifest': { may: [...BASICS, 'lab/containers', 'databases', 'sources', MANIFEST] },
+  'commands/init': { may: [...BELOW_STEPS, ...STEPS.slice(0, STEPS.indexOf('pipeline/verify/checks'))] },
+  // It implements the `Deployment` of `pipeline/deploy`, and reaches the other steps only through `drill-kinds/real-restore.ts`.
+  'commands/restore': {
+    may: [
+      ...TOOLS,
+      ...PROJECT,
+      'pipeline/deploy',
+      'drill-kinds/real-restore.ts',
+      TRENDS,
+      REPORT,
+      'records/history',
+    ],
+  },
+  'drill-kinds/real-restore.ts': { may: [...BELOW_STEPS, ...STEPS] },
+};
+const ALL = Object.keys(LIBRARY);
+/** The files of the public API, directly in `src/`. */
+const API = '.';
+
+/** @type {Record<string, Layer>} */
+const LAYERS = {
+  ...LIBRARY,
+  loader: { may: [] },
+  build: { may: ['support', 'loader'] },
+  [API]: { may: ALL },
+  terminal: { may: ALL },
+  runner: { may: [...ALL, API, 'terminal', 'loader', 'build'] },
+  cli: { may: [...ALL, API, 'terminal', 'loader', 'build', 'runner'] },
   // Both import the package by its name, `swarm-drill` and `swarm-drill/workload`, as another project would.
-  fixtures: { at: 'fixtures', may: [] },
-  drills: { at: 'drills', may: ['fixtures'] },
-  entry: { at: 'src', may: ROOMS },
+  '../fixtures': { may: [] },
+  '../drills': { may: ['../fixtures'] },
 };
 
-/** A folder stands before the one that it is in. */
-const INNERMOST_FIRST = Object.entries(LAYERS).toSorted(
-  ([, one], [, other]) => other.at.length - one.at.length,
-);
-
-/** @param {string} file */
-const layerOf = (file) => INNERMOST_FIRST.find(([, { at }]) => file.startsWith(`${at}/`));
+/** Returns the innermost layer that has the file; a folder that is in no layer stands for itself. @param {string} file */
+function layerOf(file) {
+  const path = file.startsWith('src/') ? file.slice('src/'.length) : `../${file}`;
+  const names = path.split('/');
+  const layer = names.map((_, index) => names.slice(0, index + 1).join('/')).findLast((one) => one in LAYERS);
+  return layer ?? (names.length === 1 ? API : names.slice(0, -1).join('/'));
+}
 
 /**
  * Returns why `file` may not import `imported`, if it may not. Both are relative to the clone.
@@ -172,8 +141,7 @@ const layerOf = (file) => INNERMOST_FIRST.find(([, { at }]) => file.startsWith(`
  */
 export function findForbiddenImport(file, imported, { isType }) {
   const [from, to] = [layerOf(file), layerOf(imported)];
-  if (!from || !to || from === to) return undefined;
-  const { at, may, types = [] } = from[1];
-  if (may.includes(to[0]) || (isType && types.includes(to[0]))) return undefined;
-  return `${at} may not import from ${to[1].at}: see .ci/lint/layers.mjs`;
+  const { may = [], types = [] } = LAYERS[from] ?? {};
+  if (from === to || may.includes(to) || (isType && types.includes(to))) return undefined;
+  return `${from} may not import from ${to}: see .ci/lint/layers.mjs`;
 }

@@ -25,9 +25,9 @@ const MAY_NAME_A_DATABASE = [
   // Images that the lab builds, by their names.
   'src/lab/{image/recipes,named/stand-ins}.ts',
   // The author of a drill chooses these for one database.
-  'src/method/{postgres,mariadb,valkey}/**',
-  'src/disaster/password.ts',
-  'src/recovery/reset-password.ts',
+  'src/pipeline/backup/methods/{postgres,mariadb,valkey}/**',
+  'src/pipeline/destroy/password.ts',
+  'src/pipeline/restore/recoveries/reset-password.ts',
 ];
 
 /** @param {Context} context */

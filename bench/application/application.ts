@@ -4,7 +4,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Report, Step } from '../../src/report/schema.ts';
+import type { Report, Step } from '../../src/pipeline/report/schema.ts';
 import { runProgram } from '../../src/support/program/command.ts';
 import { PACKAGE } from '../../src/support/project.ts';
 import { median, turns } from '../measure.ts';

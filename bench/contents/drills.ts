@@ -1,7 +1,7 @@
 // The nightly drills of an undamaged year, in which somebody accepts each false alarm the next morning.
-import type { Compared } from '../../src/contents/compared.ts';
-import { kindsIn, listChanges, withFindings } from '../../src/contents/judge.ts';
-import { compareWithProduction } from '../../src/contents/production.ts';
+import type { Compared } from '../../src/pipeline/verify/trends/compared.ts';
+import { kindsIn, listChanges, withFindings } from '../../src/pipeline/verify/trends/judge.ts';
+import { compareWithProduction } from '../../src/pipeline/verify/trends/production.ts';
 import type { Accepted, Contents } from '../../src/model/contents.ts';
 import { findDiffering } from './listings.ts';
 import type { Loss } from './losses.ts';

@@ -1,7 +1,7 @@
 // Turns the counts of the simulated volume into the two file listings that a drill compares: the manifest's and the restored one.
-import type { FileEntry } from '../../src/manifest/format.ts';
+import type { FileEntry } from '../../src/pipeline/verify/production/manifest/format.ts';
 import type { Counted } from '../../src/model/contents.ts';
-import { compareFiles } from '../../src/own-backup/production/compare-files.ts';
+import { compareFiles } from '../../src/pipeline/verify/production/compare-files.ts';
 import type { Recorded } from './manifest.ts';
 import type { Night } from './year.ts';
 

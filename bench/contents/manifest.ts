@@ -1,5 +1,5 @@
 // What a manifest records of the simulated shop, up to ten minutes before each backup. The shop keeps writing in between.
-import type { Production } from '../../src/contents/production.ts';
+import type { Production } from '../../src/pipeline/verify/trends/production.ts';
 import type { Numbers } from '../../src/model/contents.ts';
 import type { Habit } from './habits.ts';
 import type { Random } from './random.ts';

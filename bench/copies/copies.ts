@@ -3,7 +3,7 @@
 // many as `MINUTES=n` allow; `VERSIONS=26.1,28.5`; `KINDS=quiet,lags`.
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { Readable } from 'node:stream';
-import { swarmState } from '../../src/method/swarm/swarm-state.ts';
+import { swarmState } from '../../src/pipeline/backup/methods/swarm/swarm-state.ts';
 import type { EngineVersion, Lab } from '../../src/lab/lab.ts';
 import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { monotonic } from '../../src/support/clock.ts';
@@ -12,8 +12,8 @@ import { Scope } from '../../src/support/scope.ts';
 import { backup, type BackupResult } from '../../src/swarm-backup/backup.ts';
 import { siteManager } from '../../src/swarm-backup/engine/site-node.ts';
 import { memoryTarget } from '../../src/swarm-backup/file/target.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { id, median } from '../measure.ts';
 import { contentsOf } from './contents.ts';
 import { Client, EVENTS, letLag, setSnapshotInterval } from './load.ts';

@@ -1,7 +1,7 @@
 // What goes on in a swarm while it is copied: a client that creates configs, and things that an administrator does.
 import type { Engine } from '../../src/lab/engine/engine.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 /** Names are as long as each other, so that none is the beginning of another. */
 const nameOf = (number: number): string => `copied-${String(number).padStart(6, '0')}`;

@@ -57,7 +57,7 @@ await runCommandLine(process.argv.slice(2), {
   commands: COMMANDS,
   async onError([command, ...args], error, exitCode) {
     if (command !== 'run') return;
-    const { reportUnstarted } = await import('../nights/unstarted.ts');
+    const { reportUnstarted } = await import('../records/nights/unstarted.ts');
     await reportUnstarted(args, error, exitCode);
   },
 });

@@ -1,7 +1,7 @@
 // All that swarm-drill knows of one kind of database: what tells it, what its dumps are like, how to count its data.
 import type { Readable } from 'node:stream';
-import type { ServiceRef } from '../containers/task.ts';
-import type { Volume } from '../containers/volume.ts';
+import type { ServiceRef } from '../lab/containers/task.ts';
+import type { Volume } from '../lab/containers/volume.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { Numbers } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';

@@ -1,7 +1,7 @@
 // The dumps that a drill loads by itself: how an entry of `restore` names them, what they are like, and how they get into a volume.
 import type { Readable } from 'node:stream';
 import { z } from 'zod';
-import type { ServiceVolume } from '../containers/volume.ts';
+import type { ServiceVolume } from '../lab/containers/volume.ts';
 import type { Counted } from '../model/contents.ts';
 import type { Dump } from './common/dump-format.ts';
 import type { FindBackups } from './find-backups.ts';

@@ -1,6 +1,6 @@
 // How `init` finds the backups of a database among the files of a store.
 import { posix } from 'node:path';
-import type { StoredFile } from '../store/store.ts';
+import type { StoredFile } from '../sources/store.ts';
 import { withoutCompression } from '../support/file-extensions.ts';
 import type { Described } from './described.ts';
 

@@ -1,11 +1,11 @@
 // All that a drill does with a running server that answers SQL, whichever database it is.
 import type { Duplex, Readable } from 'node:stream';
 import type { Client } from 'pg';
-import type { ServiceRef } from '../containers/task.ts';
+import type { ServiceRef } from '../lab/containers/task.ts';
 import type { ContainerProcess } from '../lab/engine/start-process.ts';
 import type { Counted } from '../model/contents.ts';
 import type { Seconds } from '../support/clock.ts';
-import type { Objects } from '../swarm/inventory.ts';
+import type { Objects } from '../lab/swarm/inventory.ts';
 import type { DatabaseContents } from './common/contents.ts';
 import type { DigestSource } from './common/digests.ts';
 import type { Integrity } from './common/integrity.ts';

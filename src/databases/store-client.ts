@@ -1,6 +1,6 @@
 // Signs in to a data store, and parses what its client has counted. Drills and the manifest share this.
-import { readImageSettings, readLine } from '../containers/server-process.ts';
-import type { ServiceTask } from '../containers/task.ts';
+import { readImageSettings, readLine } from '../lab/containers/server-process.ts';
+import type { ServiceTask } from '../lab/containers/task.ts';
 import type { Numbers } from '../model/contents.ts';
 import { knowSecrets } from '../support/redaction/names.ts';
 import type { Count, Database } from './database.ts';

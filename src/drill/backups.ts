@@ -1,6 +1,6 @@
 // What `backup` returns: artifacts to restore, and states that it recorded between two backups. `restore` gets only the artifacts, or it could
 // make up for what the backup lacks; `verify` gets only the states.
-import type { Kept } from '../vault/vault.ts';
+import type { Kept } from '../lab/vault/vault.ts';
 
 export type Artifacts = Readonly<Record<string, Kept<unknown, unknown>>>;
 

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Check, CheckResult } from '../model/check.ts';
 import { count, type Fact } from '../model/fact.ts';
 import { OBJECT_KINDS, type ObjectKind } from '../model/object-kind.ts';
-import type { Inventory, Objects } from '../swarm/inventory.ts';
+import type { Inventory, Objects } from '../lab/swarm/inventory.ts';
 
 export const CoverageRow = z.object({
   /** E.g. `services`, `registry logins`. */

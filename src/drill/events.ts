@@ -6,7 +6,7 @@ import type { ArtifactFact, BackupSource } from '../model/artifact.ts';
 import type { PartFact } from '../model/part.ts';
 import type { RestoreForecast } from '../model/restore-forecast.ts';
 import type { RunbookFact } from '../model/runbook.ts';
-import type { TopologyNode } from '../swarm/inventory.ts';
+import type { TopologyNode } from '../lab/swarm/inventory.ts';
 import type { StepCommand, StepOperation } from '../support/trace.ts';
 import type { CheckResult } from '../model/check.ts';
 import type { CoverageRow } from './coverage.ts';

@@ -1,7 +1,7 @@
 // The phases of a drill of a user's own backup job: seed, run the job, keep writing, destroy every node, restore, compare.
 import { utcNow } from '../support/clock.ts';
 import { step } from '../support/trace.ts';
-import type { Site } from '../swarm/site.ts';
+import type { Site } from '../lab/swarm/site.ts';
 import type { JobPlan } from './job-plan.ts';
 import type { Parts } from './parts.ts';
 import { enterPhase, recordDisaster, runChecks } from './phases.ts';

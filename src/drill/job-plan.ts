@@ -2,7 +2,7 @@
 import type { ArtifactFact } from '../model/artifact.ts';
 import type { Check, CheckResult } from '../model/check.ts';
 import type { Scope } from '../support/scope.ts';
-import type { Swarm } from '../swarm/swarm.ts';
+import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { CoverageRow } from './coverage.ts';
 import type { Conditions } from './plan.ts';
 

@@ -10,8 +10,8 @@ import { minutes, seconds, utcNow } from '../support/clock.ts';
 import { DrillError, causesOf } from '../support/errors.ts';
 import { waitUntil, writtenOr } from '../support/poll.ts';
 import { step } from '../support/trace.ts';
-import type { Inventory } from '../swarm/inventory.ts';
-import type { Swarm } from '../swarm/swarm.ts';
+import type { Inventory } from '../lab/swarm/inventory.ts';
+import type { Swarm } from '../lab/swarm/swarm.ts';
 import {
   acknowledgedWritesPresent,
   type AcknowledgedWrites,

@@ -5,7 +5,7 @@ import type { Check, CheckResult } from '../model/check.ts';
 import type { Aftermath, ProofRow } from '../model/disaster.ts';
 import type { Fact } from '../model/fact.ts';
 import type { Method } from '../model/method.ts';
-import type { Vault, VaultOptions } from '../vault/vault.ts';
+import type { Vault, VaultOptions } from '../lab/vault/vault.ts';
 import type { Artifacts, ArtifactsOf, Backups, StatesOf } from './backups.ts';
 import type { CoverageRow } from './coverage.ts';
 import type { TimingFact } from './events.ts';
@@ -13,11 +13,11 @@ import type { Tag } from './tags.ts';
 import type { Aspect } from '../model/aspect.ts';
 import type { ImageRecipe, NamedImage, EngineVersion } from '../lab/lab.ts';
 import type { Seconds } from '../support/clock.ts';
-import type { Inventory } from '../swarm/inventory.ts';
-import type { AddressPool } from '../swarm/membership.ts';
-import type { Site } from '../swarm/site.ts';
-import type { Swarm } from '../swarm/swarm.ts';
-import type { Topology } from '../swarm/name-nodes.ts';
+import type { Inventory } from '../lab/swarm/inventory.ts';
+import type { AddressPool } from '../lab/swarm/membership.ts';
+import type { Site } from '../lab/swarm/site.ts';
+import type { Swarm } from '../lab/swarm/swarm.ts';
+import type { Topology } from '../lab/swarm/name-nodes.ts';
 
 /** The workload as its users see it. With these two functions the runner measures RTA, RPA and lost writes. */
 export interface Application {

@@ -1,7 +1,7 @@
 // The last lines of each service, for the file of `--in-full`. No report has them: they may be data.
 import { IN_FULL, noteInFull } from '../support/redaction/in-full.ts';
-import type { Node } from '../swarm/node/node.ts';
-import type { Swarm } from '../swarm/swarm.ts';
+import type { Node } from '../lab/swarm/node/node.ts';
+import type { Swarm } from '../lab/swarm/swarm.ts';
 import { seconds } from '../support/clock.ts';
 
 const LABEL = 'com.docker.swarm.service.name';

@@ -2,7 +2,7 @@
 import { once } from '../support/once.ts';
 import type { Scope } from '../support/scope.ts';
 import { step, withoutFacts } from '../support/trace.ts';
-import type { Site } from '../swarm/site.ts';
+import type { Site } from '../lab/swarm/site.ts';
 import type { BackupPlan } from './plan.ts';
 import type { RunContext } from './runtime.ts';
 import { startNodes } from './start-nodes.ts';

@@ -1,7 +1,7 @@
 // Starts the empty nodes of a drill file.
 import { step } from '../support/trace.ts';
-import type { Site } from '../swarm/site.ts';
-import type { Swarm } from '../swarm/swarm.ts';
+import type { Site } from '../lab/swarm/site.ts';
+import type { Swarm } from '../lab/swarm/swarm.ts';
 import { enterPhase } from './phases.ts';
 import type { Conditions } from './plan.ts';
 import type { RunContext, Runtime } from './runtime.ts';

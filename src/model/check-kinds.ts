@@ -2,23 +2,23 @@
 
 /**
  * The kinds that compare with a drill's own baseline or vault, each with the files and folders of `src/` that have its rule. After a change
- * to them, `npm run controls` has to test it again. Checks of a stored backup are in `own-backup/checks/table.ts`.
+ * to them, `npm run controls` has to test it again. Checks of a stored backup are in `pipeline/verify/checks/table.ts`.
  */
 export const CHECK_RULES = {
-  'rows-match': ['own-backup/typescript/compare/stack-database.ts', 'databases/common/contents.ts'],
+  'rows-match': ['pipeline/verify/baseline/stack/stack-database.ts', 'databases/common/contents.ts'],
   'schema-matches': [
-    'own-backup/typescript/compare/stack-database.ts',
+    'pipeline/verify/baseline/stack/stack-database.ts',
     'databases/postgres/compare/plain-names.ts',
     'databases/common/contents.ts',
   ],
   'grants-match': [
-    'own-backup/typescript/compare/passwords.ts',
-    'own-backup/typescript/compare/stack-database.ts',
+    'pipeline/verify/baseline/stack/passwords.ts',
+    'pipeline/verify/baseline/stack/stack-database.ts',
     'databases/postgres/compare/plain-names.ts',
     'databases/common/contents.ts',
   ],
-  'files-match': ['check/files/'],
-  'vault-isolated': ['check/vault/isolation.ts'],
+  'files-match': ['pipeline/verify/baseline/files/'],
+  'vault-isolated': ['pipeline/verify/baseline/vault/isolation.ts'],
 } as const;
 
 /** The kinds that reports and released ledgers refer to. A new row of the table needs no entry here. */

@@ -31,3 +31,6 @@ export const PartFact = z.object({
     .nullable(),
 });
 export type PartFact = Fact<typeof PartFact>;
+
+/** How much of a backup one drill restores. */
+export type PartSize = { readonly bytes: number } | { readonly share: number };

@@ -2,9 +2,9 @@
 import { dirname, join, relative } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
 import { type AccountedBackup, type Accounting, ACCOUNTING_FILE } from '../model/accounting.ts';
-import { accountForBackups } from '../own-backup/accounting/account-for-backups.ts';
-import { WITHOUT_DRILL } from '../own-backup/drill-file/without-drill.ts';
-import { toJson } from '../report/write.ts';
+import { accountForBackups } from '../pipeline/locate/accounting/account-for-backups.ts';
+import { WITHOUT_DRILL } from '../project/drill-file/without-drill.ts';
+import { toJson } from '../pipeline/report/write.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { reasonOf } from '../support/errors.ts';
 import { formatRoughly } from '../support/size.ts';

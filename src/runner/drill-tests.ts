@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { onDrillDeclared } from '../drill/drill.ts';
-import type { Run } from '../report/schema.ts';
+import type { Run } from '../pipeline/report/schema.ts';
 import { siblingModule } from '../support/project.ts';
 
 const MAIN = siblingModule(import.meta, '../cli/main');

@@ -2,21 +2,21 @@
 import { rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
-import { beginRun, type EvidenceTools } from '../evidence/begin-run.ts';
-import { maySign } from '../evidence/format/facts.ts';
-import { loadFacts } from '../evidence/load-facts.ts';
-import { sealRun } from '../evidence/seal-run.ts';
-import type { SealRequest } from '../evidence/statement/build.ts';
-import { readSigningKey } from '../evidence/read-key.ts';
-import { describeOutsideTime } from '../evidence/time-stamp.ts';
+import { beginRun, type EvidenceTools } from '../records/evidence/begin-run.ts';
+import { maySign } from '../records/evidence/format/facts.ts';
+import { loadFacts } from '../records/evidence/load-facts.ts';
+import { sealRun } from '../records/evidence/seal-run.ts';
+import type { SealRequest } from '../records/evidence/statement/build.ts';
+import { readSigningKey } from '../records/evidence/read-key.ts';
+import { describeOutsideTime } from '../records/evidence/time-stamp.ts';
 import { ownerOf } from '../lab/labels.ts';
 import { NOTHING_STARTED } from '../model/released-words.ts';
-import { recordRemoval } from '../nights/overview/retention.ts';
-import type { RunObserver } from '../nights/observer.ts';
-import { detectTrigger } from '../nights/trigger.ts';
+import { recordRemoval } from '../records/nights/overview/retention.ts';
+import type { RunObserver } from '../records/nights/observer.ts';
+import { detectTrigger } from '../records/nights/trigger.ts';
 import type { Approval } from '../model/approval.ts';
-import { noteUnreported } from '../report/unreported.ts';
-import { writeRunReport } from '../report/write.ts';
+import { noteUnreported } from '../pipeline/report/unreported.ts';
+import { writeRunReport } from '../pipeline/report/write.ts';
 import { utcNow } from '../support/clock.ts';
 import { describeError, reasonOf } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';
@@ -49,7 +49,8 @@ export async function loadEvidenceTools(
     );
   const authority = facts?.facts['time-stamp'];
   // Its libraries are large, and most runs have no authority.
-  const connected = authority && (await import('../evidence/authority.ts')).connectAuthority(authority.url);
+  const connected =
+    authority && (await import('../records/evidence/authority.ts')).connectAuthority(authority.url);
   return { key: loaded?.key, facts, authority: connected };
 }
 

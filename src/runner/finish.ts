@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
-import { hasPage, type RunObserver } from '../nights/observer.ts';
-import type { Run } from '../report/schema.ts';
-import { JOURNAL_FILE, readRunReport } from '../report/write.ts';
+import { hasPage, type RunObserver } from '../records/nights/observer.ts';
+import type { Run } from '../pipeline/report/schema.ts';
+import { JOURNAL_FILE, readRunReport } from '../pipeline/report/write.ts';
 import { explainBreakdown } from '../support/breakdown.ts';
 import { describeError, hintOf, reasonOf } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';

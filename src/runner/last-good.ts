@@ -1,13 +1,13 @@
 // After a red night: looks backwards for the newest stored backup from which everything comes back.
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { contentsFile, readContents, type Remembered } from '../contents/remembered.ts';
-import { describeNewer } from '../contents/describe.ts';
+import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
+import { describeNewer } from '../pipeline/verify/trends/describe.ts';
 import { isJobPlan } from '../drill/job-plan.ts';
 import type { BackupPlan, StoredBackup } from '../drill/plan.ts';
 import type { Contents } from '../model/contents.ts';
 import { isOfKind, nameInLedger, type StoredCheck } from '../model/released-words.ts';
-import type { Report } from '../report/schema.ts';
+import type { Report } from '../pipeline/report/schema.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { DrillError, usage } from '../support/errors.ts';
 import { runCommand } from '../support/project.ts';

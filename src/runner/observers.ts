@@ -1,16 +1,16 @@
 // Puts together what happens around the drills of a run.
 import { join, resolve } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
-import { FACTS_FILE } from '../evidence/load-facts.ts';
-import { keepOnBranch } from '../nights/ci/ledger-branch.ts';
-import { BASELINE_FILE, readBaseline } from '../nights/overview/regression/baseline.ts';
-import { failIfSlower } from '../nights/overview/regression/judge.ts';
-import { updateHistory } from '../nights/overview/update.ts';
-import { informPeople } from '../nights/messages.ts';
-import { loadRecipients } from '../nights/notify/load.ts';
-import { hasPage, type RunObserver } from '../nights/observer.ts';
-import { takeTurn } from '../nights/turn.ts';
-import { toJson } from '../report/write.ts';
+import { FACTS_FILE } from '../records/evidence/load-facts.ts';
+import { keepOnBranch } from '../records/nights/ci/ledger-branch.ts';
+import { BASELINE_FILE, readBaseline } from '../records/nights/overview/regression/baseline.ts';
+import { failIfSlower } from '../records/nights/overview/regression/judge.ts';
+import { updateHistory } from '../records/nights/overview/update.ts';
+import { informPeople } from '../records/nights/messages.ts';
+import { loadRecipients } from '../records/nights/notify/load.ts';
+import { hasPage, type RunObserver } from '../records/nights/observer.ts';
+import { takeTurn } from '../records/nights/turn.ts';
+import { toJson } from '../pipeline/report/write.ts';
 import type { Seconds } from '../support/clock.ts';
 import { createPalette } from '../terminal/palette.ts';
 import { formatSummary } from '../terminal/summary.ts';

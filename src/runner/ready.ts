@@ -5,7 +5,7 @@ import { isNamed } from '../lab/image/images.ts';
 import type { MissingImage } from '../lab/lab.ts';
 import { requireImages } from '../lab/named/missing.ts';
 import { describeError, DrillError, hintOf, reasonOf, usage } from '../support/errors.ts';
-import { checkStores, storesOfDrill } from '../own-backup/typescript/declared-stores.ts';
+import { checkStores, storesOfDrill } from '../drill-kinds/scenario/declared-stores.ts';
 import { recordNotStarted } from './jobs/post-mortem.ts';
 import type { Print } from './evidence.ts';
 import { requireStartable } from './select/drill-files.ts';

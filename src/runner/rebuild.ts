@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, realpath } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
-import type { EvidenceTools } from '../evidence/begin-run.ts';
+import type { EvidenceTools } from '../records/evidence/begin-run.ts';
 import {
   BUNDLE_FILE,
   LEDGER_HEAD_FILE,
@@ -12,16 +12,16 @@ import {
   PLAN_TOKEN_FILE,
   STATEMENT_FILE,
   TEST_RESULT_FILE,
-} from '../evidence/format/files.ts';
-import { type PlanRecord, readPlan } from '../evidence/format/plan.ts';
-import { plansOf, readRun, requireReadable, type StoredRun } from '../evidence/format/run.ts';
-import { readLedger } from '../history/ledger.ts';
-import type { SealRequest } from '../evidence/statement/build.ts';
+} from '../records/evidence/format/files.ts';
+import { type PlanRecord, readPlan } from '../records/evidence/format/plan.ts';
+import { plansOf, readRun, requireReadable, type StoredRun } from '../records/evidence/format/run.ts';
+import { readLedger } from '../records/history/ledger.ts';
+import type { SealRequest } from '../records/evidence/statement/build.ts';
 import { ownerIsAlive } from '../lab/labels.ts';
-import { mergeRuns, recordMissing } from '../report/merge.ts';
-import type { Run } from '../report/schema.ts';
-import { forgetUnreported, readUnreported } from '../report/unreported.ts';
-import { writeRunReport } from '../report/write.ts';
+import { mergeRuns, recordMissing } from '../pipeline/report/merge.ts';
+import type { Run } from '../pipeline/report/schema.ts';
+import { forgetUnreported, readUnreported } from '../pipeline/report/unreported.ts';
+import { writeRunReport } from '../pipeline/report/write.ts';
 import { reasonOf, usage } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';
 import { initialApproval, type Print, sealPages } from './evidence.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Drill } from '../drill/plan.ts';
-import { JOURNAL_FILE, writeDrillReport } from '../report/write.ts';
+import { JOURNAL_FILE, writeDrillReport } from '../pipeline/report/write.ts';
 import { describeError, hintOf, reasonOf } from '../support/errors.ts';
 import type { FileReports } from '../vitest/started-drills.ts';
 import { recordNotStarted } from './jobs/post-mortem.ts';

@@ -1,7 +1,7 @@
 // Runs drills from the command line: opens the labs, runs each drill in a separate process, and shows their progress. The first Ctrl-C stops
 // the running drills with cleanup; the second one stops immediately.
 import { dirname } from 'node:path';
-import { inheritMemories } from '../contents/memories.ts';
+import { inheritMemories } from '../pipeline/verify/trends/memories.ts';
 import { missingImageNotices } from '../lab/named/missing.ts';
 import { openLabs } from '../lab/open.ts';
 import type { Drill } from '../drill/plan.ts';

@@ -2,16 +2,21 @@
 import { HASHED_VALUE } from '../drill/shown-text.ts';
 import { advised, linesOfAdvice, splitAdvice, splitCause } from '../model/advised-text.ts';
 import { type CheckResult, labelCheck, summariseDifferences } from '../model/check.ts';
-import { isNotApplicable, isRequiredButUnproven, isUnresolved, statusOf } from '../report/check-status.ts';
-import type { Report } from '../report/schema.ts';
+import {
+  isNotApplicable,
+  isRequiredButUnproven,
+  isUnresolved,
+  statusOf,
+} from '../pipeline/report/check-status.ts';
+import type { Report } from '../pipeline/report/schema.ts';
 import {
   isNamedByUser,
   listDoubts,
   listFaults,
   type Problem,
   reportsDataLoss,
-} from '../report/view/drill/problems.ts';
-import { listDoubtRemedies, listRemedies } from '../report/view/remedies.ts';
+} from '../pipeline/report/view/drill/problems.ts';
+import { listDoubtRemedies, listRemedies } from '../pipeline/report/view/remedies.ts';
 import { groupBy } from '../support/backports/backports.ts';
 import { count } from '../support/count.ts';
 import { asReachedHere } from '../support/project.ts';

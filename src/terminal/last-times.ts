@@ -1,6 +1,6 @@
 // How long drills and their steps took when they last recovered, to show beside the time so far.
-import type { LastResults } from '../history/drill-history.ts';
-import { readReport } from '../history/past-run.ts';
+import type { LastResults } from '../records/history/drill-history.ts';
+import { readReport } from '../records/history/past-run.ts';
 
 /** In seconds. */
 export interface LastTimes {

@@ -1,8 +1,8 @@
 // Progress as lines: one for each phase, and one when a step gets long. `--verbose` adds each step and each wait.
 import type { JournalEvent } from '../drill/events.ts';
 import { CHECK_STEP, labelCheck } from '../model/check.ts';
-import { type CheckStatus, statusOf } from '../report/check-status.ts';
-import { phaseLabel } from '../report/view/format.ts';
+import { type CheckStatus, statusOf } from '../pipeline/report/check-status.ts';
+import { phaseLabel } from '../pipeline/report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { isSwitchedOn } from '../support/switched-on.ts';
 import { isOnlyWarning } from './check-lines.ts';

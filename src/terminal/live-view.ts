@@ -1,7 +1,7 @@
 // Progress on a terminal: the same lines as elsewhere, and below them a block with what runs now, which is redrawn.
 import { createRequire } from 'node:module';
 import type * as Library from 'log-update';
-import { phaseLabel } from '../report/view/format.ts';
+import { phaseLabel } from '../pipeline/report/view/format.ts';
 import { formatSeconds } from '../support/clock.ts';
 import { LineView } from './line-view.ts';
 import type { Palette } from './palette.ts';

@@ -1,9 +1,9 @@
 // What a real restore prints: its plan, each step with the time that it took in the last drill, and how it has ended.
-import type { Outcome } from '../real-restore/outcome/outcome.ts';
-import { publishedTasks, SIGNS, type TimedStep } from '../real-restore/outcome/report.ts';
-import type { Plan } from '../real-restore/plan/plan.ts';
-import type { Row } from '../real-restore/plan/row.ts';
-import { statusOf } from '../report/check-status.ts';
+import type { Outcome } from '../commands/restore/outcome/outcome.ts';
+import { publishedTasks, SIGNS, type TimedStep } from '../commands/restore/outcome/report.ts';
+import type { Plan } from '../commands/restore/plan/plan.ts';
+import type { Row } from '../commands/restore/plan/row.ts';
+import { statusOf } from '../pipeline/report/check-status.ts';
 import { formatSeconds, monotonic, roundToThousandths, utcNow } from '../support/clock.ts';
 import { type DrillError, shownOutput } from '../support/errors.ts';
 import { asReachedHere } from '../support/project.ts';

@@ -1,5 +1,5 @@
 // Finds the line of a drill's file that a test is about. Reports name checks, and their names are in the file or follow from its calls.
-import type { Report } from '../report/schema.ts';
+import type { Report } from '../pipeline/report/schema.ts';
 
 type Source = Pick<Report, 'file' | 'text' | 'title'>;
 type IsMeant = (line: string) => boolean;

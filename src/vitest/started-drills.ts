@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Report } from '../report/schema.ts';
+import type { Report } from '../pipeline/report/schema.ts';
 import { PACKAGE } from '../support/project.ts';
 import { withResolvers, type Resolvers } from '../support/backports/backports.ts';
 

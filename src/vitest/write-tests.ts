@@ -2,9 +2,9 @@
 import { basename } from 'node:path';
 import { judge } from '../drill/verdict/verdict.ts';
 import type { CheckResult } from '../model/check.ts';
-import { statusOf } from '../report/check-status.ts';
-import type { Report } from '../report/schema.ts';
-import { testsOwnBackup } from '../report/view/drill/problems.ts';
+import { statusOf } from '../pipeline/report/check-status.ts';
+import type { Report } from '../pipeline/report/schema.ts';
+import { testsOwnBackup } from '../pipeline/report/view/drill/problems.ts';
 import { asReachedHere } from '../support/project.ts';
 import { lineOfCheck, lineOfDrill } from './lines.ts';
 

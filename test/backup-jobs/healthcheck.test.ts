@@ -1,7 +1,7 @@
 // In a Compose project, fixtures are loaded and tests are run only after the healthchecks have a result.
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { START_LIMIT } from '../../src/own-backup/deploy/session.ts';
+import { START_LIMIT } from '../../src/pipeline/deploy/session.ts';
 import { createJobProject } from '../support/job-project.ts';
 import { MAIN } from '../support/program.ts';
 

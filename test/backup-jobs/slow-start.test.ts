@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { outcome } from '../compose/support/projects.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { createJobProject } from '../support/job-project.ts';
 import { MAIN } from '../support/program.ts';
 import { SLOW_START, slowService, STARTS } from '../support/slow-service.ts';

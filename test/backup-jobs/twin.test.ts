@@ -3,7 +3,7 @@ import { cp, readFile, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { startBrowser } from '../support/browser.ts';
 import { findChromium, needs } from '../support/needs.ts';
 import { ROOT } from '../support/program.ts';
@@ -40,7 +40,7 @@ test('a twin of 25 lines recovers, and its report shows the screenshot', needs('
   expect(twin().split('\n').length).toBeLessThanOrEqual(25);
   await using project = await VitestProject.create({ 'drills/twin.drill.ts': twin() });
   const { home } = project;
-  await cp(join(ROOT, 'src/own-backup/init/example/templates/example'), join(home, 'example'), {
+  await cp(join(ROOT, 'src/commands/init/example/templates/example'), join(home, 'example'), {
     recursive: true,
   });
   await symlink(join(ROOT, 'node_modules/puppeteer-core'), join(home, 'node_modules/puppeteer-core'));

@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
-import { buildRunbook } from '../../src/report/view/drill/runbook-view.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { buildRunbook } from '../../src/pipeline/report/view/drill/runbook-view.ts';
 import { VitestProject } from '../support/vitest-project.ts';
 
 const STACK = `

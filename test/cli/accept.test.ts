@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { describeChanges } from '../../src/contents/describe.ts';
-import { contentsFile, rememberContents } from '../../src/contents/remembered.ts';
+import { describeChanges } from '../../src/pipeline/verify/trends/describe.ts';
+import { contentsFile, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import type { Contents } from '../../src/model/contents.ts';
 import { MAIN } from '../support/program.ts';
 

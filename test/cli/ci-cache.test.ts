@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { renderTemplates } from '../../src/nights/ci/init.ts';
-import type { CiKind } from '../../src/nights/ci/kinds.ts';
+import { renderTemplates } from '../../src/records/nights/ci/init.ts';
+import type { CiKind } from '../../src/records/nights/ci/kinds.ts';
 import { needs } from '../support/needs.ts';
 
 /** `docker save` of an engine that dies when the file DIES exists, and `docker load`, which refuses what is not whole. */

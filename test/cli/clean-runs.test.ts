@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { named, SampleReports } from '../support/evidence/signed-run.ts';
 import { addAttestation, writeKey } from '../support/evidence/verified.ts';
 import { swarmDrill } from '../support/program.ts';

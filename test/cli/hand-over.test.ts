@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';
 import { addAttestation, writeKey } from '../support/evidence/verified.ts';
 import { MAIN, ROOT } from '../support/program.ts';

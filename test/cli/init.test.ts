@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
-import { requireFinished } from '../../src/own-backup/init/unfinished.ts';
+import { BackupDrill } from '../../src/project/drill-file/definition.ts';
+import { requireFinished } from '../../src/commands/init/unfinished.ts';
 import { parseYaml } from '../../src/support/yaml.ts';
 import { MAIN } from '../support/program.ts';
 

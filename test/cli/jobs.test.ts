@@ -12,7 +12,7 @@ import type { TimeLimit } from '../../src/runner/jobs/time-limit.ts';
 import type { RunSettings } from '../../src/runner/jobs/settings.ts';
 import type { Drill } from '../../src/drill/plan.ts';
 import type { Lab } from '../../src/lab/lab.ts';
-import { writeDrillReport, writeRunReport } from '../../src/report/write.ts';
+import { writeDrillReport, writeRunReport } from '../../src/pipeline/report/write.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { asText, notRecoveredSample } from '../support/report/samples.ts';
 import { ROOT, WITH_SOURCES } from '../support/program.ts';

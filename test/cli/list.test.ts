@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { buildReport } from '../../src/report/build.ts';
-import { buildRun } from '../../src/report/run.ts';
+import { buildReport } from '../../src/pipeline/report/build.ts';
+import { buildRun } from '../../src/pipeline/report/run.ts';
 import { drillResult, night, reportsWith, writeBelow } from '../support/history/ledger.ts';
 import { recoveredSample } from '../support/report/samples.ts';
 import { swarmDrill } from '../support/program.ts';

@@ -3,7 +3,7 @@ import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { JournalEvent } from '../../src/drill/events.ts';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { named, SampleReports } from '../support/evidence/signed-run.ts';
 import { writeKey } from '../support/evidence/verified.ts';
 import { type ProgramResult, swarmDrill } from '../support/program.ts';

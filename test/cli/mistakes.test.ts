@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Run } from '../../src/report/schema.ts';
+import type { Run } from '../../src/pipeline/report/schema.ts';
 import { MAIN } from '../support/program.ts';
 
 let project: string;

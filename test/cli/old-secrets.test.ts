@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { cp, rm, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import type { Verification } from '../../src/evidence/verify/verify.ts';
+import type { Verification } from '../../src/records/evidence/verify/verify.ts';
 import { globSync } from '../../src/support/backports/backports.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';

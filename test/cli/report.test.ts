@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { JOURNAL_VERSION } from '../../src/drill/events.ts';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { asText, notRecoveredSample, recoveredSample } from '../support/report/samples.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { MAIN, ROOT, swarmDrill } from '../support/program.ts';

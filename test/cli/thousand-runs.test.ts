@@ -3,7 +3,7 @@ import { stat } from 'node:fs/promises';
 import { performance } from 'node:perf_hooks';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { refreshHistory } from '../../src/nights/overview/update.ts';
+import { refreshHistory } from '../../src/records/nights/overview/update.ts';
 import { daysAfter, drillResult, night, reportsWith } from '../support/history/ledger.ts';
 import { join } from 'node:path';
 import { ROOT } from '../support/program.ts';

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { ROOT, swarmDrill, WITH_SOURCES } from '../support/program.ts';
 
 interface Outcome extends Pick<Report, 'verdict' | 'reason' | 'failure' | 'checks'> {

@@ -1,7 +1,7 @@
 // What drills of stacks can do, for projects; and what a drill says of a project that it was told is a stack.
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { PROJECTS, SHOP } from './support/like-stacks.ts';

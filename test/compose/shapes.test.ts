@@ -1,6 +1,6 @@
 // Five projects of different shapes: each comes back from a whole backup, and is red with the name of what another one lacks.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { outcome, writeProject } from './support/projects.ts';

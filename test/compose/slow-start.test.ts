@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { MAIN } from '../support/program.ts';
 import { slowService, STARTS } from '../support/slow-service.ts';

@@ -5,10 +5,10 @@ import { beforeAll, describe, expect, inject, test } from 'vitest';
 import type { Plan } from '../../src/drill/plan.ts';
 import { earlySentinelPresent, lateSentinelAsExpected } from '../../src/drill/writes/acknowledged-writes.ts';
 import { connect } from '../../src/lab/engine/connect.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Vault } from '../../src/vault/vault.ts';
+import type { Vault } from '../../src/lab/vault/vault.ts';
 import {
   docker,
   type Fault,

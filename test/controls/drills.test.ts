@@ -3,7 +3,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { ledger } from '../../fixtures/ledger/ledger.ts';
 import { seconds, type Swarm } from '../../src/index.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { outcome, small } from '../support/control.ts';
 

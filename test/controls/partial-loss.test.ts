@@ -18,7 +18,7 @@ import { Ledger, ledger } from '../../fixtures/ledger/ledger.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
 import { lateSentinelAsExpected } from '../../src/drill/writes/acknowledged-writes.ts';
 import type { CheckResult } from '../../src/model/check.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { outcome } from '../support/control.ts';
 import { recordFault } from '../support/record-fault.ts';
 

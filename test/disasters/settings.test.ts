@@ -5,7 +5,7 @@ import { disasters } from '../../src/index.ts';
 import type { ProofRow } from '../../src/model/disaster.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { replacing, swarmWith, useSwarm, withoutEffect } from '../support/swarm-lab.ts';
 
 const lab = useSwarm('disasters-settings', { managers: 3, workers: 1 });

@@ -1,7 +1,7 @@
 // A forced initialisation now and then leaves an engine without overlay networks, most often in a new swarm. So it is forced many times.
 import { expect, test } from 'vitest';
-import { forceNewCluster } from '../../src/recovery/force-new-cluster.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { forceNewCluster } from '../../src/pipeline/restore/recoveries/force-new-cluster.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { docker, initSwarm, openFactSite } from '../support/facts.ts';
 
 const TURNS = 40;

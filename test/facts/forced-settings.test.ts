@@ -4,7 +4,7 @@ import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { failureOf } from '../support/method-lab.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Node } from '../../src/swarm/node/node.ts';
+import type { Node } from '../../src/lab/swarm/node/node.ts';
 import { docker, forceNewCluster, initSwarm, openFactSite, untilManaging } from '../support/facts.ts';
 
 /** Returns the swarm as `docker info` has it. */

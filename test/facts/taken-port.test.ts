@@ -1,7 +1,7 @@
 // docs/reference/swarm-facts.md: a forced initialisation whose port is taken, and the same command again.
 import { describe, expect, test } from 'vitest';
 import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
-import { PORT_STILL_TAKEN } from '../../src/swarm/membership.ts';
+import { PORT_STILL_TAKEN } from '../../src/lab/swarm/membership.ts';
 import { docker, forceNewCluster, initSwarm, openFactSite, untilManaging } from '../support/facts.ts';
 import { failureOf } from '../support/method-lab.ts';
 

@@ -5,7 +5,7 @@ import { ENGINE_VERSIONS } from '../../src/support/engine-version.ts';
 import { imageReference } from '../../src/lab/image/images.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Node } from '../../src/swarm/node/node.ts';
+import type { Node } from '../../src/lab/swarm/node/node.ts';
 import { docker, initSwarm, openFactSite, untilManaging } from '../support/facts.ts';
 
 const [oldest, ...newer] = ENGINE_VERSIONS;

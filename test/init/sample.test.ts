@@ -1,6 +1,6 @@
 // What `init` writes for runbooks and jobs in the shape of public ones recovers, once its questions are answered.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { outcome } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';

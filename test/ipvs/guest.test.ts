@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../src/lab/engine/connect.ts';
 import { findImage, toolsRecipe } from '../../src/lab/image/images.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { bootGuest, type Guest } from '../support/guest/guest.ts';
 import { needs } from '../support/needs.ts';
 import { MAIN, ROOT } from '../support/program.ts';

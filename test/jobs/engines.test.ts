@@ -5,7 +5,7 @@ import { workloadImages } from '../../fixtures/images/recipes.ts';
 import { cacheDirectory } from '../../src/support/cache-directory.mjs';
 import { openEmbedded } from '../../src/lab/embedded.ts';
 import type { Lab } from '../../src/lab/lab.ts';
-import { parseJournal, selectEvents } from '../../src/report/journal-reader.ts';
+import { parseJournal, selectEvents } from '../../src/pipeline/report/journal-reader.ts';
 import { childrenOf, firstProcess } from '../support/processes.ts';
 import { DrillRun } from '../support/drill-run.ts';
 import { SshServer } from '../support/ssh-server.ts';

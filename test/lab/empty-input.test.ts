@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, inject, test } from 'vitest';
 import { outputOf } from '../../src/lab/engine/process.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
 
 const ROUNDS = 100;
 const emptyInputs = () => [undefined, '', Buffer.alloc(0), Readable.from([])];

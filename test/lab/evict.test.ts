@@ -1,6 +1,6 @@
 // Takes a volume from services that started before their data was restored.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { evictAndEmptyVolume } from '../../src/containers/evict.ts';
+import { evictAndEmptyVolume } from '../../src/lab/containers/evict.ts';
 import { monotonic } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { inVolume, openTestSite, type TestSite } from '../support/volumes.ts';

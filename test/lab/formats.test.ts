@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runInVolume } from '../../src/containers/volume.ts';
-import { readFormats } from '../../src/own-backup/application/formats/read-formats.ts';
+import { runInVolume } from '../../src/lab/containers/volume.ts';
+import { readFormats } from '../../src/pipeline/verify/application/formats/read-formats.ts';
 import { openTestSite } from '../support/volumes.ts';
 
 const SAMPLES = readFileSync(join(import.meta.dirname, '../programs/formats/samples.py'), 'utf8');

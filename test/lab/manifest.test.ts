@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { compareFiles } from '../../src/check/files/compare-files.ts';
-import { filesMatch } from '../../src/check/files/files.ts';
-import { readManifest, type FileManifest } from '../../src/check/files/manifest.ts';
+import { compareFiles } from '../../src/pipeline/verify/baseline/files/compare-files.ts';
+import { filesMatch } from '../../src/pipeline/verify/baseline/files/files.ts';
+import { readManifest, type FileManifest } from '../../src/pipeline/verify/baseline/files/manifest.ts';
 import { outputOf } from '../../src/lab/engine/process.ts';
-import type { Volume } from '../../src/containers/volume.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 import { FILE_ASPECTS, type Aspect } from '../../src/model/aspect.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { inVolume, openTestSite, seed, type TestSite } from '../support/volumes.ts';
@@ -356,7 +356,10 @@ open("file", "x").write("deep"); open("large", "xb").write(bytes(2 << 20)); os.s
 });
 
 describe('fails', () => {
-  const program = readFileSync(join(import.meta.dirname, '../../src/check/files/manifest.py'), 'utf8');
+  const program = readFileSync(
+    join(import.meta.dirname, '../../src/pipeline/verify/baseline/files/manifest.py'),
+    'utf8',
+  );
   /** Runs the program with a hook that changes something at a certain moment. */
   const withHook = async (hook: string) =>
     outputOf(

@@ -4,8 +4,8 @@ import { disasters, drill, methods, operator, recoveries, stack } from '../../sr
 import { runCheck } from '../../src/drill/run-check.ts';
 import type { DeployedStacks, StackWorkload } from '../../src/index.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { outcome } from '../support/control.ts';
 import { failedChecks } from '../support/scenario.ts';
 

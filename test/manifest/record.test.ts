@@ -1,7 +1,7 @@
 // `swarm-drill manifest` on a real engine. The tests share one machine.
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { FileEntry, Manifest } from '../../src/manifest/format.ts';
+import type { FileEntry, Manifest } from '../../src/pipeline/verify/production/manifest/format.ts';
 import { Hoster, INVENTORY, type NewMachine } from '../restore/support/machines.ts';
 import { writeBundle } from '../support/bundle.ts';
 import { needs } from '../support/needs.ts';

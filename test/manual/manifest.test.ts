@@ -2,8 +2,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { FileEntry } from '../../src/manifest/format.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { FileEntry } from '../../src/pipeline/verify/production/manifest/format.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { manifestBytes } from '../support/manifest-bytes.ts';
 import { SampleProject } from '../support/manual/sample-project.ts';
 import { blocksOf, expectPrinted, walk } from '../support/manual/walk.ts';

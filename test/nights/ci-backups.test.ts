@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { CI, type CiKind } from '../../src/nights/ci/kinds.ts';
+import { CI, type CiKind } from '../../src/records/nights/ci/kinds.ts';
 import { MAIN } from '../support/program.ts';
 import { lintWorkflow } from '../support/actionlint.ts';
 

@@ -4,7 +4,7 @@ import { readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { findGone } from '../../src/contents/gone.ts';
+import { findGone } from '../../src/pipeline/verify/trends/gone.ts';
 import { createStage } from '../programs/store/tools.ts';
 import type { Night } from '../support/read-night.ts';
 import { initRestic } from '../support/restic.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { daysAfter, drillResult, ledgerText, mergeOf, night, writeBelow } from '../support/history/ledger.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { MAIN } from '../support/program.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { chooseEngine } from '../../src/lab/choose-engine.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { needs } from '../support/needs.ts';
 import { swarmDrill } from '../support/program.ts';
 

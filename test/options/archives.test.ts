@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { compareListing, LIST } from '../../src/own-backup/restore/files.ts';
-import { openStore } from '../../src/store/open.ts';
-import { pickItem } from '../../src/store/pick.ts';
-import type { StoreSource } from '../../src/store/kinds.ts';
+import { compareListing, LIST } from '../../src/pipeline/restore/files.ts';
+import { openStore } from '../../src/sources/open.ts';
+import { pickItem } from '../../src/sources/pick.ts';
+import type { StoreSource } from '../../src/sources/kinds.ts';
 import { createStage, read, restoreItem, type Stage } from '../programs/store/tools.ts';
 import { needs } from '../support/needs.ts';
 

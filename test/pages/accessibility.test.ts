@@ -3,9 +3,9 @@
 import axe, { type AxeResults } from 'axe-core';
 import type { Browser } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { buildReport } from '../../src/report/build.ts';
-import { renderIndex, renderReport } from '../../src/report/html.ts';
-import { buildRun } from '../../src/report/run.ts';
+import { buildReport } from '../../src/pipeline/report/build.ts';
+import { renderIndex, renderReport } from '../../src/pipeline/report/html.ts';
+import { buildRun } from '../../src/pipeline/report/run.ts';
 import { startBrowser } from '../support/browser.ts';
 import { samplePages } from '../support/pages.ts';
 import { notRecoveredSample } from '../support/report/samples.ts';

@@ -1,9 +1,9 @@
 // The page of all runs as a team keeps it open: on a phone, and for days after the last run.
 import type { Browser } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { renderHistory } from '../../src/nights/overview/page/index-view.ts';
-import { readHistory } from '../../src/history/history.ts';
-import { buildStatus } from '../../src/nights/overview/status/status.ts';
+import { renderHistory } from '../../src/records/nights/overview/page/index-view.ts';
+import { readHistory } from '../../src/records/history/history.ts';
+import { buildStatus } from '../../src/records/nights/overview/status/status.ts';
 import { startBrowser } from '../support/browser.ts';
 import { daysAfter, drillResult, night, reportsWith } from '../support/history/ledger.ts';
 import { needs } from '../support/needs.ts';

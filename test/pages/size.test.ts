@@ -1,10 +1,10 @@
 // How much there is to read: a green report as it opens, and the auditor's page on paper.
 import type { Browser } from 'puppeteer-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { renderRunPage } from '../../src/evidence/export/run-page.ts';
-import { readRunView } from '../../src/evidence/export/view.ts';
-import { buildReport } from '../../src/report/build.ts';
-import { renderReport } from '../../src/report/html.ts';
+import { renderRunPage } from '../../src/records/evidence/export/run-page.ts';
+import { readRunView } from '../../src/records/evidence/export/view.ts';
+import { buildReport } from '../../src/pipeline/report/build.ts';
+import { renderReport } from '../../src/pipeline/report/html.ts';
 import { startBrowser } from '../support/browser.ts';
 import { FACTS } from '../support/evidence/pages.ts';
 import { named, SampleReports } from '../support/evidence/signed-run.ts';

@@ -4,12 +4,12 @@ import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/pro
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { gatherReports } from '../../src/evidence/export/reports.ts';
-import { createKeyPair, type KeyPair, parseSigningKey } from '../../src/evidence/format/keys.ts';
-import type { AttestRequest } from '../../src/evidence/attest/requirements.ts';
-import { attestOnBranch } from '../../src/nights/ci/attest-on-branch.ts';
-import type { BranchOfOrigin } from '../../src/nights/ci/branch.ts';
-import { pushLedger } from '../../src/nights/ci/ledger-branch.ts';
+import { gatherReports } from '../../src/records/evidence/export/reports.ts';
+import { createKeyPair, type KeyPair, parseSigningKey } from '../../src/records/evidence/format/keys.ts';
+import type { AttestRequest } from '../../src/records/evidence/attest/requirements.ts';
+import { attestOnBranch } from '../../src/records/nights/ci/attest-on-branch.ts';
+import type { BranchOfOrigin } from '../../src/records/nights/ci/branch.ts';
+import { pushLedger } from '../../src/records/nights/ci/ledger-branch.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';
 import { pin, problemsOf } from '../support/evidence/verified.ts';
 import { MAIN } from '../support/program.ts';

@@ -6,9 +6,9 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { BackupPlan } from '../../src/drill/plan.ts';
-import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
-import { hereOf, type StackFacts } from '../../src/own-backup/compose/facts.ts';
-import { askForBackup } from '../../src/store/asked.ts';
+import { loadDrillFile, readOf } from '../../src/drill-kinds/backup-drill.ts';
+import { hereOf, type StackFacts } from '../../src/project/compose/facts.ts';
+import { askForBackup } from '../../src/sources/asked.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { needs } from '../support/needs.ts';
 

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { runCheck } from '../../src/drill/run-check.ts';
-import { baselineChecks, survivingMarkers } from '../../src/own-backup/job/baseline/checks.ts';
-import type { Mount } from '../../src/own-backup/job/baseline/data-set.ts';
-import { MARKER_PREFIX, readMounts } from '../../src/own-backup/job/baseline/read-mounts.ts';
-import type { Snapshot } from '../../src/own-backup/job/baseline/snapshot.ts';
+import { baselineChecks, survivingMarkers } from '../../src/pipeline/verify/baseline/job/checks.ts';
+import type { Mount } from '../../src/pipeline/verify/baseline/job/data-set.ts';
+import { MARKER_PREFIX, readMounts } from '../../src/pipeline/verify/baseline/job/read-mounts.ts';
+import type { Snapshot } from '../../src/pipeline/verify/baseline/job/snapshot.ts';
 import { needs } from '../support/needs.ts';
 
 /** The scripts see a directory for each node: `a` and `b` before the disaster, `new` after it. */

@@ -2,10 +2,10 @@
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
-import { Checkout } from '../../src/method/stack/git-stack/checkout.ts';
-import { createTemporaryDirectory } from '../../src/method/stack/git/git.ts';
+import { Checkout } from '../../src/pipeline/backup/methods/stack/git-stack/checkout.ts';
+import { createTemporaryDirectory } from '../../src/support/program/git.ts';
 import { runProgram, type CommandOptions } from '../../src/support/program/command.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 const FILES = ['-rf', '.env', '..odd', 'two words', 'html/index.html'];
 

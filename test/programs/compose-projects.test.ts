@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { findCompose } from '../../src/lab/compose-program.ts';
-import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
-import { basesOf } from '../../src/own-backup/compose/project/dockerfile.ts';
-import { readComposeProject } from '../../src/own-backup/compose/project/read-project.ts';
-import { adaptProject } from '../../src/own-backup/deploy/project/adapt-project.ts';
-import { initDrill, type InitOptions } from '../../src/own-backup/init/init.ts';
+import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
+import { basesOf } from '../../src/project/compose/project/dockerfile.ts';
+import { readComposeProject } from '../../src/project/compose/project/read-project.ts';
+import { adaptProject } from '../../src/pipeline/deploy/project/adapt-project.ts';
+import { initDrill, type InitOptions } from '../../src/commands/init/init.ts';
 
 let home: string;
 // Root may have to build it.

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { COUNT } from '../../src/own-backup/expect/questions.ts';
+import { COUNT } from '../../src/pipeline/verify/expect/questions.ts';
 
 test('counts files with something in them, also below directories, hidden and linked ones', async () => {
   const volume = await mkdtemp(join(tmpdir(), 'swarm-drill-count-'));

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkMariadb } from '../../src/databases/mariadb/check-integrity.ts';
 import { checkPostgres } from '../../src/databases/postgres/integrity/check-integrity.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
-import { judgeIntegrity } from '../../src/own-backup/checks/database-integrity.ts';
+import { judgeIntegrity } from '../../src/pipeline/verify/checks/database-integrity.ts';
 import { monotonic, seconds } from '../../src/support/clock.ts';
 import { LocalDatabase } from '../support/local-database.ts';
 import { needs } from '../support/needs.ts';

@@ -2,8 +2,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { attest } from '../../src/evidence/attest/attest.ts';
-import { createKeyPair, type KeyPair, parseSigningKey } from '../../src/evidence/format/keys.ts';
+import { attest } from '../../src/records/evidence/attest/attest.ts';
+import { createKeyPair, type KeyPair, parseSigningKey } from '../../src/records/evidence/format/keys.ts';
 import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';
 import { notRecoveredSample } from '../support/report/samples.ts';

@@ -1,8 +1,8 @@
 import { chmod, mkdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { exportCommit } from '../../src/method/stack/git/export-commit.ts';
-import { createTemporaryDirectory } from '../../src/method/stack/git/git.ts';
+import { exportCommit } from '../../src/pipeline/backup/methods/stack/git/export-commit.ts';
+import { createTemporaryDirectory } from '../../src/support/program/git.ts';
 import { runProgram } from '../../src/support/program/command.ts';
 import { createGitRepository } from '../support/git-repository.ts';
 

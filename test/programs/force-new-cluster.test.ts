@@ -3,9 +3,9 @@
 import { duplexPair, type Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { expect, test, vi } from 'vitest';
-import { forceNewCluster } from '../../src/recovery/force-new-cluster.ts';
+import { forceNewCluster } from '../../src/pipeline/restore/recoveries/force-new-cluster.ts';
 import { runProgram } from '../../src/support/program/command.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { failureOf } from '../support/method-lab.ts';
 
 /** Key and certificate of a manager of the cluster `cluster-1`, as one PEM text. */

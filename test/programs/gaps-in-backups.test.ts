@@ -6,14 +6,14 @@ import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
+import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import type { BackupPlan } from '../../src/drill/plan.ts';
-import { initDrill } from '../../src/own-backup/init/init.ts';
+import { initDrill } from '../../src/commands/init/init.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { daysAgo } from '../own-backup/support/shop.ts';
 import { manifestBytes } from '../support/manifest-bytes.ts';
-import { adviseOnDraft } from '../../src/own-backup/init/manifest-advice.ts';
+import { adviseOnDraft } from '../../src/commands/init/manifest-advice.ts';
 import { needs } from '../support/needs.ts';
 
 let project: string;

@@ -1,6 +1,6 @@
 // What git stacks advise when a work tree and its remote do not agree: each command runs as it is printed, and helps.
 import { beforeEach, expect, test } from 'vitest';
-import { readWorkTree, requireBranchAt } from '../../src/method/stack/git/work-tree.ts';
+import { readWorkTree, requireBranchAt } from '../../src/pipeline/backup/methods/stack/git/work-tree.ts';
 import { runProgram } from '../../src/support/program/command.ts';
 import { followAdvice } from '../support/advice.ts';
 import { createGitRepository, type GitRepository } from '../support/git-repository.ts';

@@ -9,8 +9,8 @@ import { describeError as described, type DrillError } from '../../src/support/e
 import { redactPasswords } from '../../src/support/redaction/passwords.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { withTrace } from '../../src/support/trace.ts';
-import { runGit, tryGit, createTemporaryDirectory } from '../../src/method/stack/git/git.ts';
-import { readWorkTree, requireCommitted } from '../../src/method/stack/git/work-tree.ts';
+import { runGit, tryGit, createTemporaryDirectory } from '../../src/support/program/git.ts';
+import { readWorkTree, requireCommitted } from '../../src/pipeline/backup/methods/stack/git/work-tree.ts';
 import { runProgram } from '../../src/support/program/command.ts';
 import { createGitRepository } from '../support/git-repository.ts';
 import { needs } from '../support/needs.ts';

@@ -10,15 +10,15 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { recordedText } from '../../src/drill/shown-text.ts';
 import type { ToolOptions } from '../../src/lab/tool-container.ts';
-import type { Session } from '../../src/own-backup/deploy/session.ts';
-import { BackupDrill, TEXT_FIELDS } from '../../src/own-backup/drill-file/definition.ts';
-import { toQuestion } from '../../src/own-backup/expect/questions.ts';
-import { findMachineNeeds } from '../../src/own-backup/machine-needs.ts';
+import type { Session } from '../../src/pipeline/deploy/session.ts';
+import { BackupDrill, TEXT_FIELDS } from '../../src/project/drill-file/definition.ts';
+import { toQuestion } from '../../src/pipeline/verify/expect/questions.ts';
+import { findMachineNeeds } from '../../src/drill-kinds/stored-backup/machine-needs.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { parseYaml } from '../../src/support/yaml.ts';
 import { Shop } from '../own-backup/support/shop.ts';
 import { swarmDrillWith } from '../support/program.ts';
-import { readFiles } from '../unit/own-backup/compose/files.ts';
+import { readFiles } from '../unit/project/compose/files.ts';
 
 const TOKEN = 'c0ffee-4711-tulip';
 

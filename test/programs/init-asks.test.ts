@@ -6,12 +6,12 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
-import { initDrill, type InitOptions } from '../../src/own-backup/init/init.ts';
-import { countLinesOfDrill } from '../../src/own-backup/init/of-drill.ts';
+import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
+import { initDrill, type InitOptions } from '../../src/commands/init/init.ts';
+import { countLinesOfDrill } from '../../src/commands/init/of-drill.ts';
 import { commandLine } from '../../src/support/program/shell.ts';
 import { MAIN } from '../support/program.ts';
-import type { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
+import type { BackupDrill } from '../../src/project/drill-file/definition.ts';
 import { needs } from '../support/needs.ts';
 
 let home: string;

@@ -6,16 +6,16 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { projectsWithoutDrill } from '../support/accounting.ts';
-import { loadDrillFile, readOf } from '../../src/own-backup/backup-drill.ts';
-import { initMachine } from '../../src/own-backup/init/machine/init-machine.ts';
+import { loadDrillFile, readOf } from '../../src/drill-kinds/backup-drill.ts';
+import { initMachine } from '../../src/commands/init/machine/init-machine.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';
 import { needs } from '../support/needs.ts';
 import { initRestic, labelAsRustic } from '../support/restic.ts';
-import { initDrill } from '../../src/own-backup/init/init.ts';
-import { fillDirectory, unpackCommand } from '../../src/own-backup/restore/unpack.ts';
-import type { StoreSource } from '../../src/store/kinds.ts';
-import { openStore } from '../../src/store/open.ts';
-import { pickItem } from '../../src/store/pick.ts';
+import { initDrill } from '../../src/commands/init/init.ts';
+import { fillDirectory, unpackCommand } from '../../src/pipeline/restore/unpack.ts';
+import type { StoreSource } from '../../src/sources/kinds.ts';
+import { openStore } from '../../src/sources/open.ts';
+import { pickItem } from '../../src/sources/pick.ts';
 
 let home: string;
 beforeEach(async () => {

@@ -4,21 +4,21 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { afterEach, expect, test, vi } from 'vitest';
-import { serviceWithReach } from '../../src/own-backup/deploy/reach.ts';
-import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
-import { collectStore } from '../../src/own-backup/job/storage/collect.ts';
-import type { InDirectory } from '../../src/own-backup/job/storage/directories.ts';
+import { serviceWithReach } from '../../src/pipeline/deploy/reach.ts';
+import { BackupDrill } from '../../src/project/drill-file/definition.ts';
+import { collectStore } from '../../src/pipeline/backup/storage/collect.ts';
+import type { InDirectory } from '../../src/pipeline/backup/storage/directories.ts';
 import {
   type PlannedStore,
   planStorage,
   type StoragePlan,
-} from '../../src/own-backup/job/storage/plan-storage.ts';
-import { sourcesOf } from '../../src/own-backup/machine-needs.ts';
-import { readSourceEnvironment } from '../../src/store/collected.ts';
-import type { StoreSource } from '../../src/store/kinds.ts';
-import { openStore } from '../../src/store/open.ts';
-import type { RecoveryPoint, StoredFile } from '../../src/store/store.ts';
-import { variablesOf } from '../../src/store/tool.ts';
+} from '../../src/pipeline/backup/storage/plan-storage.ts';
+import { sourcesOf } from '../../src/drill-kinds/stored-backup/machine-needs.ts';
+import { readSourceEnvironment } from '../../src/sources/collected.ts';
+import type { StoreSource } from '../../src/sources/kinds.ts';
+import { openStore } from '../../src/sources/open.ts';
+import type { RecoveryPoint, StoredFile } from '../../src/sources/store.ts';
+import { variablesOf } from '../../src/sources/tool.ts';
 import { createJobProject } from '../support/job-project.ts';
 import { needs } from '../support/needs.ts';
 

@@ -4,19 +4,19 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { contentsFile, readContents, rememberContents } from '../../src/contents/remembered.ts';
+import { contentsFile, readContents, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import type { Contents } from '../../src/model/contents.ts';
 import {
   fetchContents,
   fetchLedger,
   type LedgerBranch,
   pushLedger,
-} from '../../src/nights/ci/ledger-branch.ts';
-import { appendEntry } from '../../src/evidence/ledger/append.ts';
-import { createKeyPair, parseSigningKey } from '../../src/evidence/format/keys.ts';
-import { verifySignature } from '../../src/evidence/format/bundle.ts';
-import { parseHead } from '../../src/evidence/format/ledger.ts';
-import { parseLedger } from '../../src/evidence/verify/ledger.ts';
+} from '../../src/records/nights/ci/ledger-branch.ts';
+import { appendEntry } from '../../src/records/evidence/ledger/append.ts';
+import { createKeyPair, parseSigningKey } from '../../src/records/evidence/format/keys.ts';
+import { verifySignature } from '../../src/records/evidence/format/bundle.ts';
+import { parseHead } from '../../src/records/evidence/format/ledger.ts';
+import { parseLedger } from '../../src/records/evidence/verify/ledger.ts';
 
 /** A repository with one commit, which each test has a copy of. */
 let template: string;

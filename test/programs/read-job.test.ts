@@ -7,12 +7,12 @@ import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { listFiles, tarOfFiles } from '../../src/own-backup/deploy/host-files.ts';
-import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
-import { readJobDrill } from '../../src/own-backup/job/read-job.ts';
-import { JobOutput } from '../../src/own-backup/job/run/output.ts';
-import { openSql } from '../../src/own-backup/job/seed/seed-sql.ts';
-import { stack } from '../../src/own-backup/typescript/workload.ts';
+import { listFiles, tarOfFiles } from '../../src/pipeline/deploy/host-files.ts';
+import { BackupDrill } from '../../src/project/drill-file/definition.ts';
+import { readJobDrill } from '../../src/drill-kinds/backup-job/read-job.ts';
+import { JobOutput } from '../../src/pipeline/backup/job/output.ts';
+import { openSql } from '../../src/pipeline/seed/seed-sql.ts';
+import { stack } from '../../src/drill-kinds/scenario/workload.ts';
 
 let root: string;
 beforeEach(async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { BackupPlan } from '../../src/drill/plan.ts';
-import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
+import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { needs } from '../support/needs.ts';
 import { ROOT } from '../support/program.ts';

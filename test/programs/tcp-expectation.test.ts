@@ -4,9 +4,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { toQuestion } from '../../src/own-backup/expect/questions.ts';
-import type { Session } from '../../src/own-backup/deploy/session.ts';
-import { readFiles } from '../unit/own-backup/compose/files.ts';
+import { toQuestion } from '../../src/pipeline/verify/expect/questions.ts';
+import type { Session } from '../../src/pipeline/deploy/session.ts';
+import { readFiles } from '../unit/project/compose/files.ts';
 
 /** Runs tools on this machine, in place of a node. */
 const node = {

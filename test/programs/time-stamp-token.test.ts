@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { followChain, readChain } from '../../src/evidence/format/certificates.ts';
-import { attempt } from '../../src/evidence/format/json.ts';
-import { verifyToken } from '../../src/evidence/format/token.ts';
+import { followChain, readChain } from '../../src/records/evidence/format/certificates.ts';
+import { attempt } from '../../src/records/evidence/format/json.ts';
+import { verifyToken } from '../../src/records/evidence/format/token.ts';
 import { type AuthorityOptions, OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { Randomness } from '../support/randomness.ts';
 

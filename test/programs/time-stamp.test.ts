@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { buffer } from 'node:stream/consumers';
 import { bundleFromJSON } from '@sigstore/bundle';
-import { connectAuthority } from '../../src/evidence/authority.ts';
+import { connectAuthority } from '../../src/records/evidence/authority.ts';
 import { runProgram } from '../../src/support/program/command.ts';
 import { type AuthorityOptions, OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
 import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';
 import { addAttestation, writeKey } from '../support/evidence/verified.ts';

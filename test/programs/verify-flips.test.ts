@@ -2,8 +2,8 @@
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { createKeyPair } from '../../src/evidence/format/keys.ts';
-import { readChain } from '../../src/evidence/format/certificates.ts';
+import { createKeyPair } from '../../src/records/evidence/format/keys.ts';
+import { readChain } from '../../src/records/evidence/format/certificates.ts';
 import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { SampleReports } from '../support/evidence/signed-run.ts';
 import { addAttestation, pin, problemsOf } from '../support/evidence/verified.ts';

@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readChain } from '../../src/evidence/format/certificates.ts';
+import { readChain } from '../../src/records/evidence/format/certificates.ts';
 import { OpensslAuthority } from '../support/evidence/openssl-authority.ts';
 import { named, SampleReports } from '../support/evidence/signed-run.ts';
 import { pin, pointOf, problemsOf } from '../support/evidence/verified.ts';

@@ -2,12 +2,12 @@
 import { rm, writeFile, readFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { readPlan } from '../../src/evidence/format/plan.ts';
+import { readPlan } from '../../src/records/evidence/format/plan.ts';
 import { findCompose } from '../../src/lab/compose-program.ts';
 import { projectsWithoutDrill } from '../support/accounting.ts';
-import { loadDrillFile } from '../../src/own-backup/backup-drill.ts';
-import { BackupDrill } from '../../src/own-backup/drill-file/definition.ts';
-import { scopeOf } from '../../src/own-backup/scope.ts';
+import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
+import { BackupDrill } from '../../src/project/drill-file/definition.ts';
+import { scopeOf } from '../../src/drill-kinds/stored-backup/scope.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';
 import { needs } from '../support/needs.ts';
 

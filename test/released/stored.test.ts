@@ -3,7 +3,7 @@
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Verification } from '../../src/evidence/verify/verify.ts';
+import type { Verification } from '../../src/records/evidence/verify/verify.ts';
 import { HttpServer } from '../support/http-server.ts';
 import { type ProgramResult, swarmDrill, swarmDrillWith } from '../support/program.ts';
 import { openReleasedProject, type ReleasedProject } from '../support/released.ts';

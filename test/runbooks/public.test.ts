@@ -1,7 +1,7 @@
 // Twelve runbooks in the shape of public ones: each recovers as it is, and a usual mistake in it is found, with its line.
 import { basename } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { outcome } from '../compose/support/projects.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import { Shop } from '../own-backup/support/shop.ts';

@@ -16,7 +16,7 @@ import keyValueSnapshot from '../../drills/key-value-snapshot.drill.ts';
 import walGap from '../../drills/wal-gap.drill.ts';
 import { Ledger, ledger } from '../../fixtures/ledger/ledger.ts';
 import { type Sessions } from '../../fixtures/sessions/sessions.ts';
-import { postgresBaseBackup, volumeArchive } from '../../src/method/methods.ts';
+import { postgresBaseBackup, volumeArchive } from '../../src/pipeline/backup/methods/methods.ts';
 import { copiedSnapshot, plainDump, tornCopy } from '../support/naive-methods.ts';
 import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
 

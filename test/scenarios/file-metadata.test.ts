@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import drill from '../../drills/file-metadata.drill.ts';
 import type { Ledger } from '../../fixtures/ledger/ledger.ts';
-import { rsync } from '../../src/method/methods.ts';
+import { rsync } from '../../src/pipeline/backup/methods/methods.ts';
 import { failedChecks, naive } from '../support/scenario.ts';
 
 test('copies with rsync -a, and compares the contents only', async () => {

@@ -9,8 +9,8 @@ import {
 } from 'swarm-drill/workload';
 import drill from '../../drills/rebuilt-secrets.drill.ts';
 import { notes } from '../../fixtures/notes/notes.ts';
-import type { Volume } from '../../src/containers/volume.ts';
-import type { Kept } from '../../src/vault/vault.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
+import type { Kept } from '../../src/lab/vault/vault.ts';
 import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
 
 test('creates secrets from what inspect returns: the name, and a placeholder for the value', async () => {

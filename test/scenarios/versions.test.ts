@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import '../../drills/versions.drill.ts';
 import type { Rehearsal } from '../../src/drill/plan.ts';
 import { declaredDrills } from '../../src/drill/drill.ts';
-import type { Site } from '../../src/swarm/site.ts';
+import type { Site } from '../../src/lab/swarm/site.ts';
 import { outcome, resultOf } from '../support/control.ts';
 import { recordFault } from '../support/record-fault.ts';
 

@@ -6,9 +6,9 @@ import prunedVolume from '../../drills/pruned-volume.drill.ts';
 import volumeName from '../../drills/volume-name.drill.ts';
 import { Notes, notes } from '../../fixtures/notes/notes.ts';
 import { MISTYPED_PATH, NOTES_DIRECTORY } from '../../fixtures/notes/variants.ts';
-import { dataInVolumes } from '../../src/check/checks.ts';
-import type { Volume } from '../../src/containers/volume.ts';
-import { volumeArchive } from '../../src/method/volume/volume-archive.ts';
+import { dataInVolumes } from '../../src/pipeline/verify/baseline/checks.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
+import { volumeArchive } from '../../src/pipeline/backup/methods/volume/volume-archive.ts';
 import { helperTar } from '../support/naive-methods.ts';
 import { differencesOf, failedChecks, naive } from '../support/scenario.ts';
 

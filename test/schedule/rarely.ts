@@ -6,7 +6,7 @@ export const RARELY: Readonly<Record<string, string>> = {
   'cli/drill-files':
     'starts the type checker many times; `mistakes.test.ts` has wrong drill files for each change',
   'cli/hand-over': 'repeats commands that have tests of their own, in the order of an auditor',
-  'cli/merge-runs': 'is about shards; `unit/report/merge.test.ts` covers how they are merged',
+  'cli/merge-runs': 'is about shards; `unit/pipeline/report/merge.test.ts` covers how they are merged',
   'cli/thousand-runs': 'measures speed',
   'cli/tunnel': 'is about ssh, and one file that nothing else touches',
   'programs/manifest/gives-way': 'starts a database server for each test, one with thousands of tables',
@@ -34,6 +34,6 @@ export const RARELY: Readonly<Record<string, string>> = {
   'programs/time-stamp-token': 'reads a format that is fixed, with certificates from OpenSSL',
   'programs/verify-by-hand': 'follows a page about a format that is fixed',
   'programs/verify-flips': 'flips random bits; `attacks.test.ts` changes each kind of file',
-  'unit/contents/figures': 'simulates years of nights for the figures in the manual',
+  'unit/pipeline/verify/trends/figures': 'simulates years of nights for the figures in the manual',
   'unit/swarm-backup/file/file': 'derives keys from passphrases, for a format that is fixed',
 };

@@ -1,7 +1,7 @@
 // One drill with the real server of each data store, from `init` to the verdict.
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { runDrills } from '../own-backup/support/drills.ts';
 import {
   backupsOfStores,

@@ -1,5 +1,5 @@
 // What the drills of a directory leave of their backups, in a form that tests compare.
-import { accountForBackups } from '../../src/own-backup/accounting/account-for-backups.ts';
+import { accountForBackups } from '../../src/pipeline/locate/accounting/account-for-backups.ts';
 
 export const itemsOf = async (drills: string) =>
   (await accountForBackups(drills)).flatMap(({ items }) => items);

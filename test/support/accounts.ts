@@ -1,7 +1,7 @@
 // For tests that inspect or change the accounts that a method gets.
 import type { Account } from '../../src/model/account.ts';
 import type { Method } from '../../src/model/method.ts';
-import type { Volume } from '../../src/containers/volume.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 
 /** Returns the method with every account that it gets passed through `pass`. */
 export const passingAccounts = <Result>(

@@ -13,7 +13,7 @@ import type {
 } from '../../src/model/method.ts';
 import { commandReason } from '../../src/support/program/command-reason.ts';
 import { finding } from '../../src/support/errors.ts';
-import { programOf } from '../../src/vault/stream/streams.ts';
+import { programOf } from '../../src/lab/vault/stream/streams.ts';
 
 export interface ArtifactStore extends AsyncDisposable {
   /** Returns the path of a stored file: tests truncate it or flip its bits. */

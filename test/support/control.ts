@@ -13,9 +13,9 @@ import { runDrill } from '../../src/drill/run.ts';
 import { connect } from '../../src/lab/engine/connect.ts';
 import { execInContainer } from '../../src/lab/engine/process.ts';
 import type { Check, CheckResult } from '../../src/model/check.ts';
-import type { Report } from '../../src/report/schema.ts';
-import { writeDrillReport } from '../../src/report/write.ts';
-import type { Kept } from '../../src/vault/vault.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { writeDrillReport } from '../../src/pipeline/report/write.ts';
+import type { Kept } from '../../src/lab/vault/vault.ts';
 
 export const small: Plan = singleManager.plan;
 

@@ -2,7 +2,7 @@
 import type { DatabaseObjects } from '../../src/databases/common/contents.ts';
 import { readDatabaseObjects } from '../../src/databases/postgres/compare/catalog.ts';
 import { STABLE_SESSION, type SqlQuery } from '../../src/databases/postgres/compare/session.ts';
-import type { Objects } from '../../src/swarm/inventory.ts';
+import type { Objects } from '../../src/lab/swarm/inventory.ts';
 import type { PostgresServer } from './postgres-server.ts';
 
 export interface DatabaseContents {

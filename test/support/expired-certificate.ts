@@ -1,5 +1,5 @@
 // Lets the certificate of a node expire, with a root certificate of our own: nothing waits for 90 days.
-import type { Node } from '../../src/swarm/node/node.ts';
+import type { Node } from '../../src/lab/swarm/node/node.ts';
 
 export const NODE_CERTIFICATE = '/var/lib/docker/swarm/certificates/swarm-node.crt';
 

@@ -4,10 +4,10 @@ import type { EngineVersion } from '../../src/lab/lab.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { retryWhile, waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
-import type { Node } from '../../src/swarm/node/node.ts';
-import { PORT_STILL_TAKEN } from '../../src/swarm/membership.ts';
-import { canCreateOverlay } from '../../src/swarm/overlay-probe.ts';
-import { Site } from '../../src/swarm/site.ts';
+import type { Node } from '../../src/lab/swarm/node/node.ts';
+import { PORT_STILL_TAKEN } from '../../src/lab/swarm/membership.ts';
+import { canCreateOverlay } from '../../src/lab/swarm/overlay-probe.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
 
 export interface FactSite extends AsyncDisposable {
   readonly site: Site;

@@ -2,14 +2,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { parseRunbook } from '../../src/own-backup/drill-file/definition.ts';
-import { TraceReader } from '../../src/own-backup/runbook/events.ts';
-import { findTrouble, isComplete } from '../../src/own-backup/runbook/judge.ts';
-import { planRunbook } from '../../src/own-backup/runbook/plan.ts';
-import { readEnd, settingsOf } from '../../src/own-backup/runbook/run.ts';
+import { parseRunbook } from '../../src/project/drill-file/definition.ts';
+import { TraceReader } from '../../src/pipeline/restore/runbook/events.ts';
+import { findTrouble, isComplete } from '../../src/pipeline/restore/runbook/judge.ts';
+import { planRunbook } from '../../src/pipeline/restore/runbook/plan.ts';
+import { readEnd, settingsOf } from '../../src/pipeline/restore/runbook/run.ts';
 import { ROOT } from './program.ts';
 
-const OWN = join(ROOT, 'src/own-backup/runbook');
+const OWN = join(ROOT, 'src/pipeline/restore/runbook');
 
 type Fields = Partial<Parameters<typeof parseRunbook>[0]>;
 

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import type { Application, Objectives, Plan, Restored } from '../../src/drill/plan.ts';
 import { runDrill } from '../../src/drill/run.ts';
 import type { Runtime, UnhandledErrors } from '../../src/drill/runtime.ts';
-import type { Report } from '../../src/report/schema.ts';
-import { writeDrillReport } from '../../src/report/write.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { writeDrillReport } from '../../src/pipeline/report/write.ts';
 import { seconds } from '../../src/support/clock.ts';
-import type { Site } from '../../src/swarm/site.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
-import type { Vault } from '../../src/vault/vault.ts';
+import type { Site } from '../../src/lab/swarm/site.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
+import type { Vault } from '../../src/lab/vault/vault.ts';
 
 const nothing = async () => ({ topology: [], objects: {} });
 export const swarm = { inventory: nothing } as unknown as Swarm;

@@ -3,12 +3,12 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Member, ServiceMode } from '../../src/lab/engine/api.ts';
 import type { LabFacts } from '../../src/lab/lab.ts';
-import type { Volume } from '../../src/containers/volume.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 import type { ArtifactMetadata, ArtifactReader, ArtifactWriter } from '../../src/model/method.ts';
-import type { NodeIdentity } from '../../src/swarm/node/container.ts';
-import { Node } from '../../src/swarm/node/node.ts';
-import type { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import type { NodeIdentity } from '../../src/lab/swarm/node/container.ts';
+import { Node } from '../../src/lab/swarm/node/node.ts';
+import type { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { volumeList } from './in-memory-contents.ts';
 import { find, InMemoryCluster, InMemoryEngine, type Files, type Programs } from './in-memory-engine.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import type { ContainerProcess, ExecOptions } from '../../src/lab/engine/start-process.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { childrenOf } from './processes.ts';
 
 /** No server runs as root. */

@@ -1,8 +1,8 @@
 // Small manifests, as the real writer produces them.
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { type FileEntry, FORMAT, type Header } from '../../src/manifest/format.ts';
-import { type ManifestPart, writeManifest } from '../../src/manifest/write.ts';
+import { type FileEntry, FORMAT, type Header } from '../../src/pipeline/verify/production/manifest/format.ts';
+import { type ManifestPart, writeManifest } from '../../src/pipeline/verify/production/manifest/write.ts';
 
 export async function manifestBytes(
   time: Date,

@@ -1,8 +1,8 @@
 // Writes the manifest of directories of this machine, for tests whose production has no engine.
 import { createWriteStream, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { FileEntry } from '../../src/manifest/format.ts';
-import { type ManifestPart, writeManifest } from '../../src/manifest/write.ts';
+import type { FileEntry } from '../../src/pipeline/verify/production/manifest/format.ts';
+import { type ManifestPart, writeManifest } from '../../src/pipeline/verify/production/manifest/write.ts';
 import { sha256 } from '../../src/support/sha256.ts';
 
 export const listDirectory = (directory: string): FileEntry[] =>

@@ -1,10 +1,10 @@
 // A MariaDB or MySQL server as a service of a one-node swarm, for tests of its methods.
 import { inject } from 'vitest';
-import type { Volume } from '../../src/containers/volume.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 import { findServer, query, type MariadbService } from '../../src/databases/mariadb/server.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 /** The health check fails until the set-up has ended: only then the server has a port. */
 const stackOf = (image: string): string => `

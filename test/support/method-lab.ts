@@ -2,8 +2,8 @@
 // streams that break.
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
-import { runSidecar, outputOrThrow } from '../../src/containers/sidecar.ts';
-import type { Volume } from '../../src/containers/volume.ts';
+import { runSidecar, outputOrThrow } from '../../src/lab/containers/sidecar.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 import type { ArtifactReader, ArtifactWriter } from '../../src/model/method.ts';
 import { openArtifactStore, type ArtifactStore } from './artifact-store.ts';
 import { openTestSite, type TestSite } from './volumes.ts';

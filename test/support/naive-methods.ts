@@ -2,7 +2,7 @@
 // so that a drill runs them; what they lack is what a method here checks by itself.
 import { Readable } from 'node:stream';
 import type { Method } from '../../src/model/method.ts';
-import type { Volume } from '../../src/containers/volume.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 import type { PostgresService } from '../../src/databases/postgres/server.ts';
 import { openKeyValueClient, type KeyValueService } from '../../src/databases/valkey/client.ts';
 

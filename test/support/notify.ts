@@ -1,11 +1,11 @@
 // Messages and targets for tests of notifications.
-import { buildReport } from '../../src/report/build.ts';
-import { buildRun } from '../../src/report/run.ts';
-import type { Report } from '../../src/report/schema.ts';
-import { NotifyTargets } from '../../src/nights/notify/config.ts';
-import type { DeliveryPolicy } from '../../src/nights/notify/http.ts';
-import { endMessage, type Message } from '../../src/nights/notify/message.ts';
-import { type Delivery, deliver } from '../../src/nights/notify/notify.ts';
+import { buildReport } from '../../src/pipeline/report/build.ts';
+import { buildRun } from '../../src/pipeline/report/run.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
+import { NotifyTargets } from '../../src/records/nights/notify/config.ts';
+import type { DeliveryPolicy } from '../../src/records/nights/notify/http.ts';
+import { endMessage, type Message } from '../../src/records/nights/notify/message.ts';
+import { type Delivery, deliver } from '../../src/records/nights/notify/notify.ts';
 import type { Verdict } from '../../src/drill/verdict/verdict.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { notRecoveredSample, recoveredSample } from './report/samples.ts';

@@ -1,11 +1,11 @@
 // A sample of every page that the program writes, as HTML.
-import { renderHistory } from '../../src/nights/overview/page/index-view.ts';
-import { readHistory } from '../../src/history/history.ts';
-import { buildStatus } from '../../src/nights/overview/status/status.ts';
-import type { Rules } from '../../src/nights/overview/status/rules.ts';
-import { buildReport } from '../../src/report/build.ts';
-import { renderFailure, renderIndex, renderReport } from '../../src/report/html.ts';
-import { buildRun } from '../../src/report/run.ts';
+import { renderHistory } from '../../src/records/nights/overview/page/index-view.ts';
+import { readHistory } from '../../src/records/history/history.ts';
+import { buildStatus } from '../../src/records/nights/overview/status/status.ts';
+import type { Rules } from '../../src/records/nights/overview/status/rules.ts';
+import { buildReport } from '../../src/pipeline/report/build.ts';
+import { renderFailure, renderIndex, renderReport } from '../../src/pipeline/report/html.ts';
+import { buildRun } from '../../src/pipeline/report/run.ts';
 import { catalogue } from './report/catalogue.ts';
 import { rehearsedSamples } from './report/rehearsed.ts';
 import {

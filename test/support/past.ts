@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import { readAccepted, writeAccepted } from '../../src/contents/accepted.ts';
-import { contentsFile, readContents } from '../../src/contents/remembered.ts';
+import { readAccepted, writeAccepted } from '../../src/pipeline/verify/trends/accepted.ts';
+import { contentsFile, readContents } from '../../src/pipeline/verify/trends/remembered.ts';
 import { runCheck } from '../../src/drill/run-check.ts';
-import { type Judged, type Past, readPast } from '../../src/own-backup/application/findings.ts';
+import { type Judged, type Past, readPast } from '../../src/pipeline/verify/application/findings.ts';
 
 export async function openNights(subject = '/subject') {
   const reports = await mkdtemp(join(tmpdir(), 'nights-'));

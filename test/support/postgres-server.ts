@@ -1,13 +1,13 @@
 // A Postgres server that archives its WAL, as a service of a one-node swarm, for tests of the Postgres methods.
 import { inject } from 'vitest';
 import { execInContainer } from '../../src/lab/engine/process.ts';
-import type { Volume } from '../../src/containers/volume.ts';
+import type { Volume } from '../../src/lab/containers/volume.ts';
 import { connectionTo, type PostgresService } from '../../src/databases/postgres/server.ts';
-import type { PostgresArchive } from '../../src/method/postgres/wal-archive.ts';
+import type { PostgresArchive } from '../../src/pipeline/backup/methods/postgres/wal-archive.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 const STACK = `
 version: '3.8'

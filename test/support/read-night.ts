@@ -1,7 +1,7 @@
 // One night in a process of its own: reads from a store all that a drill of the shop restores. Prints what came back, or why nothing did.
-import { openStore } from '../../src/store/open.ts';
-import { pickItem } from '../../src/store/pick.ts';
-import type { StoreSource } from '../../src/store/kinds.ts';
+import { openStore } from '../../src/sources/open.ts';
+import { pickItem } from '../../src/sources/pick.ts';
+import type { StoreSource } from '../../src/sources/kinds.ts';
 import { DrillError, reasonOf } from '../../src/support/errors.ts';
 import { listRestored } from '../programs/store/tools.ts';
 

@@ -1,15 +1,15 @@
 // Records which faults the checks found in controls. A run's evidence repeats it, so that a reader sees that the checks can fail.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Fault } from '../../src/evidence/format/predicate.ts';
-import { readFaults } from '../../src/evidence/statement/faults.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Fault } from '../../src/records/evidence/format/predicate.ts';
+import { readFaults } from '../../src/records/evidence/statement/faults.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { utcNow } from '../../src/support/clock.ts';
 import { withLock } from '../../src/support/lock.mjs';
 import { resultOf } from './control.ts';
 import { ROOT } from './program.ts';
 
-const FAULTS_FILE = join(ROOT, 'src/evidence/statement/faults.json');
+const FAULTS_FILE = join(ROOT, 'src/records/evidence/statement/faults.json');
 
 /** `npm run controls` sets it: other runs of the tests leave the work tree as it is. */
 const isRecording = process.env['SWARM_DRILL_RECORD_FAULTS'] === '1';

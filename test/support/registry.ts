@@ -4,8 +4,8 @@ import { ensureImage } from '../../src/lab/image/images.ts';
 import type { ImageRecipe } from '../../src/lab/lab.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
-import type { Node } from '../../src/swarm/node/node.ts';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Node } from '../../src/lab/swarm/node/node.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 /** An address of the node itself: engines trust it without a certificate. */
 const ADDRESS = '127.0.0.1:5000';

@@ -1,12 +1,12 @@
 // Tests for every method with a repository at the vault. The test file of each method calls this, with its own swarm and vault.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readManifest, type FileManifest } from '../../src/check/files/manifest.ts';
+import { readManifest, type FileManifest } from '../../src/pipeline/verify/baseline/files/manifest.ts';
 import { outputOf, type ProcessOutput } from '../../src/lab/engine/process.ts';
 import type { Account, AccountKind } from '../../src/model/account.ts';
 import type { ArtifactFact } from '../../src/model/artifact.ts';
-import type { VaultHost } from '../../src/vault/host/host.ts';
-import { Vault, type Kept, type VaultOptions } from '../../src/vault/vault.ts';
-import { inspectVolume, type Volume, type VolumeMethod } from '../../src/containers/volume.ts';
+import type { VaultHost } from '../../src/lab/vault/host/host.ts';
+import { Vault, type Kept, type VaultOptions } from '../../src/lab/vault/vault.ts';
+import { inspectVolume, type Volume, type VolumeMethod } from '../../src/lab/containers/volume.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';

@@ -1,6 +1,6 @@
 // Drills of single failures with the recovery or the check that people get wrong: they must come out red, by the intended check.
 import type { Plan, Rehearsal } from '../../src/drill/plan.ts';
-import type { Report } from '../../src/report/schema.ts';
+import type { Report } from '../../src/pipeline/report/schema.ts';
 import { outcome, type InVault } from './control.ts';
 
 /** Runs the drill with some of its functions replaced. @param changes or what makes them, given a shell in the vault */

@@ -1,17 +1,17 @@
 // Each entry of the corpus of stacks is deployed as users deploy, backed up, rebuilt on another swarm, compared, and changed by hand.
 import { createReadStream } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, inject, test } from 'vitest';
-import { inventoryMatches } from '../../src/check/inventory.ts';
-import { gitStack } from '../../src/method/stack/git-stack/git-stack.ts';
-import { createAgeIdentity, sealSecrets } from '../../src/method/stack/sealed-secrets.ts';
-import { serviceExport } from '../../src/method/stack/service-export/service-export.ts';
-import type { InventoryKind } from '../../src/swarm/inventory.ts';
+import { inventoryMatches } from '../../src/pipeline/verify/baseline/inventory.ts';
+import { gitStack } from '../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
+import { createAgeIdentity, sealSecrets } from '../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
+import { serviceExport } from '../../src/pipeline/backup/methods/stack/service-export/service-export.ts';
+import type { InventoryKind } from '../../src/lab/swarm/inventory.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { runProgram } from '../../src/support/program/command.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 import { createGitRepository, type GitRepository } from './git-repository.ts';
 import { openArtifactStore } from './artifact-store.ts';
 import { corpusEntries, type CorpusEntry } from './corpus-entry.ts';

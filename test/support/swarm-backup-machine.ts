@@ -10,7 +10,7 @@ import type { ImageRecipe } from '../../src/lab/lab.ts';
 import { seconds } from '../../src/support/clock.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
 import { ROOT } from './program.ts';
 
 const recipe: ImageRecipe = {

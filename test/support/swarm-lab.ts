@@ -1,9 +1,9 @@
 // A swarm for the tests of a file, and nodes whose operations have no effect.
 import { afterAll, beforeAll, inject } from 'vitest';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
-import type { Topology } from '../../src/swarm/name-nodes.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
+import type { Topology } from '../../src/lab/swarm/name-nodes.ts';
 
 export interface SwarmLab {
   readonly swarm: Swarm;

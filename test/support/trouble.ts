@@ -1,6 +1,6 @@
 // Makes a transfer to a real vault fail, surely in the middle: the vault's side is paused once it has some of the data, and resumed when
 // the work has ended.
-import type { Vault } from '../../src/vault/vault.ts';
+import type { Vault } from '../../src/lab/vault/vault.ts';
 import { DrillError } from '../../src/support/errors.ts';
 import { withTrace } from '../../src/support/trace.ts';
 

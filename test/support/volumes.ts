@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inject } from 'vitest';
-import { compareFiles } from '../../src/check/files/compare-files.ts';
-import type { Entry } from '../../src/check/files/entry.ts';
-import { readManifest, type FileManifest } from '../../src/check/files/manifest.ts';
+import { compareFiles } from '../../src/pipeline/verify/baseline/files/compare-files.ts';
+import type { Entry } from '../../src/pipeline/verify/baseline/files/entry.ts';
+import { readManifest, type FileManifest } from '../../src/pipeline/verify/baseline/files/manifest.ts';
 import { outputOf } from '../../src/lab/engine/process.ts';
-import type { Volume, VolumeMethod } from '../../src/containers/volume.ts';
+import type { Volume, VolumeMethod } from '../../src/lab/containers/volume.ts';
 import { FILE_ASPECTS, type Aspect } from '../../src/model/aspect.ts';
 import { DrillError } from '../../src/support/errors.ts';
 import { waitUntil } from '../../src/support/poll.ts';
 import { Scope } from '../../src/support/scope.ts';
-import { Site } from '../../src/swarm/site.ts';
-import { Swarm } from '../../src/swarm/swarm.ts';
+import { Site } from '../../src/lab/swarm/site.ts';
+import { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 export { readManifest, type FileManifest };
 

@@ -1,6 +1,6 @@
 // A stack with one of everything that a service definition may contain, for the tests of service export.
 import { randomBytes } from 'node:crypto';
-import type { Swarm } from '../../src/swarm/swarm.ts';
+import type { Swarm } from '../../src/lab/swarm/swarm.ts';
 
 const COMPOSE = `
 version: '3.8'

@@ -13,12 +13,12 @@ import {
   PROJECT,
   projectFile,
 } from '../../support/project.ts';
-import { findJobNeeds } from '../../nights/ci/job-needs.ts';
-import { stepsForBackups } from '../../nights/ci/steps-for-backups.ts';
-import { stepsForPullRequests } from '../../nights/ci/steps-for-pull-requests.ts';
+import { findJobNeeds } from '../../records/nights/ci/job-needs.ts';
+import { stepsForBackups } from '../../records/nights/ci/steps-for-backups.ts';
+import { stepsForPullRequests } from '../../records/nights/ci/steps-for-pull-requests.ts';
 import { findDrills } from '../../runner/select/drill-files.ts';
-import { detectKinds, proposeRules, writeTemplates } from '../../nights/ci/init.ts';
-import { CI, CI_KINDS, type CiKind } from '../../nights/ci/kinds.ts';
+import { detectKinds, proposeRules, writeTemplates } from '../../records/nights/ci/init.ts';
+import { CI, CI_KINDS, type CiKind } from '../../records/nights/ci/kinds.ts';
 
 const examples = `
 Examples:

@@ -6,7 +6,7 @@ import { findEngine, openEndpoint } from '../../lab/engine/endpoint.ts';
 import { howToReach, isForbidden } from '../../lab/engine/reach.ts';
 import { requireAnswer } from '../../lab/open.ts';
 import { sweep, sweepKept } from '../../lab/sweep.ts';
-import { sweepStoreCaches } from '../../store/cache.ts';
+import { sweepStoreCaches } from '../../sources/cache.ts';
 import { DrillError } from '../../support/errors.ts';
 import { endTimers } from '../../runner/kept-timers.ts';
 import { cleanSecrets } from './clean-secrets.ts';

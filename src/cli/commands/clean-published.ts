@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { LEDGER_FILE } from '../../evidence/format/files.ts';
-import { readHistory } from '../../history/history.ts';
-import { updateHistory } from '../../nights/overview/update.ts';
-import { findPublished, placesIn, type PublishedRun } from '../../nights/published/find.ts';
-import { rewriteRuns } from '../../nights/published/rewrite.ts';
+import { LEDGER_FILE } from '../../records/evidence/format/files.ts';
+import { readHistory } from '../../records/history/history.ts';
+import { updateHistory } from '../../records/nights/overview/update.ts';
+import { findPublished, placesIn, type PublishedRun } from '../../records/nights/published/find.ts';
+import { rewriteRuns } from '../../records/nights/published/rewrite.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { withLock } from '../../support/lock.mjs';

@@ -1,15 +1,15 @@
 // swarm-drill clean --old-runs: removes the files of runs that are older than the retention time.
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { DURATION, parseDuration } from '../../evidence/format/duration.ts';
-import { LEDGER_HEAD_FILE } from '../../evidence/format/files.ts';
-import { type Plan, readPlan } from '../../evidence/format/plan.ts';
-import { readSigningKey } from '../../evidence/read-key.ts';
-import { planRetention, removeRuns, signRemovals } from '../../nights/overview/retention.ts';
-import { type History, readHistory } from '../../history/history.ts';
-import { counts } from '../../history/past-run.ts';
-import { updateHistory } from '../../nights/overview/update.ts';
-import { loadRules } from '../../nights/overview/status/rules.ts';
+import { DURATION, parseDuration } from '../../records/evidence/format/duration.ts';
+import { LEDGER_HEAD_FILE } from '../../records/evidence/format/files.ts';
+import { type Plan, readPlan } from '../../records/evidence/format/plan.ts';
+import { readSigningKey } from '../../records/evidence/read-key.ts';
+import { planRetention, removeRuns, signRemovals } from '../../records/nights/overview/retention.ts';
+import { type History, readHistory } from '../../records/history/history.ts';
+import { counts } from '../../records/history/past-run.ts';
+import { updateHistory } from '../../records/nights/overview/update.ts';
+import { loadRules } from '../../records/nights/overview/status/rules.ts';
 import { utcNow } from '../../support/clock.ts';
 import { usage } from '../../support/errors.ts';
 import type { EvidenceOptions } from '../../runner/evidence.ts';

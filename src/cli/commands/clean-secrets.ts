@@ -1,5 +1,5 @@
 // swarm-drill clean, without --old-runs: removes folders with keys, logins and data that killed runs and earlier releases left on this machine.
-import { removeEarlierKeys } from '../../store/archives/earlier-keys.ts';
+import { removeEarlierKeys } from '../../sources/archives/earlier-keys.ts';
 import { sweepPrivateFolders } from '../../support/private-folder.ts';
 
 /** Names what earlier releases left. @returns how many folders of killed runs it removed */

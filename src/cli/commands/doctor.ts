@@ -33,7 +33,7 @@ function conclude(rows: readonly DoctorRow[], hasLab: boolean): string {
 
 /** Only drills that read backups on this machine need GNU tar, so its absence does not rule out all drills. */
 async function checkTar(): Promise<DoctorRow[]> {
-  const { gnuTar } = await import('../../store/gnu-tar.ts');
+  const { gnuTar } = await import('../../sources/gnu-tar.ts');
   try {
     gnuTar();
     return [];

@@ -2,15 +2,19 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Command } from 'commander';
-import { buildBaseline, BASELINE_FILE, writeBaseline } from '../../nights/overview/regression/baseline.ts';
-import { findDifferences } from '../../nights/overview/difference.ts';
-import { buildRunRow } from '../../nights/overview/page/run-rows.ts';
-import { describeDamage, NO_RUNS_HINT } from '../../nights/overview/status/problems.ts';
-import { refreshHistory } from '../../nights/overview/update.ts';
-import { type History, readHistory } from '../../history/history.ts';
-import { type Occurrence, type PastRun, resultsByDrill } from '../../history/past-run.ts';
-import { collectDrills } from '../../history/drill-history.ts';
-import { formatLossWindow, formatMoment, formatTime } from '../../report/view/format.ts';
+import {
+  buildBaseline,
+  BASELINE_FILE,
+  writeBaseline,
+} from '../../records/nights/overview/regression/baseline.ts';
+import { findDifferences } from '../../records/nights/overview/difference.ts';
+import { buildRunRow } from '../../records/nights/overview/page/run-rows.ts';
+import { describeDamage, NO_RUNS_HINT } from '../../records/nights/overview/status/problems.ts';
+import { refreshHistory } from '../../records/nights/overview/update.ts';
+import { type History, readHistory } from '../../records/history/history.ts';
+import { type Occurrence, type PastRun, resultsByDrill } from '../../records/history/past-run.ts';
+import { collectDrills } from '../../records/history/drill-history.ts';
+import { formatLossWindow, formatMoment, formatTime } from '../../pipeline/report/view/format.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';

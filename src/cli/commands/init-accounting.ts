@@ -4,9 +4,9 @@ import type { AccountedItem } from '../../model/accounting.ts';
 import {
   accountForBackups,
   type AccountingOptions,
-} from '../../own-backup/accounting/account-for-backups.ts';
-import { WITHOUT_DRILL } from '../../own-backup/drill-file/without-drill.ts';
-import { inOneLine } from '../../own-backup/init/drill-text.ts';
+} from '../../pipeline/locate/accounting/account-for-backups.ts';
+import { WITHOUT_DRILL } from '../../project/drill-file/without-drill.ts';
+import { inOneLine } from '../../commands/init/drill-text.ts';
 import { formatRoughly } from '../../support/size.ts';
 
 /** Of one backup, the largest first. The page of each run has the others. */

@@ -3,11 +3,11 @@ import { toDrillFile } from '../../drill/file-name.ts';
 import type { CheckedNeed } from '../../drill/plan.ts';
 import { loadDrills } from '../../runner/select/drill-files.ts';
 import { DrillError } from '../../support/errors.ts';
-import { UNFILLED } from '../../own-backup/drill-file/placeholders.ts';
+import { UNFILLED } from '../../project/drill-file/placeholders.ts';
 import { formatFinding } from './doctor.ts';
 import { checkDrill, describeMistake } from './validate.ts';
 import type { ManifestAdvice } from '../../model/production.ts';
-import type { FoundBackup } from '../../own-backup/restorer.ts';
+import type { FoundBackup } from '../../drill-kinds/stored-backup/restorer.ts';
 
 /** Returns a text for each thing that is not in order; undefined for a drill with a placeholder, which can't be checked yet. */
 export async function checkWritten(

@@ -1,6 +1,6 @@
 // swarm-drill init --example: a drill that runs without a production backup.
 import { relative } from 'node:path';
-import { writeExample } from '../../own-backup/init/example/write-example.ts';
+import { writeExample } from '../../commands/init/example/write-example.ts';
 import { usage } from '../../support/errors.ts';
 import { findNotIgnored } from '../../support/not-ignored.ts';
 import { asReachedHere, DEFAULT_REPORTS, FILES, projectFile } from '../../support/project.ts';

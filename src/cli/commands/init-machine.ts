@@ -1,16 +1,16 @@
 // swarm-drill init --from, without a compose file: what it prints about the projects of a backup.
 import { join, relative } from 'node:path';
-import type { FoundManifests } from '../../own-backup/locate/find-manifests.ts';
-import { shareStores } from '../../own-backup/locate/find-stored.ts';
-import type { Todo } from '../../own-backup/init/drill-text.ts';
-import type { InitOptions } from '../../own-backup/init/init.ts';
+import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
+import { shareStores } from '../../pipeline/locate/find-stored.ts';
+import type { Todo } from '../../commands/init/drill-text.ts';
+import type { InitOptions } from '../../commands/init/init.ts';
 import {
   type InitialisedProject,
   initMachine,
   type MachineOptions,
-} from '../../own-backup/init/machine/init-machine.ts';
-import { adviseOnDraft } from '../../own-backup/init/manifest-advice.ts';
-import { findSource } from '../../own-backup/init/source.ts';
+} from '../../commands/init/machine/init-machine.ts';
+import { adviseOnDraft } from '../../commands/init/manifest-advice.ts';
+import { findSource } from '../../commands/init/source.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';

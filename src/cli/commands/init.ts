@@ -1,23 +1,23 @@
 // swarm-drill init: from compose files to a drill of their backup.
 import { join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
-import type { Problem } from '../../own-backup/compose/facts.ts';
-import { initDrill, type InitOptions } from '../../own-backup/init/init.ts';
+import type { Problem } from '../../project/compose/facts.ts';
+import { initDrill, type InitOptions } from '../../commands/init/init.ts';
 import { findNotIgnored } from '../../support/not-ignored.ts';
 import { asReachedHere, DEFAULT_REPORTS, FILES } from '../../support/project.ts';
 import { redactOption } from './options.ts';
 import { audienceOf } from '../../terminal/audience.ts';
-import { shareStores } from '../../own-backup/locate/find-stored.ts';
+import { shareStores } from '../../pipeline/locate/find-stored.ts';
 import { printAccounting } from './init-accounting.ts';
 import { initExample } from './init-example.ts';
 import { initFromBackup } from './init-machine.ts';
 import { endChildrenWithThisProcess } from '../../support/program/children.ts';
 import { checkWritten, printManifestAdvice } from './init-check.ts';
-import { countLinesOfDrill } from '../../own-backup/init/of-drill.ts';
+import { countLinesOfDrill } from '../../commands/init/of-drill.ts';
 import { findAsk } from '../../terminal/ask.ts';
-import { adviseOnDraft } from '../../own-backup/init/manifest-advice.ts';
-import { DEFAULT_ADVICE } from '../../own-backup/locate/manifests/advice.ts';
-import type { FoundManifests } from '../../own-backup/locate/find-manifests.ts';
+import { adviseOnDraft } from '../../commands/init/manifest-advice.ts';
+import { DEFAULT_ADVICE } from '../../pipeline/locate/manifests/advice.ts';
+import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
 
 const examples = `
 Examples:

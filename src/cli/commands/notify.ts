@@ -1,11 +1,11 @@
 // swarm-drill notify: sends a test message, so that a wrong address does not show only when a drill fails.
 import { Command } from 'commander';
-import { FACTS_FILE, loadFacts } from '../../evidence/load-facts.ts';
-import { targetName } from '../../nights/notify/config.ts';
-import { loadRecipients } from '../../nights/notify/load.ts';
-import { testMessage } from '../../nights/notify/message.ts';
-import { deliver, describeDelivery, type Recipients } from '../../nights/notify/notify.ts';
-import { detectTrigger } from '../../nights/trigger.ts';
+import { FACTS_FILE, loadFacts } from '../../records/evidence/load-facts.ts';
+import { targetName } from '../../records/nights/notify/config.ts';
+import { loadRecipients } from '../../records/nights/notify/load.ts';
+import { testMessage } from '../../records/nights/notify/message.ts';
+import { deliver, describeDelivery, type Recipients } from '../../records/nights/notify/notify.ts';
+import { detectTrigger } from '../../records/nights/trigger.ts';
 import { usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';

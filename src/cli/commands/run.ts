@@ -27,7 +27,7 @@ import {
   verboseOption,
 } from './options.ts';
 import { warnOfNoDrills } from './run-nothing.ts';
-import { askForBackup } from '../../store/asked.ts';
+import { askForBackup } from '../../sources/asked.ts';
 
 interface Options extends Omit<RunRequest, 'reports'> {
   readonly reports?: string;
@@ -135,7 +135,7 @@ export const runSubcommand = new Command('run')
     if (inFull !== undefined) (await import('../../runner/in-full.ts')).writeInFull(inFull, reports);
     if (lastFailed && request.ledgerBranch !== undefined) {
       // A machine of CI has earlier results only in the ledger of that branch.
-      const { fetchLedger } = await import('../../nights/ci/ledger-branch.ts');
+      const { fetchLedger } = await import('../../records/nights/ci/ledger-branch.ts');
       await fetchLedger({
         branch: request.ledgerBranch,
         reports: resolve(reports),

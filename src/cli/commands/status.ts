@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { describeProgress } from '../../drill/describe-part.ts';
 import { TAGS } from '../../drill/tags.ts';
-import type { Comparison } from '../../nights/overview/regression/compare.ts';
-import { readHistory } from '../../history/history.ts';
-import type { DrillHistory } from '../../history/drill-history.ts';
-import type { DrillStatus } from '../../nights/overview/status/drill-status.ts';
-import { findDeclared } from '../../history/declared.ts';
-import { exitCodeOf, NO_RUNS_HINT, wrong } from '../../nights/overview/status/problems.ts';
-import { loadRules, type Rules } from '../../nights/overview/status/rules.ts';
-import { buildStatus, type Status } from '../../nights/overview/status/status.ts';
-import { formatLossWindow, formatTime } from '../../report/view/format.ts';
+import type { Comparison } from '../../records/nights/overview/regression/compare.ts';
+import { readHistory } from '../../records/history/history.ts';
+import type { DrillHistory } from '../../records/history/drill-history.ts';
+import type { DrillStatus } from '../../records/nights/overview/status/drill-status.ts';
+import { findDeclared } from '../../records/history/declared.ts';
+import { exitCodeOf, NO_RUNS_HINT, wrong } from '../../records/nights/overview/status/problems.ts';
+import { loadRules, type Rules } from '../../records/nights/overview/status/rules.ts';
+import { buildStatus, type Status } from '../../records/nights/overview/status/status.ts';
+import { formatLossWindow, formatTime } from '../../pipeline/report/view/format.ts';
 import { formatAge, type Seconds, utcNow } from '../../support/clock.ts';
 import { count } from '../../support/count.ts';
 import { DEFAULT_REPORTS, PROJECT } from '../../support/project.ts';
@@ -91,7 +91,7 @@ export const statusSubcommand = new Command('status')
     ];
     const status: Status = { ...built.status, problems, exitCode: exitCodeOf(problems) };
     if (options.metrics) {
-      const { writeMetrics } = await import('../../nights/overview/metrics/write.ts');
+      const { writeMetrics } = await import('../../records/nights/overview/metrics/write.ts');
       await writeMetrics(options.metrics, history, status);
     }
     if (json) console.log(JSON.stringify({ ...status, regressions }, undefined, 2));
@@ -115,8 +115,8 @@ async function findRegressions(
   { reports, baseline = join(reports, 'baseline.json'), last }: Options,
   drills: readonly DrillHistory[],
 ): Promise<Comparison[]> {
-  const { readBaseline } = await import('../../nights/overview/regression/baseline.ts');
-  const { compareRecoveries } = await import('../../nights/overview/regression/judge.ts');
+  const { readBaseline } = await import('../../records/nights/overview/regression/baseline.ts');
+  const { compareRecoveries } = await import('../../records/nights/overview/regression/judge.ts');
   return compareRecoveries(reports, drills, await readBaseline(baseline), last);
 }
 

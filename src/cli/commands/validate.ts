@@ -1,8 +1,8 @@
 // swarm-drill validate: looks at what drills of stored backups need, in seconds and without a lab.
 import { Command } from 'commander';
 import type { CheckedNeed, Drill, Plan } from '../../drill/plan.ts';
-import { readLastResults } from '../../history/drill-history.ts';
-import type { Occurrence } from '../../history/past-run.ts';
+import { readLastResults } from '../../records/history/drill-history.ts';
+import type { Occurrence } from '../../records/history/past-run.ts';
 import type { RestoreForecast } from '../../model/restore-forecast.ts';
 import { isNamed } from '../../lab/image/images.ts';
 import { checkImage } from '../../lab/named/check.ts';
@@ -10,7 +10,7 @@ import type { ImageSource } from '../../lab/named/find.ts';
 import { findSource } from '../../lab/find-source.ts';
 import { formatSeconds } from '../../support/clock.ts';
 import { hintOf, reasonOf, shownOutput } from '../../support/errors.ts';
-import { checkStores } from '../../own-backup/typescript/declared-stores.ts';
+import { checkStores } from '../../drill-kinds/scenario/declared-stores.ts';
 import { DEFAULT_REPORTS } from '../../support/project.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { requireStartable, selectDrills } from '../../runner/select/drill-files.ts';

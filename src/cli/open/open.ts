@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import { listen, LOCAL } from '../../lab/forward/listen.ts';
 import { type LabPort, Relays } from '../../lab/forward/relays.ts';
-import { speaksOtherProtocol, webSchemeOf } from '../../own-backup/expect/proposal.ts';
+import { speaksOtherProtocol, webSchemeOf } from '../../pipeline/verify/expect/proposal.ts';
 import { AsyncDisposableStack, withResolvers } from '../../support/backports/backports.ts';
 import { labFailure, reasonOf } from '../../support/errors.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';

@@ -2,8 +2,8 @@
 import type { ContainerSummary, Labels, ServiceInspection } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import type { LabPort, ServiceContainer } from '../../lab/forward/relays.ts';
-import { serviceOf } from '../../swarm/service/containers.ts';
-import { portsOfProxy } from '../../own-backup/expect/proposal.ts';
+import { serviceOf } from '../../lab/swarm/service/containers.ts';
+import { portsOfProxy } from '../../pipeline/verify/expect/proposal.ts';
 import { usage } from '../../support/errors.ts';
 
 interface Running {

@@ -1,6 +1,6 @@
 // The question before a real restore.
 import { createInterface } from 'node:readline/promises';
-import type { Plan } from '../../real-restore/plan/plan.ts';
+import type { Plan } from '../../commands/restore/plan/plan.ts';
 import { usage } from '../../support/errors.ts';
 import { currentSignal } from '../../support/trace.ts';
 

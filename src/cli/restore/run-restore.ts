@@ -1,12 +1,12 @@
 // Connects a real restore to the person who has started it: the question, Ctrl-C, the progress, the report and the exit code.
 import { setFlagsFromString } from 'node:v8';
-import { readLastResults } from '../../history/drill-history.ts';
+import { readLastResults } from '../../records/history/drill-history.ts';
 import { withProgress } from '../../lab/progress.mjs';
-import { readOf } from '../../own-backup/backup-drill.ts';
-import type { WithManager } from '../../real-restore/change/swarm-state.ts';
-import type { Outcome } from '../../real-restore/outcome/outcome.ts';
-import { type TimedStep, writeReport } from '../../real-restore/outcome/report.ts';
-import { restoreForReal, type RestoreRequest } from '../../real-restore/restore.ts';
+import { readOf } from '../../drill-kinds/backup-drill.ts';
+import type { WithManager } from '../../commands/restore/change/swarm-state.ts';
+import type { Outcome } from '../../commands/restore/outcome/outcome.ts';
+import { type TimedStep, writeReport } from '../../commands/restore/outcome/report.ts';
+import { restoreForReal, type RestoreRequest } from '../../commands/restore/restore.ts';
 import { AsyncDisposableStack } from '../../support/backports/backports.ts';
 import { type Selection, selectToRestore } from './select.ts';
 import { DrillError, hintOf, labFailure, reasonOf } from '../../support/errors.ts';
@@ -26,8 +26,8 @@ import {
 import { unlockKeyKeeper } from '../commands/swarm/new-unlock-key.ts';
 import { type ManagerOptions, withManager } from '../commands/swarm/swarm-manager.ts';
 import { requireYes } from './ask.ts';
-import { toShellExports } from '../../method/stack/git-stack/values.ts';
-import { askForBackup } from '../../store/asked.ts';
+import { toShellExports } from '../../pipeline/backup/methods/stack/git-stack/values.ts';
+import { askForBackup } from '../../sources/asked.ts';
 
 export interface RestoreOptions extends Omit<ManagerOptions, 'node'>, Selection {
   readonly node?: readonly string[];

@@ -1,6 +1,6 @@
 // Which drills `restore` is asked for.
 import type { Drill } from '../../drill/plan.ts';
-import { readOf } from '../../own-backup/backup-drill.ts';
+import { readOf } from '../../drill-kinds/backup-drill.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
 import { usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';

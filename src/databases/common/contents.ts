@@ -1,7 +1,7 @@
 // The rows and objects of a database as plain values, and how two of them differ.
 import { count } from '../../support/count.ts';
-import { differencesBetween } from '../../swarm/differences.ts';
-import type { Objects } from '../../swarm/inventory.ts';
+import { differencesBetween } from '../../lab/swarm/differences.ts';
+import type { Objects } from '../../lab/swarm/inventory.ts';
 
 export interface DatabaseContents {
   readonly rows: DatabaseRows;

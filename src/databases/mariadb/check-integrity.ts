@@ -11,7 +11,7 @@ import {
   unchecked,
   withErrorsInOutput,
 } from '../common/integrity.ts';
-import { execInTask } from '../../containers/task.ts';
+import { execInTask } from '../../lab/containers/task.ts';
 import { unescapePrinted } from '../common/row-source.ts';
 import { labelOf } from './row-source.ts';
 import {

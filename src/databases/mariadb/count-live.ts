@@ -1,6 +1,6 @@
 // Counts every database of a MariaDB or MySQL server in production: read-only, with one transaction per table or partition. A query of
 // `information_schema` releases each table before it opens the next one.
-import type { ServiceRef } from '../../containers/task.ts';
+import type { ServiceRef } from '../../lab/containers/task.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 import type { Definition } from '../common/definition.ts';
 import {

@@ -4,7 +4,7 @@ import type { Counted } from '../../model/contents.ts';
 import { DrillError, finding } from '../../support/errors.ts';
 import { quoteName } from './sql.ts';
 import { step } from '../../support/trace.ts';
-import { inServiceCommand } from '../../containers/operator-command.ts';
+import { inServiceCommand } from '../../lab/containers/operator-command.ts';
 import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
 import { findMissingDefiners } from './load/definers.ts';

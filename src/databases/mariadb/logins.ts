@@ -1,6 +1,6 @@
 // The accounts that the image of a MariaDB or MySQL server may have created, the one with the most rights first.
-import { readImageSettings, readLine } from '../../containers/server-process.ts';
-import type { ServiceTask } from '../../containers/task.ts';
+import { readImageSettings, readLine } from '../../lab/containers/server-process.ts';
+import type { ServiceTask } from '../../lab/containers/task.ts';
 import { knowNames, knowSecrets } from '../../support/redaction/names.ts';
 
 export interface Login {

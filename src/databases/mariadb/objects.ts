@@ -1,7 +1,7 @@
 // Everything in a database of MariaDB or MySQL as plain values: the server's own statements that create each object, who may do what, and
 // a checksum of each table's rows.
 import { DRILL_WRITE, OWN_SCHEMA } from '../../model/own-writes.ts';
-import { differencesBetween } from '../../swarm/differences.ts';
+import { differencesBetween } from '../../lab/swarm/differences.ts';
 import {
   compareDatabases,
   type DatabaseContents,
@@ -14,7 +14,7 @@ import type { PasswordHash } from '../sql-server.ts';
 import { matchesMariadbHash } from './password-hash.ts';
 import { OWN_ACCOUNTS, quoteName, quoteText } from './sql.ts';
 import { secretDigest } from '../../support/sha256.ts';
-import type { Objects } from '../../swarm/inventory.ts';
+import type { Objects } from '../../lab/swarm/inventory.ts';
 import { groupBy } from '../../support/backports/backports.ts';
 
 /** Runs SQL and returns a line for each row, with tabs between its columns. `mariadbQuery` gives one. */

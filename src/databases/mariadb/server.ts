@@ -1,14 +1,14 @@
 // A MariaDB or MySQL server in the container of a service, and the client programs of its own image.
 import type { Readable } from 'node:stream';
 import { DrillError, finding } from '../../support/errors.ts';
-import { type ConnectOptions, findServerProcess } from '../../containers/server-process.ts';
+import { type ConnectOptions, findServerProcess } from '../../lab/containers/server-process.ts';
 import {
   execInTask,
   findTask,
   type ServiceRef,
   type ServiceTask,
   type TaskExecOptions,
-} from '../../containers/task.ts';
+} from '../../lab/containers/task.ts';
 import { withoutRows } from './client-error.ts';
 import { readLogins } from './logins.ts';
 

@@ -1,5 +1,5 @@
 // What a drill does with a running MariaDB or MySQL server.
-import type { ServiceRef } from '../../containers/task.ts';
+import type { ServiceRef } from '../../lab/containers/task.ts';
 import { OWN_SCHEMA } from '../../model/own-writes.ts';
 import { usage } from '../../support/errors.ts';
 import { unescapePrinted } from '../common/row-source.ts';

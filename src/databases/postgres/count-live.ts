@@ -1,5 +1,5 @@
 // Counts every database of a Postgres server in production: read-only, with one transaction per table, chunk or definition.
-import type { ServiceRef } from '../../containers/task.ts';
+import type { ServiceRef } from '../../lab/containers/task.ts';
 import { quoteIdentifier } from '../../support/sql.ts';
 import type { Definition } from '../common/definition.ts';
 import {

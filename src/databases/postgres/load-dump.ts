@@ -5,7 +5,7 @@ import { DrillError, finding } from '../../support/errors.ts';
 import { quoteIdentifier } from '../../support/sql.ts';
 import { step } from '../../support/trace.ts';
 import { openDump } from '../common/dump-format.ts';
-import { inServiceCommand } from '../../containers/operator-command.ts';
+import { inServiceCommand } from '../../lab/containers/operator-command.ts';
 import { describeRows } from '../common/table-rows.ts';
 import { countDatabases, listDatabases } from './counted.ts';
 import { SELECT_WRITTEN } from './dump-contents.ts';

@@ -1,5 +1,5 @@
 // The roles of a Postgres server, as an application in another container finds them.
-import type { ServiceRef } from '../../containers/task.ts';
+import type { ServiceRef } from '../../lab/containers/task.ts';
 import type { AccountState } from '../sql-server.ts';
 import { findServer, selectRow, withImageAccount } from './server.ts';
 

@@ -6,14 +6,14 @@ import {
   findServerProcess,
   readImageSettings,
   readLine,
-} from '../../containers/server-process.ts';
+} from '../../lab/containers/server-process.ts';
 import {
   execInTask,
   findTask,
   type ServiceRef,
   type ServiceTask,
   type TaskExecOptions,
-} from '../../containers/task.ts';
+} from '../../lab/containers/task.ts';
 import { knowNames, knowSecrets } from '../../support/redaction/names.ts';
 
 /** The service of a Postgres server, and how to connect to it. */

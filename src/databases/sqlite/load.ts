@@ -7,7 +7,7 @@ import type { Numbers } from '../../model/contents.ts';
 import { finding } from '../../support/errors.ts';
 import { harmlessOfDatabase } from '../../support/redaction/database.ts';
 import { DUMP_KIND_NAMES, openDump } from '../common/dump-format.ts';
-import { prepareVolume, runAsRoot, type ServiceVolume } from '../../containers/volume.ts';
+import { prepareVolume, runAsRoot, type ServiceVolume } from '../../lab/containers/volume.ts';
 import { cannotAsk } from '../../support/own-question.ts';
 
 const readProgram = (): string => readFileSync(join(import.meta.dirname, 'load-sqlite.py'), 'utf8');

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoteIdentifier } from '../../support/sql.ts';
 import { type Dialect, LONGEST_VALUE, type Read, rowSource, type RowSource } from '../common/row-source.ts';
-import { outputOrThrow } from '../../containers/sidecar.ts';
-import { runAsRoot, type Volume } from '../../containers/volume.ts';
+import { outputOrThrow } from '../../lab/containers/sidecar.ts';
+import { runAsRoot, type Volume } from '../../lab/containers/volume.ts';
 
 const readProgram = (): string => readFileSync(join(import.meta.dirname, 'sqlite-rows.py'), 'utf8');
 

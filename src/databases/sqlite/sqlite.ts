@@ -1,7 +1,7 @@
 // SQLite: what tells its files, and how an entry of `restore` brings one back.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ServiceVolume } from '../../containers/volume.ts';
+import type { ServiceVolume } from '../../lab/containers/volume.ts';
 import type { EmbeddedDatabase } from '../database.ts';
 import { type DumpFromStore, type Loaded, textField } from '../dumps.ts';
 import { loadSqlite } from './load.ts';

@@ -2,7 +2,7 @@
 // no port is needed, and no password is part of an argument list.
 import { minutes } from '../../support/clock.ts';
 import { finding } from '../../support/errors.ts';
-import { execInTask, findTask, type ServiceRef, type ServiceTask } from '../../containers/task.ts';
+import { execInTask, findTask, type ServiceRef, type ServiceTask } from '../../lab/containers/task.ts';
 
 export type KeyValueCommand = readonly (string | Buffer)[];
 /** Fields of a reply by name. */

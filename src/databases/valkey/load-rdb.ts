@@ -1,9 +1,9 @@
 // A snapshot or an AOF that someone else took of Valkey or Redis, put into the volume of a service before that starts.
 import type { Readable } from 'node:stream';
 import { DrillError, finding } from '../../support/errors.ts';
-import { fillDirectory, writeTo } from '../../containers/data-directory.ts';
+import { fillDirectory, writeTo } from '../../lab/containers/data-directory.ts';
 import { DUMP_KIND_NAMES, openDump } from '../common/dump-format.ts';
-import { prepareVolume, runInVolume, type ServiceVolume } from '../../containers/volume.ts';
+import { prepareVolume, runInVolume, type ServiceVolume } from '../../lab/containers/volume.ts';
 import { harmlessOfDatabase } from '../../support/redaction/database.ts';
 import { withLoadedServer, writeAof } from './load.ts';
 import { type AppendOnly, settingIn } from './server.ts';

@@ -3,9 +3,9 @@
 import { posix } from 'node:path';
 import { finding } from '../../support/errors.ts';
 import { step } from '../../support/trace.ts';
-import { withSidecarServer, type SidecarServer } from '../../containers/sidecar.ts';
-import { operatorContainerCommand } from '../../containers/operator-command.ts';
-import type { Volume } from '../../containers/volume.ts';
+import { withSidecarServer, type SidecarServer } from '../../lab/containers/sidecar.ts';
+import { operatorContainerCommand } from '../../lab/containers/operator-command.ts';
+import type { Volume } from '../../lab/containers/volume.ts';
 import { ANY_CLIENT, createClient, execProgram, parseInfo, type KeyValueClient } from './client.ts';
 import { compareKeyspace, countContents, countKeys } from './contents.ts';
 import type { AppendOnly, KeyValueMetadata } from './server.ts';

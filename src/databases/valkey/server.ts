@@ -1,8 +1,8 @@
 // The server that is backed up: what a restore needs to know about it, and what makes a backup of its data files useless.
 import { posix } from 'node:path';
 import { finding } from '../../support/errors.ts';
-import { findDataDirectory } from '../../containers/data-directory.ts';
-import { execInTask, type ServiceTask } from '../../containers/task.ts';
+import { findDataDirectory } from '../../lab/containers/data-directory.ts';
+import { execInTask, type ServiceTask } from '../../lab/containers/task.ts';
 import { countContents, fieldOf, holdsNothing, type KeyValueContents } from './contents.ts';
 import type { ServiceClient } from './client.ts';
 

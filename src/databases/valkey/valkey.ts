@@ -1,5 +1,5 @@
 // Redis and Valkey: what tells their services and their backups, and how their keys are counted.
-import type { ServiceVolume } from '../../containers/volume.ts';
+import type { ServiceVolume } from '../../lab/containers/volume.ts';
 import { iterate } from '../../support/backports/collections.ts';
 import { type DumpFromStore, type Dumps, type Loaded, textField } from '../dumps.ts';
 import { called, type FindBackups, foldersWith } from '../find-backups.ts';

@@ -1,12 +1,12 @@
 // The process of one drill, started by drill-process.ts. It runs the drill that the first message names, and exits.
 import { runDrill } from '../../drill/run.ts';
 import type { OtherDrills } from '../../drill/runtime.ts';
-import { writeDrillReport } from '../../report/write.ts';
+import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { DrillError } from '../../support/errors.ts';
 import { removePrivateFolders } from '../../support/private-folder.ts';
 import { hideCryptoWarning } from '../../support/quiet-node.ts';
 import { endWithProgram } from './lifeline.ts';
-import { askForBackup } from '../../store/asked.ts';
+import { askForBackup } from '../../sources/asked.ts';
 import { createRuntime } from './runtime.ts';
 import { drillOptions } from './settings.ts';
 import { forecastRestore } from '../restore-forecast.ts';
@@ -20,7 +20,7 @@ hideCryptoWarning();
 passOnLeftOut();
 const unhandled = watchUnhandled();
 // The first process of a run has time while the lab opens.
-if (process.argv.includes(FOR_STORED)) void import('../../own-backup/backup-drill.ts');
+if (process.argv.includes(FOR_STORED)) void import('../../drill-kinds/backup-drill.ts');
 process.once('message', (message) => void serve(message as Start));
 
 async function serve(start: Start): Promise<void> {

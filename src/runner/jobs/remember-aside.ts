@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { MEMORIES } from '../../contents/memories.ts';
+import { MEMORIES } from '../../pipeline/verify/trends/memories.ts';
 
 /** What earlier backups had is compared as in a run, and what this drill finds stays out of it. */
 export async function rememberAside(reports: string, directory: string, drill: string): Promise<void> {

@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import type { Engine } from '../../lab/engine/engine.ts';
-import { vaultContentsEncrypted } from '../../check/vault/encryption.ts';
-import { vaultIsolatedFromSwarm } from '../../check/vault/isolation.ts';
-import { destroyAllNodes } from '../../disaster/nodes/destroy.ts';
+import { vaultContentsEncrypted } from '../../pipeline/verify/baseline/vault/encryption.ts';
+import { vaultIsolatedFromSwarm } from '../../pipeline/verify/baseline/vault/isolation.ts';
+import { destroyAllNodes } from '../../pipeline/destroy/nodes/destroy.ts';
 import type { Conditions } from '../../drill/plan.ts';
 import type { Runtime } from '../../drill/runtime.ts';
 import { nameOfLab } from '../../lab/embedded-homes.ts';
@@ -14,11 +14,11 @@ import { DRILL_LABEL, KEPT_MS, ROLE_LABEL, RUN_LABEL } from '../../lab/labels.ts
 import type { LabFacts } from '../../lab/lab.ts';
 import { requireImages } from '../../lab/named/missing.ts';
 import { findLabelled } from '../../lab/sweep.ts';
-import { Vault } from '../../vault/vault.ts';
+import { Vault } from '../../lab/vault/vault.ts';
 import { programFrom, PROJECT } from '../../support/project.ts';
 import { readCommit, toolVersion } from '../../support/version.ts';
-import { Site } from '../../swarm/site.ts';
-import { Swarm } from '../../swarm/swarm.ts';
+import { Site } from '../../lab/swarm/site.ts';
+import { Swarm } from '../../lab/swarm/swarm.ts';
 
 interface RuntimeOptions {
   readonly lab: LabFacts;

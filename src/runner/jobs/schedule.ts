@@ -28,7 +28,7 @@ interface ScheduleState {
   readonly jobs: number;
 }
 
-/** Networks of a drill have addresses of a fixed range, which has room for 16 sites: see src/swarm/site-network.ts. */
+/** Networks of a drill have addresses of a fixed range, which has room for 16 sites: see src/lab/swarm/site-network.ts. */
 const MOST_PER_ENGINE = 12;
 
 /** Returns the next drill and its engine; undefined when one that runs has to end first. */

@@ -91,7 +91,7 @@ async function tryToLoad(file: DrillFile): Promise<Drill[]> {
 /** The job of a pull request has no secrets, which a nightly drill may name. @returns undefined if nobody can know them */
 async function readTagsOf({ file }: DrillFile): Promise<readonly Tag[] | undefined> {
   if (/\.ts$/i.test(file)) return undefined;
-  const { readTags } = await import('../../own-backup/backup-drill.ts');
+  const { readTags } = await import('../../drill-kinds/backup-drill.ts');
   return readTags(file).catch(() => undefined);
 }
 
@@ -143,9 +143,9 @@ export async function loadDrills({ file }: DrillFile): Promise<Drill[]> {
 /** A drill of a stored backup is declared when its compose files are read: it is what its module exports. */
 async function importDrill(file: string): Promise<void> {
   if (!/\.ts$/i.test(file)) {
-    const { requireFinished } = await import('../../own-backup/init/unfinished.ts');
+    const { requireFinished } = await import('../../commands/init/unfinished.ts');
     await requireFinished(file);
-    const { loadDrillFile } = await import('../../own-backup/backup-drill.ts');
+    const { loadDrillFile } = await import('../../drill-kinds/backup-drill.ts');
     await loadDrillFile(file);
     return;
   }

@@ -7,7 +7,7 @@ interface LedgerOptions {
 /** @returns a directory with the ledger, which may be temporary @throws DrillError as `readExisting` */
 export async function findLedger({ reports, ledgerBranch: branch }: LedgerOptions) {
   if (branch === undefined) return { reports, [Symbol.asyncDispose]: async () => undefined };
-  const { readExisting } = await import('../../nights/ci/branch.ts');
+  const { readExisting } = await import('../../records/nights/ci/branch.ts');
   const stored = await readExisting({ branch, repository: process.cwd() });
   return { reports: stored.directory, [Symbol.asyncDispose]: () => stored[Symbol.asyncDispose]() };
 }

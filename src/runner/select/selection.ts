@@ -2,8 +2,8 @@
 import { DEFAULT_TAGS, type Tag, TAGS } from '../../drill/tags.ts';
 import type { ShardFact } from '../../drill/events.ts';
 import type { Drill } from '../../drill/plan.ts';
-import { type LastResults, readLastResults } from '../../history/drill-history.ts';
-import type { Occurrence } from '../../history/past-run.ts';
+import { type LastResults, readLastResults } from '../../records/history/drill-history.ts';
+import type { Occurrence } from '../../records/history/past-run.ts';
 import { count } from '../../support/count.ts';
 import { usage } from '../../support/errors.ts';
 import { findDrills, requireStartable } from './drill-files.ts';

@@ -1,6 +1,6 @@
 // Splits drills between machines that don't know each other: each of them computes the same split and runs its part.
 import type { Drill } from '../../drill/plan.ts';
-import type { LastResults } from '../../history/drill-history.ts';
+import type { LastResults } from '../../records/history/drill-history.ts';
 import { usage } from '../../support/errors.ts';
 
 /** Which part of how many, counted from 1. */

@@ -2,10 +2,10 @@
 import type { Part } from '../../drill/parts.ts';
 import type { Conditions } from '../../drill/plan.ts';
 import { WatchedDrill } from '../../drill/watched.ts';
-import { writeDrillReport } from '../../report/write.ts';
+import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { describeError, DrillError } from '../../support/errors.ts';
 import { asReachedHere } from '../../support/project.ts';
-import { askForBackup } from '../../store/asked.ts';
+import { askForBackup } from '../../sources/asked.ts';
 import { endWithProgram } from '../jobs/lifeline.ts';
 import {
   diedOf,

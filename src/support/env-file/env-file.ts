@@ -1,5 +1,5 @@
 // The one reader of env files. Each tool has its own rules for quotes, backslashes and `$`, so the caller names the dialect.
-// Compose's dialect is not here: Compose reads those files itself (own-backup/compose/project/dotenv.ts).
+// Compose's dialect is not here: Compose reads those files itself (project/compose/project/dotenv.ts).
 import { readText, type SizeLimit } from '../read-text.ts';
 import { knowSecrets } from '../redaction/names.ts';
 import { isSecret } from '../redaction/passwords.ts';

@@ -2,7 +2,7 @@
 import { type Seconds, seconds } from '../../support/clock.ts';
 import { isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import { operatorCommand, step } from '../../support/trace.ts';
-import { changeUnlockKey } from '../../swarm/autolock.ts';
+import { changeUnlockKey } from '../../lab/swarm/autolock.ts';
 import type { Manager } from '../engine/manager.ts';
 import { isKeyEncrypted, NODE_CERTIFICATE, NODE_KEY } from '../file/node-key.ts';
 

@@ -3,7 +3,7 @@ import { seconds } from '../../support/clock.ts';
 import { finding, reasonOf } from '../../support/errors.ts';
 import { waitUntil } from '../../support/poll.ts';
 import { step, operatorCommand } from '../../support/trace.ts';
-import { changeUnlockKey } from '../../swarm/autolock.ts';
+import { changeUnlockKey } from '../../lab/swarm/autolock.ts';
 import { type Manager, START_ENGINE, STOP_ENGINE } from '../engine/manager.ts';
 import { probeSwarm, waitUntilManaging } from '../engine/probe.ts';
 import { unlockSwarm } from '../engine/unlock.ts';

@@ -4,7 +4,7 @@ import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runProgram } from '../../support/program/command.ts';
-import { isInRange } from '../../swarm/service/placement.ts';
+import { isInRange } from '../../lab/swarm/service/placement.ts';
 import type { HostNetwork, Twin } from './manager.ts';
 
 interface CardAddress {

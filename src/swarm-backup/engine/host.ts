@@ -15,7 +15,7 @@ import { localDataRoot } from './local-data-root.ts';
 import { waitUntilAnswering, ANSWER_LIMIT, ENGINE_LIMIT, type Manager, STOP_ENGINE } from './manager.ts';
 import { findEngineUnit, findOpenFileHolders } from './open-files.ts';
 import { rememberDependants, startDependants } from './systemd-dependants.ts';
-import { GREETING_LIMIT } from '../../swarm/peers.ts';
+import { GREETING_LIMIT } from '../../lab/swarm/peers.ts';
 import { systemReason } from '../../support/system-error.ts';
 
 interface HostOptions {

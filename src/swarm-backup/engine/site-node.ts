@@ -1,8 +1,8 @@
 // A node of a drill's site as a manager: what a drill backs up and restores goes through the same code as the commands.
 import { connect } from '../../lab/engine/connect.ts';
-import type { Node, StoppedNode } from '../../swarm/node/node.ts';
-import { GREETING_LIMIT } from '../../swarm/peers.ts';
-import type { Site } from '../../swarm/site.ts';
+import type { Node, StoppedNode } from '../../lab/swarm/node/node.ts';
+import { GREETING_LIMIT } from '../../lab/swarm/peers.ts';
+import type { Site } from '../../lab/swarm/site.ts';
 import { containerManager } from './container.ts';
 import { containerDataRoot } from './container-data-root.ts';
 import { localDataRoot } from './local-data-root.ts';

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import { createNetworkCommand } from '../../swarm/network-spec.ts';
+import { createNetworkCommand } from '../../lab/swarm/network-spec.ts';
 
 const words = z.record(z.string(), z.string()).nullish();
 

@@ -1,7 +1,7 @@
 // What to do with a manager that has lost its quorum: it still has the state of its swarm, which a restore would throw away.
 import type { SwarmInit } from '../../lab/engine/api.ts';
-import { forceCommand } from '../../swarm/force-command.ts';
-import { OUTSIDE_SWARM } from '../../swarm/overlay-probe.ts';
+import { forceCommand } from '../../lab/swarm/force-command.ts';
+import { OUTSIDE_SWARM } from '../../lab/swarm/overlay-probe.ts';
 import type { RunningManager } from '../engine/manager.ts';
 import { ENGINE_STATE, isKeyEncrypted, NODE_KEY } from '../file/node-key.ts';
 import { readOwner } from './own-directory.ts';

@@ -2,7 +2,7 @@
 import { finding } from '../../support/errors.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
-import { probePeers, type Peer, parsePeers } from '../../swarm/peers.ts';
+import { probePeers, type Peer, parsePeers } from '../../lab/swarm/peers.ts';
 import { readOwner } from './own-directory.ts';
 
 const OTHERS_RUN =

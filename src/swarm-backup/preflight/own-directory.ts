@@ -1,5 +1,5 @@
 // What the swarm directory of this machine says of itself. An engine that is stopped, locked or without a quorum says nothing.
-import { type Peer, parsePeers } from '../../swarm/peers.ts';
+import { type Peer, parsePeers } from '../../lab/swarm/peers.ts';
 import type { ReadableRoot } from '../engine/manager.ts';
 import { KNOWN_MANAGERS, NODE_CERTIFICATE, parseClusterId, parseNodeId } from '../file/node-key.ts';
 import { listRaft, readRaft } from '../raft/read-raft.ts';

@@ -5,7 +5,7 @@ import { finding, reasonOf, wordsOf } from '../../support/errors.ts';
 import { isWaitTimeout, waitUntil } from '../../support/poll.ts';
 import { commandLine } from '../../support/program/shell.ts';
 import { step } from '../../support/trace.ts';
-import { STEADY_AFTER } from '../../swarm/service/steady.ts';
+import { STEADY_AFTER } from '../../lab/swarm/service/steady.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 

@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import type { ServiceSpec } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { step } from '../../support/trace.ts';
-import { editService } from '../../swarm/service/edit-service.ts';
+import { editService } from '../../lab/swarm/service/edit-service.ts';
 import type { pinSchema } from '../file/manifest.ts';
 
 type Pin = z.infer<typeof pinSchema>;

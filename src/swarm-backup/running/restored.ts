@@ -2,11 +2,11 @@
 import type { Member, TaskInspection } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { commandLine } from '../../support/program/shell.ts';
-import { describeMissing, steadyTasks } from '../../swarm/service/convergence.ts';
-import { updateByForce } from '../../swarm/service/edit-service.ts';
-import { permanentErrors } from '../../swarm/service/permanent-errors.ts';
-import { hasLasted, isJob } from '../../swarm/service/steady.ts';
-import { readProgress, type ServiceProgress } from '../../swarm/service/task-progress.ts';
+import { describeMissing, steadyTasks } from '../../lab/swarm/service/convergence.ts';
+import { updateByForce } from '../../lab/swarm/service/edit-service.ts';
+import { permanentErrors } from '../../lab/swarm/service/permanent-errors.ts';
+import { hasLasted, isJob } from '../../lab/swarm/service/steady.ts';
+import { readProgress, type ServiceProgress } from '../../lab/swarm/service/task-progress.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 import { type BroughtBack, type Missing, type RestoredSwarm, TASK_LABEL, waitFor } from './containers.ts';

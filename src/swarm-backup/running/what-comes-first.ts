@@ -3,9 +3,9 @@ import type { Member, ServiceSpec, TaskInspection, VolumeInspection } from '../.
 import type { Engine } from '../../lab/engine/engine.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
 import { commandLine } from '../../support/program/shell.ts';
-import type { ServiceProgress } from '../../swarm/service/task-progress.ts';
-import { eligibleNodes } from '../../swarm/service/placement.ts';
-import { timeOf } from '../../swarm/service/steady.ts';
+import type { ServiceProgress } from '../../lab/swarm/service/task-progress.ts';
+import { eligibleNodes } from '../../lab/swarm/service/placement.ts';
+import { timeOf } from '../../lab/swarm/service/steady.ts';
 import type { Manager } from '../engine/manager.ts';
 import type { Manifest } from '../file/manifest.ts';
 import { type Missing, type RestoredSwarm, TASK_LABEL } from './containers.ts';

@@ -2,8 +2,8 @@
 import type { GenericResource, Member } from '../../lab/engine/api.ts';
 import type { Engine } from '../../lab/engine/engine.ts';
 import { ignoreNotFound } from '../../lab/engine/errors.ts';
-import { eligibleNodes } from '../../swarm/service/placement.ts';
-import type { ServiceProgress } from '../../swarm/service/task-progress.ts';
+import { eligibleNodes } from '../../lab/swarm/service/placement.ts';
+import type { ServiceProgress } from '../../lab/swarm/service/task-progress.ts';
 import { createConfigNetwork } from '../file/config-networks.ts';
 import type { Manifest } from '../file/manifest.ts';
 import type { Missing } from './containers.ts';

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { outcome } from '../../compose/support/projects.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
 import { MAIN } from '../../support/program.ts';

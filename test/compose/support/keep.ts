@@ -1,5 +1,5 @@
 // A project, a stack and a runbook whose application requires a token.
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { type Project, PYTHON } from './projects.ts';
 
 export const TOKENS = { right: 'c0ffee4711tulip', wrong: 'decade0815daisy' };

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
-import type { Report } from '../../../src/report/schema.ts';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { IN_THE_SAFE, type Shop } from '../../own-backup/support/shop.ts';
 
 export const PYTHON = 'python:3.13-slim';

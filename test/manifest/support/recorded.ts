@@ -1,7 +1,7 @@
 // Reads the manifest that a test machine has written.
 import { Readable } from 'node:stream';
-import type { Manifest, Table } from '../../../src/manifest/format.ts';
-import { readManifest } from '../../../src/manifest/read.ts';
+import type { Manifest, Table } from '../../../src/pipeline/verify/production/manifest/format.ts';
+import { readManifest } from '../../../src/pipeline/verify/production/manifest/read.ts';
 import type { NewMachine } from '../../restore/support/machines.ts';
 
 export async function readRecorded({ root }: NewMachine, path: string): Promise<Manifest> {

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { loadSqlite } from '../../../src/databases/sqlite/load.ts';
-import { execInTask, findTask } from '../../../src/containers/task.ts';
+import { execInTask, findTask } from '../../../src/lab/containers/task.ts';
 import { loadRdb } from '../../../src/databases/valkey/load-rdb.ts';
 import { failureOf, finding, runInVolume, useMethodLab } from '../../support/method-lab.ts';
 

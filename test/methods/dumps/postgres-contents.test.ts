@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Counted } from '../../../src/model/contents.ts';
-import { execInTask, findTask } from '../../../src/containers/task.ts';
+import { execInTask, findTask } from '../../../src/lab/containers/task.ts';
 import { loadPostgresDump } from '../../../src/databases/postgres/load-dump.ts';
 import { countDatabase } from '../../../src/databases/query.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';

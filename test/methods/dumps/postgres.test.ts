@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { execInTask, findTask } from '../../../src/containers/task.ts';
+import { execInTask, findTask } from '../../../src/lab/containers/task.ts';
 import { loadPostgresDump } from '../../../src/databases/postgres/load-dump.ts';
 import { queryDatabase, type DatabaseRef } from '../../../src/databases/query.ts';
 import { seconds } from '../../../src/support/clock.ts';

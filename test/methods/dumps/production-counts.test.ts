@@ -7,12 +7,12 @@ import { MariadbServerLab } from '../../support/mariadb-server.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { parseCounts } from '../../../src/contents/counts-file.ts';
-import type { ServiceFacts, StackFacts } from '../../../src/own-backup/compose/facts.ts';
-import { countLines } from '../../../src/own-backup/init/count-lines.ts';
-import type { Swarm } from '../../../src/swarm/swarm.ts';
+import { parseCounts } from '../../../src/pipeline/verify/trends/counts-file.ts';
+import type { ServiceFacts, StackFacts } from '../../../src/project/compose/facts.ts';
+import { countLines } from '../../../src/commands/init/count-lines.ts';
+import type { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { AsyncDisposableStack } from '../../../src/support/backports/backports.ts';
-import { textsOf } from '../../../src/own-backup/compose/raw.ts';
+import { textsOf } from '../../../src/project/compose/raw.ts';
 
 const undo = new AsyncDisposableStack();
 afterAll(() => undo.disposeAsync());

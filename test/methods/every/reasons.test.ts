@@ -3,8 +3,8 @@ import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { disasters } from '../../../src/index.ts';
 import { monotonic, seconds } from '../../../src/support/clock.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { outcome } from '../../support/control.ts';
 import { failureOf } from '../../support/method-lab.ts';
 

@@ -5,22 +5,22 @@ import { createStackRepository } from '../../../fixtures/stack-repository.ts';
 import { sessions, type Sessions } from '../../../fixtures/sessions/sessions.ts';
 import { connect, clientAt, clientInside } from '../../../src/lab/engine/connect.ts';
 import type { Account } from '../../../src/model/account.ts';
-import { gitStack } from '../../../src/method/stack/git-stack/git-stack.ts';
+import { gitStack } from '../../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
 import type { Method } from '../../../src/model/method.ts';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import {
   createAgeIdentity,
   sealSecrets,
   type SealedSecrets,
-} from '../../../src/method/stack/sealed-secrets.ts';
-import { restic } from '../../../src/method/volume/restic.ts';
-import { readSecretsInTasks } from '../../../src/method/stack/secrets-in-tasks.ts';
-import { serviceExport } from '../../../src/method/stack/service-export/service-export.ts';
-import { valkeyRdb } from '../../../src/method/valkey/rdb.ts';
-import { Vault } from '../../../src/vault/vault.ts';
+} from '../../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
+import { restic } from '../../../src/pipeline/backup/methods/volume/restic.ts';
+import { readSecretsInTasks } from '../../../src/pipeline/backup/methods/stack/secrets-in-tasks.ts';
+import { serviceExport } from '../../../src/pipeline/backup/methods/stack/service-export/service-export.ts';
+import { valkeyRdb } from '../../../src/pipeline/backup/methods/valkey/rdb.ts';
+import { Vault } from '../../../src/lab/vault/vault.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { SecretListener, recognizablePart } from '../../support/secret-listener.ts';
 
 const scope = new Scope();

@@ -1,10 +1,10 @@
 // Two backups at the same time into a repository that does not exist yet: both are complete, and each restores its own volume.
 import { expect, test } from 'vitest';
-import { borg } from '../../../src/method/volume/borg.ts';
-import { restic } from '../../../src/method/volume/restic.ts';
-import { rsync } from '../../../src/method/volume/rsync.ts';
+import { borg } from '../../../src/pipeline/backup/methods/volume/borg.ts';
+import { restic } from '../../../src/pipeline/backup/methods/volume/restic.ts';
+import { rsync } from '../../../src/pipeline/backup/methods/volume/rsync.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Vault } from '../../../src/vault/vault.ts';
+import { Vault } from '../../../src/lab/vault/vault.ts';
 import { useMethodLab } from '../../support/method-lab.ts';
 import { expectedLosses, lostAspects, readManifest, seed } from '../../support/volumes.ts';
 

@@ -3,14 +3,14 @@
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { installSnapshotPlugin, SNAPSHOT_DRIVER } from '../../../fixtures/volume-plugin/install.ts';
-import { inspectVolume, type Volume, type VolumeMethod } from '../../../src/containers/volume.ts';
+import { inspectVolume, type Volume, type VolumeMethod } from '../../../src/lab/containers/volume.ts';
 import { ensureImage } from '../../../src/lab/image/images.ts';
-import * as methods from '../../../src/method/methods.ts';
+import * as methods from '../../../src/pipeline/backup/methods/methods.ts';
 import type { ArtifactReader } from '../../../src/model/method.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import type { DrillError } from '../../../src/support/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Vault, type Kept } from '../../../src/vault/vault.ts';
+import { Vault, type Kept } from '../../../src/lab/vault/vault.ts';
 import {
   createTinyVolume,
   entryOf,

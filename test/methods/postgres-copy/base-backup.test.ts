@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { postgresBaseBackup } from '../../../src/method/postgres/base-backup.ts';
+import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { failureOf, filesIn, finding, fullDuring, fullVault } from '../../support/method-lab.ts';
 import { PASSWORDS, PostgresServer } from '../../support/postgres-server.ts';

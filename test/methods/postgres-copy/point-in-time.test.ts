@@ -1,14 +1,17 @@
 // A real Postgres server, restored to a point in time: what comes back, and what is reported when it fails.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ArtifactReader, Method } from '../../../src/model/method.ts';
-import type { BaseBackupMetadata } from '../../../src/method/postgres/base-backup.ts';
-import { postgresPointInTime } from '../../../src/method/postgres/point-in-time.ts';
-import type { PointInTimeResult, PointInTimeTarget } from '../../../src/method/postgres/wal/replay.ts';
+import type { BaseBackupMetadata } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';
+import { postgresPointInTime } from '../../../src/pipeline/backup/methods/postgres/point-in-time.ts';
+import type {
+  PointInTimeResult,
+  PointInTimeTarget,
+} from '../../../src/pipeline/backup/methods/postgres/wal/replay.ts';
 import {
   postgresWalArchive,
   readWalPosition,
   type RestoredWal,
-} from '../../../src/method/postgres/wal-archive.ts';
+} from '../../../src/pipeline/backup/methods/postgres/wal-archive.ts';
 import { nextSegment, reachesLsn, type WalPosition } from '../../../src/databases/postgres/wal-position.ts';
 import type { DrillError } from '../../../src/support/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';

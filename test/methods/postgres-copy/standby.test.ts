@@ -1,7 +1,7 @@
 // A standby as the source of a backup: it can't write, and may be behind its primary.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { postgresBaseBackup } from '../../../src/method/postgres/base-backup.ts';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
+import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';
 

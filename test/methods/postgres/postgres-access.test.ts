@@ -1,10 +1,10 @@
 // A server that is unlike the usual one: another port, a password on its socket, another superuser, and a system user that is not called
 // postgres.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { postgresBaseBackup } from '../../../src/method/postgres/base-backup.ts';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
-import { postgresPointInTime } from '../../../src/method/postgres/point-in-time.ts';
-import { postgresWalArchive } from '../../../src/method/postgres/wal-archive.ts';
+import { postgresBaseBackup } from '../../../src/pipeline/backup/methods/postgres/base-backup.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
+import { postgresPointInTime } from '../../../src/pipeline/backup/methods/postgres/point-in-time.ts';
+import { postgresWalArchive } from '../../../src/pipeline/backup/methods/postgres/wal-archive.ts';
 import { monotonic } from '../../../src/support/clock.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 import { failureOf, finding } from '../../support/method-lab.ts';

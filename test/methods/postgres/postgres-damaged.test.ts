@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import type { ArtifactReader } from '../../../src/model/method.ts';
 import { openArtifactStore, type ArtifactStore } from '../../support/artifact-store.ts';
 import { failureOf, finding } from '../../support/method-lab.ts';

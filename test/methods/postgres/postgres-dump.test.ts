@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { ArtifactReader } from '../../../src/model/method.ts';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import type { PostgresService } from '../../../src/databases/postgres/server.ts';
 import { execInContainer } from '../../../src/lab/engine/process.ts';
 import { seconds } from '../../../src/support/clock.ts';

@@ -1,6 +1,6 @@
 // A server whose databases are not in UTF-8, with names and texts that are not ASCII.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 import { readDatabase } from '../../support/database-contents.ts';
 import { PostgresServer } from '../../support/postgres-server.ts';

@@ -1,6 +1,6 @@
 // borg, with a real vault over ssh; the tests that it shares with other methods are in repository-suite.ts.
 import { expect, test } from 'vitest';
-import { borg } from '../../../src/method/volume/borg.ts';
+import { borg } from '../../../src/pipeline/backup/methods/volume/borg.ts';
 import { repositorySuite } from '../../support/repository-suite.ts';
 import { findingOf } from '../../support/volumes.ts';
 

@@ -1,7 +1,7 @@
 // restic, with a real vault over ssh; the tests that it shares with other methods are in repository-suite.ts.
 import { expect, test } from 'vitest';
-import { runnerOf } from '../../../src/method/volume/repository.ts';
-import { restic } from '../../../src/method/volume/restic.ts';
+import { runnerOf } from '../../../src/pipeline/backup/methods/volume/repository.ts';
+import { restic } from '../../../src/pipeline/backup/methods/volume/restic.ts';
 import { seconds, type Seconds } from '../../../src/support/clock.ts';
 import { repositorySuite, type SuiteContext } from '../../support/repository-suite.ts';
 import { findingOf } from '../../support/volumes.ts';

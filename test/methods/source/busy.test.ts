@@ -1,9 +1,9 @@
 // Volumes that services go on writing to: a log that grows, and sessions that come and go, are no failure of a backup.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { borg, restic, rsync, volumeArchive } from '../../../src/method/methods.ts';
+import { borg, restic, rsync, volumeArchive } from '../../../src/pipeline/backup/methods/methods.ts';
 import type { ArtifactFact } from '../../../src/model/artifact.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Vault } from '../../../src/vault/vault.ts';
+import { Vault } from '../../../src/lab/vault/vault.ts';
 import { inVolume, openTestSite, seed, type TestSite } from '../../support/volumes.ts';
 
 const scope = new Scope();

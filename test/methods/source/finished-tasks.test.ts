@@ -1,13 +1,13 @@
 // Services that have finished, and services in the middle of an update: a backup and a restore change neither, on a real engine.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { tasksRunning } from '../../../src/check/tasks.ts';
+import { tasksRunning } from '../../../src/pipeline/verify/baseline/tasks.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
 import type { ServiceMode } from '../../../src/lab/engine/api.ts';
-import { dockerCp } from '../../../src/method/volume/docker-cp.ts';
-import { swarmState } from '../../../src/method/swarm/swarm-state.ts';
+import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
+import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
-import { readProgress } from '../../../src/swarm/service/task-progress.ts';
-import type { Swarm } from '../../../src/swarm/swarm.ts';
+import { readProgress } from '../../../src/lab/swarm/service/task-progress.ts';
+import type { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 import {
   findingOf,

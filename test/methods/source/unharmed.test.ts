@@ -1,14 +1,14 @@
 // Backups that fail half-way, because of the vault or of Ctrl-C: what they stopped or created is as before, the first cause is reported,
 // and the next backup is complete.
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { volumeCompanion } from '../../../src/method/volume/volume-companion.ts';
-import { dockerCp } from '../../../src/method/volume/docker-cp.ts';
-import { swarmState } from '../../../src/method/swarm/swarm-state.ts';
-import { Vault } from '../../../src/vault/vault.ts';
+import { volumeCompanion } from '../../../src/pipeline/backup/methods/volume/volume-companion.ts';
+import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
+import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
+import { Vault } from '../../../src/lab/vault/vault.ts';
 import { installSnapshotPlugin, SNAPSHOT_DRIVER } from '../../../fixtures/volume-plugin/install.ts';
-import type { VolumeMethod } from '../../../src/containers/volume.ts';
-import { volumePlugin } from '../../../src/method/volume/volume-plugin.ts';
-import { volumeArchive } from '../../../src/method/volume/volume-archive.ts';
+import type { VolumeMethod } from '../../../src/lab/containers/volume.ts';
+import { volumePlugin } from '../../../src/pipeline/backup/methods/volume/volume-plugin.ts';
+import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import {

@@ -5,16 +5,19 @@ import { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, expect, inject, onTestFinished, test } from 'vitest';
 import { connect, clientAt, clientInside } from '../../../src/lab/engine/connect.ts';
 import type { ExecOptions } from '../../../src/lab/engine/start-process.ts';
-import { gitStack, type StackSource } from '../../../src/method/stack/git-stack/git-stack.ts';
-import type { SealedSecrets } from '../../../src/method/stack/sealed-secrets.ts';
-import { Vault, type Kept } from '../../../src/vault/vault.ts';
+import {
+  gitStack,
+  type StackSource,
+} from '../../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
+import type { SealedSecrets } from '../../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
+import { Vault, type Kept } from '../../../src/lab/vault/vault.ts';
 import type { ArtifactFact } from '../../../src/model/artifact.ts';
 import { runProgram } from '../../../src/support/program/command.ts';
 import { describeError as described } from '../../../src/support/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { withTrace, type TraceSink } from '../../../src/support/trace.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { SecretListener } from '../../support/secret-listener.ts';
 import { createGitRepository, type GitRepository } from '../../support/git-repository.ts';
 import { findingOf } from '../../support/volumes.ts';

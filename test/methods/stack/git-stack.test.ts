@@ -6,19 +6,19 @@ import {
   gitStack,
   type StackSource,
   type StackTarget,
-} from '../../../src/method/stack/git-stack/git-stack.ts';
+} from '../../../src/pipeline/backup/methods/stack/git-stack/git-stack.ts';
 import type { ArtifactMetadata } from '../../../src/model/method.ts';
 import {
   createAgeIdentity,
   sealSecrets,
   type SealedSecrets,
-} from '../../../src/method/stack/sealed-secrets.ts';
+} from '../../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
 import { describeError as described } from '../../../src/support/errors.ts';
 import { runProgram } from '../../../src/support/program/command.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { followAdvice } from '../../support/advice.ts';
 import { createGitRepository, type GitRepository } from '../../support/git-repository.ts';
 import { openArtifactStore, type ArtifactStore } from '../../support/artifact-store.ts';

@@ -2,25 +2,25 @@
 // creates anything is tested in memory.
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest';
-import { mountedFilesMatch, readMountedFiles } from '../../../src/check/mounted.ts';
+import { mountedFilesMatch, readMountedFiles } from '../../../src/pipeline/verify/baseline/mounted.ts';
 import { bytesOf } from '../../../src/lab/engine/process.ts';
 import type { ArtifactMetadata } from '../../../src/model/method.ts';
 import {
   createAgeIdentity,
   sealSecrets,
   type SealedSecrets,
-} from '../../../src/method/stack/sealed-secrets.ts';
-import { removeIngressCommand } from '../../../src/method/stack/service-export/preflight.ts';
-import { readSecretsInTasks } from '../../../src/method/stack/secrets-in-tasks.ts';
+} from '../../../src/pipeline/backup/methods/stack/sealed-secrets.ts';
+import { removeIngressCommand } from '../../../src/pipeline/backup/methods/stack/service-export/preflight.ts';
+import { readSecretsInTasks } from '../../../src/pipeline/backup/methods/stack/secrets-in-tasks.ts';
 import {
   serviceExport,
   type RebuiltServices,
   type RebuildTarget,
-} from '../../../src/method/stack/service-export/service-export.ts';
+} from '../../../src/pipeline/backup/methods/stack/service-export/service-export.ts';
 import { describeError as described } from '../../../src/support/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { openArtifactStore, type ArtifactStore } from '../../support/artifact-store.ts';
 import { followAdvice } from '../../support/advice.ts';
 import { deployWideStack } from '../../support/wide-stack.ts';

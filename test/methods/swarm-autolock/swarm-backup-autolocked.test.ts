@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest';
 import { clientAt } from '../../../src/lab/engine/connect.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { siteManager } from '../../../src/swarm-backup/engine/site-node.ts';
 import { isKeyEncrypted, NODE_CERTIFICATE, NODE_KEY } from '../../../src/swarm-backup/file/node-key.ts';
 import { parseKeyFile } from '../../../src/swarm-backup/autolock/key-file.ts';

@@ -6,7 +6,7 @@ import { imageReference } from '../../../src/lab/image/images.ts';
 import { connect } from '../../../src/lab/engine/connect.ts';
 import { execInContainer } from '../../../src/lab/engine/process.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { identityToRecipient } from 'age-encryption';
 import { backup } from '../../../src/swarm-backup/backup.ts';
 import type { ReadableRoot } from '../../../src/swarm-backup/engine/manager.ts';

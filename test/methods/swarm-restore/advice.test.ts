@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { imageReference } from '../../../src/lab/image/images.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { type Machine, openMachine } from '../../support/swarm-backup-machine.ts';
 
 const IDLE = 'trap "exit 0" TERM; sleep infinity & wait';

@@ -6,8 +6,8 @@ import { expect, inject, test } from 'vitest';
 import { stringify } from 'yaml';
 import { createRuntime } from '../../../src/runner/jobs/runtime.ts';
 import { runDrill } from '../../../src/drill/run.ts';
-import { writeDrillReport } from '../../../src/report/write.ts';
-import { loadDrillFile } from '../../../src/own-backup/backup-drill.ts';
+import { writeDrillReport } from '../../../src/pipeline/report/write.ts';
+import { loadDrillFile } from '../../../src/drill-kinds/backup-drill.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { containerOf, openStage } from '../../support/swarm-backup-stage.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../../../src/support/clock.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { commandsIn } from '../../support/advice.ts';
 import { openStage, type Outcome, type Stage, startService } from '../../support/swarm-backup-stage.ts';
 

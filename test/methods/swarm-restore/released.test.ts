@@ -3,8 +3,8 @@ import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { connect } from '../../../src/lab/engine/connect.ts';
 import { ignoreNotFound } from '../../../src/lab/engine/errors.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { released } from '../../support/released.ts';
 import {
   type Outcome,

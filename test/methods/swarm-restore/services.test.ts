@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { seconds } from '../../../src/support/clock.ts';
-import type { Node, StoppedNode } from '../../../src/swarm/node/node.ts';
+import type { Node, StoppedNode } from '../../../src/lab/swarm/node/node.ts';
 import { containerOf, openStage, type Stage, startService } from '../../support/swarm-backup-stage.ts';
 
 const IDLE = 'trap "exit 0" TERM; sleep infinity & wait';

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import { commandsIn, followAdvice } from '../../support/advice.ts';
 import { type Machine, openMachine } from '../../support/swarm-backup-machine.ts';
 import { onNode, outcomeOf, program } from '../../support/swarm-backup-stage.ts';

@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { waitUntil } from '../../../src/support/poll.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import {
   autolock,
   digestOf,

@@ -6,7 +6,7 @@ import { connect } from '../../../src/lab/engine/connect.ts';
 import { NODE_START } from '../../../src/lab/prepare.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { runProgram } from '../../../src/support/program/command.ts';
-import { Node } from '../../../src/swarm/node/node.ts';
+import { Node } from '../../../src/lab/swarm/node/node.ts';
 import {
   digestOf,
   forge,

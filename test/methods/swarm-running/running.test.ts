@@ -3,7 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { waitUntil } from '../../../src/support/poll.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
 import {
   containerOf,
   killedAfter,

@@ -1,12 +1,12 @@
 // The raft snapshot before the copy of swarm state, on a swarm whose log is longer than one batch of raft: what it leaves unchanged, and
 // what a restore gains by it.
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { swarmState } from '../../../src/method/swarm/swarm-state.ts';
+import { swarmState } from '../../../src/pipeline/backup/methods/swarm/swarm-state.ts';
 import { monotonic } from '../../../src/support/clock.ts';
 import { Scope } from '../../../src/support/scope.ts';
 import { readSnapshotInterval } from '../../../src/swarm-backup/raft-snapshot.ts';
-import { Site } from '../../../src/swarm/site.ts';
-import { Swarm } from '../../../src/swarm/swarm.ts';
+import { Site } from '../../../src/lab/swarm/site.ts';
+import { Swarm } from '../../../src/lab/swarm/swarm.ts';
 import { openArtifactStore } from '../../support/artifact-store.ts';
 
 const INTERVAL = 9000;

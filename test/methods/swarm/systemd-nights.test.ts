@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { renderTemplates } from '../../../src/nights/ci/init.ts';
+import { renderTemplates } from '../../../src/records/nights/ci/init.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { ROOT } from '../../support/program.ts';
 import { type Machine, openMachine } from '../../support/swarm-backup-machine.ts';

@@ -1,8 +1,8 @@
 // What the methods of volumes advise: each command runs as it is printed, and the advice helps.
 import { expect, test } from 'vitest';
-import { restoreIntoEmptyVolume } from '../../../src/containers/empty-volume.ts';
-import { findTask } from '../../../src/containers/task.ts';
-import { requireFilledVolume } from '../../../src/containers/volume.ts';
+import { restoreIntoEmptyVolume } from '../../../src/lab/containers/empty-volume.ts';
+import { findTask } from '../../../src/lab/containers/task.ts';
+import { requireFilledVolume } from '../../../src/lab/containers/volume.ts';
 import { commandsIn, followAdvice } from '../../support/advice.ts';
 import { useMethodLab } from '../../support/method-lab.ts';
 import { findingOf, startUser } from '../../support/volumes.ts';

@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { siteManager } from '../../../src/swarm-backup/engine/site-node.ts';
 import { ensureImage } from '../../../src/lab/image/images.ts';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
-import * as methods from '../../../src/method/methods.ts';
+import * as methods from '../../../src/pipeline/backup/methods/methods.ts';
 import { Scope } from '../../../src/support/scope.ts';
-import type { Node } from '../../../src/swarm/node/node.ts';
-import { Vault } from '../../../src/vault/vault.ts';
+import type { Node } from '../../../src/lab/swarm/node/node.ts';
+import { Vault } from '../../../src/lab/vault/vault.ts';
 import {
   expectedLosses,
   lostAspects,

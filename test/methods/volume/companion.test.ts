@@ -1,7 +1,7 @@
 // The volume backup companion: it stops what has its label, and what it stopped runs again, also when it fails or is killed.
 import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { volumeCompanion } from '../../../src/method/volume/volume-companion.ts';
+import { volumeCompanion } from '../../../src/pipeline/backup/methods/volume/volume-companion.ts';
 import type { ArtifactMetadata } from '../../../src/model/method.ts';
 import { waitUntil } from '../../../src/support/poll.ts';
 import { useMethodLab, withFlippedBit } from '../../support/method-lab.ts';

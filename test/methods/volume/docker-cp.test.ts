@@ -1,9 +1,9 @@
-// docker cp: what comes back and what does not, and what is refused. What needs no engine is tested in src/method/volume.
+// docker cp: what comes back and what does not, and what is refused. What needs no engine is tested in src/pipeline/backup/methods/volume.
 import { readFile, writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { dockerCp } from '../../../src/method/volume/docker-cp.ts';
-import { volumeArchive } from '../../../src/method/volume/volume-archive.ts';
+import { dockerCp } from '../../../src/pipeline/backup/methods/volume/docker-cp.ts';
+import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
 import { useMethodLab, withFlippedBit } from '../../support/method-lab.ts';
 import {
   createTinyVolume,

@@ -1,8 +1,8 @@
 // rsync, with a real vault over ssh; the tests that it shares with other methods are in repository-suite.ts.
 import { expect, test } from 'vitest';
-import { readManifest } from '../../../src/check/files/manifest.ts';
-import type { VolumeMethod } from '../../../src/containers/volume.ts';
-import { rsync } from '../../../src/method/volume/rsync.ts';
+import { readManifest } from '../../../src/pipeline/verify/baseline/files/manifest.ts';
+import type { VolumeMethod } from '../../../src/lab/containers/volume.ts';
+import { rsync } from '../../../src/pipeline/backup/methods/volume/rsync.ts';
 import { FILE_ASPECTS, type Aspect } from '../../../src/model/aspect.ts';
 import { repositorySuite } from '../../support/repository-suite.ts';
 import { expectedLosses, findingOf, inVolume, lostAspects } from '../../support/volumes.ts';

@@ -3,9 +3,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { outputOf } from '../../../src/lab/engine/process.ts';
 import type { ArtifactWriter } from '../../../src/model/method.ts';
-import type { Volume } from '../../../src/containers/volume.ts';
-import { volumeArchive } from '../../../src/method/volume/volume-archive.ts';
-import { volumePlugin } from '../../../src/method/volume/volume-plugin.ts';
+import type { Volume } from '../../../src/lab/containers/volume.ts';
+import { volumeArchive } from '../../../src/pipeline/backup/methods/volume/volume-archive.ts';
+import { volumePlugin } from '../../../src/pipeline/backup/methods/volume/volume-plugin.ts';
 import {
   installSnapshotPlugin,
   SNAPSHOT_DRIVER,

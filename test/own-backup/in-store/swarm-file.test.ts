@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { swarmDrill } from '../../support/program.ts';
 import { released } from '../../support/released.ts';
 import { Shop } from '../support/shop.ts';

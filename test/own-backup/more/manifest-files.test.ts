@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { writeManifestOf } from '../../support/manifest-of.ts';
 import { needs } from '../../support/needs.ts';

@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
-import type { Report } from '../../../src/report/schema.ts';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { ROOT } from '../../support/program.ts';
 import { daysAgo, Shop } from '../support/shop.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, describe, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import { runDrills } from '../support/drills.ts';
 import { dumpOfShop } from '../support/dump.ts';

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import type { ImageRecipe } from '../../../src/lab/lab.ts';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { makeBackups } from '../../stores/support/production.ts';
 import { runDrills } from '../support/drills.ts';
 import { Shop } from '../support/shop.ts';

@@ -6,8 +6,8 @@ import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
-import type { Report } from '../../../src/report/schema.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { needs } from '../../support/needs.ts';
 import {

@@ -1,6 +1,6 @@
 // Runs drills of the shop as its owner does, in one run, and gives their reports.
 import { DrillRun } from '../../support/drill-run.ts';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 
 /**
  * @param files of the drills, by name

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
 import { postgresImage } from '../../../src/lab/image/recipes.ts';
 import { type StandInImage, writeImageArchive } from '../../support/image-archive.ts';
 import { ROOT } from '../../support/program.ts';

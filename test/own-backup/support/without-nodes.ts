@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runDrill } from '../../../src/drill/run.ts';
-import { writeDrillReport } from '../../../src/report/write.ts';
-import type { Report } from '../../../src/report/schema.ts';
-import { loadDrillFile } from '../../../src/own-backup/backup-drill.ts';
+import { writeDrillReport } from '../../../src/pipeline/report/write.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import { loadDrillFile } from '../../../src/drill-kinds/backup-drill.ts';
 import { runtime } from '../../support/in-memory-drill.ts';
 
 export async function runWithoutNodes(file: string): Promise<Report> {

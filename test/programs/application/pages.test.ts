@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createPlainServer, type AddressInfo, type Server } from 'node:net';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { type AskedPort, PROGRAM } from '../../../src/own-backup/application/services/ask-pages.ts';
+import { type AskedPort, PROGRAM } from '../../../src/pipeline/verify/application/services/ask-pages.ts';
 
 async function ask(server: Server, { patience = 0, pages = 40 } = {}): Promise<AskedPort> {
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));

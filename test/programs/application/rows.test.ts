@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { sqliteSource } from '../../../src/databases/sqlite/row-source.ts';
-import { FileNames } from '../../../src/own-backup/application/rows/file-names.ts';
-import { findNewestRecord } from '../../../src/own-backup/application/rows/newest-record.ts';
-import { compareRows } from '../../../src/own-backup/application/rows/rows-find-files.ts';
-import { folderCollector } from '../../../src/own-backup/application/survey.ts';
+import { FileNames } from '../../../src/pipeline/verify/application/rows/file-names.ts';
+import { findNewestRecord } from '../../../src/pipeline/verify/application/rows/newest-record.ts';
+import { compareRows } from '../../../src/pipeline/verify/application/rows/rows-find-files.ts';
+import { folderCollector } from '../../../src/pipeline/verify/application/survey.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 import { openNights } from '../../support/past.ts';
 

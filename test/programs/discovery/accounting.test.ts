@@ -2,7 +2,7 @@
 import { mkdir, truncate } from 'node:fs/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { accountForBackups } from '../../../src/own-backup/accounting/account-for-backups.ts';
+import { accountForBackups } from '../../../src/pipeline/locate/accounting/account-for-backups.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { needs } from '../../support/needs.ts';
 import { app, machineWith, postgres, STACKS, VOLUMES } from './machine.ts';

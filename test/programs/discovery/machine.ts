@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { loadDrillFile, readOf } from '../../../src/own-backup/backup-drill.ts';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
-import type { Ask } from '../../../src/own-backup/init/choices.ts';
-import { initMachine } from '../../../src/own-backup/init/machine/init-machine.ts';
+import { loadDrillFile, readOf } from '../../../src/drill-kinds/backup-drill.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
+import type { Ask } from '../../../src/commands/init/choices.ts';
+import { initMachine } from '../../../src/commands/init/machine/init-machine.ts';
 import { itemsOf } from '../../support/accounting.ts';
 
 export const STACKS = 'opt/stacks';

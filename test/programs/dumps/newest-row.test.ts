@@ -1,7 +1,7 @@
 // What `init` reads in the dumps that the real programs write: the column that was written to last, and the options that were left out.
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { readDump } from '../../../src/own-backup/locate/search/read-dump.ts';
+import { readDump } from '../../../src/pipeline/locate/search/read-dump.ts';
 import { LocalDatabase } from '../../support/local-database.ts';
 import { needs } from '../../support/needs.ts';
 

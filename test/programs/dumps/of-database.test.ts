@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import { openStore } from '../../../src/store/open.ts';
-import { pickItem } from '../../../src/store/pick.ts';
+import { openStore } from '../../../src/sources/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
 import { LocalDatabase } from '../../support/local-database.ts';
 import { needs } from '../../support/needs.ts';
 

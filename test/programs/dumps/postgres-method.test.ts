@@ -1,6 +1,6 @@
 // The backup method for Postgres with a server of this machine: what pg_dump leaves out of a database comes back, too.
 import { expect, test } from 'vitest';
-import { postgresDump } from '../../../src/method/postgres/dump.ts';
+import { postgresDump } from '../../../src/pipeline/backup/methods/postgres/dump.ts';
 import { connectionTo } from '../../../src/databases/postgres/server.ts';
 import { InMemoryArtifact } from '../../support/in-memory-swarm.ts';
 import { LocalDatabase } from '../../support/local-database.ts';

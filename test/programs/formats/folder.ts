@@ -7,10 +7,10 @@ import type { TestContext } from 'vitest';
 import type {
   FormatsOptions,
   FormatsRead,
-} from '../../../src/own-backup/application/formats/read-formats.ts';
+} from '../../../src/pipeline/verify/application/formats/read-formats.ts';
 import { findPillow, skipWithout } from '../../support/needs.ts';
 
-const MAIN = join(import.meta.dirname, '../../../src/own-backup/application/formats/main.py');
+const MAIN = join(import.meta.dirname, '../../../src/pipeline/verify/application/formats/main.py');
 const EVERYTHING: FormatsOptions = { seconds: 50, turn: 0, writtenSince: 2 ** 50, except: [] };
 
 export interface Folder {

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
-import { judgeFiles } from '../../../src/own-backup/application/judge-files.ts';
-import { readBaseline } from '../../../src/own-backup/application/lost-formats.ts';
+import { judgeFiles } from '../../../src/pipeline/verify/application/judge-files.ts';
+import { readBaseline } from '../../../src/pipeline/verify/application/lost-formats.ts';
 import { openNights } from '../../support/past.ts';
 import { createFolder } from './folder.ts';
 

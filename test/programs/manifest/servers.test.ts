@@ -1,7 +1,7 @@
 // Production's servers are counted like restored ones, and a locked table delays neither the manifest nor a writer.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sqlServerOf } from '../../../src/databases/recognise.ts';
-import { pairServer } from '../../../src/own-backup/production/pair-server.ts';
+import { pairServer } from '../../../src/pipeline/verify/production/pair-server.ts';
 import { utcNow } from '../../../src/support/clock.ts';
 import { LiveDatabase, onSecond, tablesOf } from '../../support/live-database.ts';
 import { needs } from '../../support/needs.ts';

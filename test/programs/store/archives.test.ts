@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { armor, Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { pickItem } from '../../../src/store/pick.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
 import { everyPlace } from '../../../src/support/private-places.ts';
-import { openStore } from '../../../src/store/open.ts';
+import { openStore } from '../../../src/sources/open.ts';
 import { WITH_SOURCES } from '../../support/program.ts';
 import { createStage, listRestored, readText, type Stage } from './tools.ts';
 import { hashQuickly } from '../../support/gpg-key.ts';
@@ -311,7 +311,7 @@ describe('encrypted with GPG', needs('gpg'), () => {
     await gpg('--symmetric', '--output', 'killed.gpg', 'long');
     // It is killed while gpg waits for the rest of the archive.
     const script = `
-      const { unseal } = await import(${JSON.stringify(join(process.cwd(), 'src/store/archives/unseal.ts'))});
+      const { unseal } = await import(${JSON.stringify(join(process.cwd(), 'src/sources/archives/unseal.ts'))});
       const { createReadStream } = await import('node:fs');
       const { PassThrough } = await import('node:stream');
       const input = new PassThrough();

@@ -2,8 +2,8 @@
 import { symlink, truncate, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pickItem } from '../../../src/store/pick.ts';
-import { openStore } from '../../../src/store/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
+import { openStore } from '../../../src/sources/open.ts';
 import { createStage, hashOf, listRestored, readText, type Stage } from './tools.ts';
 
 const now = new Date('2026-12-20T12:00:00Z');

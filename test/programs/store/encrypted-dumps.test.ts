@@ -8,11 +8,11 @@ import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { openDump } from '../../../src/databases/common/dump-format.ts';
-import { openDecrypted, requireKey } from '../../../src/store/archives/decrypt.ts';
-import { openStore } from '../../../src/store/open.ts';
-import { pickItem } from '../../../src/store/pick.ts';
-import type { StoreSource } from '../../../src/store/kinds.ts';
-import type { StoredItem } from '../../../src/store/store.ts';
+import { openDecrypted, requireKey } from '../../../src/sources/archives/decrypt.ts';
+import { openStore } from '../../../src/sources/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
+import type { StoreSource } from '../../../src/sources/kinds.ts';
+import type { StoredItem } from '../../../src/sources/store.ts';
 import { processesWith } from '../../support/processes.ts';
 import { toolOrUnproven } from '../../support/tools.ts';
 import { createKey, type GpgKey } from '../../support/gpg-key.ts';
@@ -142,7 +142,7 @@ describe('with a private key of GPG', needs('restic', 'borg', 'gpg', 'Linux'), (
 
   test('names the folder that is full, and does not blame the backup', async (context) => {
     const module = (path: string) =>
-      JSON.stringify(new URL(`../../../src/store/${path}`, import.meta.url).href);
+      JSON.stringify(new URL(`../../../src/sources/${path}`, import.meta.url).href);
     const code = `
       import { openStore } from ${module('open.ts')};
       import { pickItem } from ${module('pick.ts')};

@@ -2,8 +2,8 @@
 import { utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { pickItem } from '../../../src/store/pick.ts';
-import { openStore } from '../../../src/store/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
+import { openStore } from '../../../src/sources/open.ts';
 import { describeError } from '../../../src/support/errors.ts';
 import { createStage, readText, type Stage } from './tools.ts';
 

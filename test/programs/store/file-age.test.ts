@@ -4,18 +4,18 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { BackupPlan } from '../../../src/drill/plan.ts';
-import { loadDrillFile } from '../../../src/own-backup/backup-drill.ts';
-import type { FilesTarget } from '../../../src/own-backup/drill-file/targets.ts';
-import { findRunbookTargets } from '../../../src/own-backup/runbook/runbook-targets.ts';
+import { loadDrillFile } from '../../../src/drill-kinds/backup-drill.ts';
+import type { FilesTarget } from '../../../src/project/drill-file/targets.ts';
+import { findRunbookTargets } from '../../../src/pipeline/restore/runbook/runbook-targets.ts';
 import {
   type FindOptions,
   findStored,
   findTarget,
   type StoredTarget,
   storesOf,
-} from '../../../src/own-backup/locate/find-stored.ts';
-import { DAY, NEWEST_FILE } from '../../../src/store/age.ts';
-import type { StoreSource } from '../../../src/store/kinds.ts';
+} from '../../../src/pipeline/locate/find-stored.ts';
+import { DAY, NEWEST_FILE } from '../../../src/sources/age.ts';
+import type { StoreSource } from '../../../src/sources/kinds.ts';
 import { needs, skipWithout } from '../../support/needs.ts';
 import { initRestic } from '../../support/restic.ts';
 import { createStage, readText, type Stage } from './tools.ts';

@@ -1,8 +1,8 @@
 // What a store advises where its tool is missing: the package has this name, and brings the tool.
 import { expect, test, vi } from 'vitest';
-import { findStoreNeeds } from '../../../src/store/needs.ts';
-import { openStore } from '../../../src/store/open.ts';
-import type { StoreSource } from '../../../src/store/kinds.ts';
+import { findStoreNeeds } from '../../../src/sources/needs.ts';
+import { openStore } from '../../../src/sources/open.ts';
+import type { StoreSource } from '../../../src/sources/kinds.ts';
 import { hintOf } from '../../../src/support/errors.ts';
 import { runProgram } from '../../../src/support/program/command.ts';
 import { followAdvice } from '../../support/advice.ts';

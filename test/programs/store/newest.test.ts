@@ -4,9 +4,9 @@ import { cp, mkdir, readdir, rm, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { openStore } from '../../../src/store/open.ts';
-import { pickItem } from '../../../src/store/pick.ts';
-import type { StoreSource } from '../../../src/store/kinds.ts';
+import { openStore } from '../../../src/sources/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
+import type { StoreSource } from '../../../src/sources/kinds.ts';
 import { createStage, type Stage } from './tools.ts';
 import { needs, skipWithout } from '../../support/needs.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { armor, Encrypter } from 'age-encryption';
 import { execa } from 'execa';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { openStore } from '../../../src/store/open.ts';
+import { openStore } from '../../../src/sources/open.ts';
 import { createStage } from './tools.ts';
 import { needs, skipWithout } from '../../support/needs.ts';
 

@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { pickItem } from '../../../src/store/pick.ts';
-import { openStore } from '../../../src/store/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
+import { openStore } from '../../../src/sources/open.ts';
 import { describeError } from '../../../src/support/errors.ts';
 import { SshServer } from '../../support/ssh-server.ts';
 import { SecretListener } from '../../support/secret-listener.ts';

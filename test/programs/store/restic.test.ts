@@ -2,9 +2,9 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { endStoreCache } from '../../../src/store/cache.ts';
-import { pickItem } from '../../../src/store/pick.ts';
-import { openStore } from '../../../src/store/open.ts';
+import { endStoreCache } from '../../../src/sources/cache.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
+import { openStore } from '../../../src/sources/open.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { describeError } from '../../../src/support/errors.ts';
 import { initRestic } from '../../support/restic.ts';

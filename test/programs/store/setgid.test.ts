@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { fillDirectory, unpackCommand } from '../../../src/own-backup/restore/unpack.ts';
-import type { Packed } from '../../../src/store/store.ts';
+import { fillDirectory, unpackCommand } from '../../../src/pipeline/restore/unpack.ts';
+import type { Packed } from '../../../src/sources/store.ts';
 
 const PACKED = { root: 'data', members: [] } as unknown as Packed;
 const WAYS = {

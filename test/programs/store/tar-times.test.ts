@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { listTar } from '../../../src/store/archives/tar.ts';
+import { listTar } from '../../../src/sources/archives/tar.ts';
 import { createStage } from './tools.ts';
 import { skipWithout } from '../../support/needs.ts';
 

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { execa } from 'execa';
-import { fillDirectory, unpackCommand } from '../../../src/own-backup/restore/unpack.ts';
-import type { StoredItem } from '../../../src/store/store.ts';
+import { fillDirectory, unpackCommand } from '../../../src/pipeline/restore/unpack.ts';
+import type { StoredItem } from '../../../src/sources/store.ts';
 
 export interface Stage extends AsyncDisposable {
   readonly path: string;

@@ -7,12 +7,12 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openPackedDump } from '../../../src/databases/common/dump-in-tar.ts';
-import { initDrill } from '../../../src/own-backup/init/init.ts';
-import { unpackCommand } from '../../../src/own-backup/restore/unpack.ts';
-import { openDecrypted } from '../../../src/store/archives/decrypt.ts';
-import type { StoreSource } from '../../../src/store/kinds.ts';
-import { openStore } from '../../../src/store/open.ts';
-import { pickItem } from '../../../src/store/pick.ts';
+import { initDrill } from '../../../src/commands/init/init.ts';
+import { unpackCommand } from '../../../src/pipeline/restore/unpack.ts';
+import { openDecrypted } from '../../../src/sources/archives/decrypt.ts';
+import type { StoreSource } from '../../../src/sources/kinds.ts';
+import { openStore } from '../../../src/sources/open.ts';
+import { pickItem } from '../../../src/sources/pick.ts';
 import { dumpOfShop } from '../../own-backup/support/dump.ts';
 import { needs, skipWithout } from '../../support/needs.ts';
 

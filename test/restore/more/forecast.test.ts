@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { toolsRecipe } from '../../../src/lab/image/images.ts';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { project } from '../../compose/support/application.ts';
 import { KEPT, TOKENS } from '../../compose/support/keep.ts';
 import { PROJECTS } from '../../compose/support/like-stacks.ts';

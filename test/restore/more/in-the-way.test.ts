@@ -14,7 +14,7 @@ import {
   useShop,
   writeShop,
 } from '../support/shop.ts';
-import { contentsFile, rememberContents } from '../../../src/contents/remembered.ts';
+import { contentsFile, rememberContents } from '../../../src/pipeline/verify/trends/remembered.ts';
 
 describe('a machine that is not empty', needs('root', 'restic'), () => {
   let hoster: Hoster;

@@ -1,8 +1,8 @@
 // MariaDB and MySQL, restored as files: their checker finds a damaged page that no expectation reads.
 import { expect, test } from 'vitest';
 import { mariadbImage, mysqlImage } from '../../../src/lab/image/recipes.ts';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
-import type { Report } from '../../../src/report/schema.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';
 import { makeBackups } from '../support/production.ts';

@@ -2,7 +2,7 @@
 import { cp, rename, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
 import {
   backupsOfStores,

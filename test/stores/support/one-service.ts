@@ -2,8 +2,8 @@
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
-import type { BackupDrillInput } from '../../../src/own-backup/drill-file/definition.ts';
-import type { Report } from '../../../src/report/schema.ts';
+import type { BackupDrillInput } from '../../../src/project/drill-file/definition.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { type Files, writeProject } from '../../compose/support/projects.ts';
 import { runDrills } from '../../own-backup/support/drills.ts';
 import { Shop } from '../../own-backup/support/shop.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { parse, stringify } from 'yaml';
 import { cached, keyOf } from '../../../src/lab/image/cache.mjs';
-import type { Report } from '../../../src/report/schema.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
 import { IN_THE_SAFE, daysAgo, Shop } from '../../own-backup/support/shop.ts';
 import { writeImageArchive } from '../../support/image-archive.ts';
 import { MAIN } from '../../support/program.ts';

@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TimeStampAuthority } from '../../../src/evidence/authority.ts';
+import type { TimeStampAuthority } from '../../../src/records/evidence/authority.ts';
 
 /** Arguments of `openssl req -newkey`. */
 const KEYS = {

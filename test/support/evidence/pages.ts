@@ -1,9 +1,9 @@
 // A sample of each page of evidence, as HTML: of a run that people reviewed, and of a period with a finding.
-import { createKeyPair } from '../../../src/evidence/format/keys.ts';
-import { readPeriod } from '../../../src/evidence/export/period.ts';
-import { renderPeriodPage } from '../../../src/evidence/export/period-page.ts';
-import { renderRunPage } from '../../../src/evidence/export/run-page.ts';
-import { readRunView } from '../../../src/evidence/export/view.ts';
+import { createKeyPair } from '../../../src/records/evidence/format/keys.ts';
+import { readPeriod } from '../../../src/records/evidence/export/period.ts';
+import { renderPeriodPage } from '../../../src/records/evidence/export/period-page.ts';
+import { renderRunPage } from '../../../src/records/evidence/export/run-page.ts';
+import { readRunView } from '../../../src/records/evidence/export/view.ts';
 import { notRecoveredSample, recoveredSample } from '../report/samples.ts';
 import { named, SampleReports } from './signed-run.ts';
 import { addAttestation } from './verified.ts';

@@ -1,5 +1,5 @@
 // Nights of a drill of a stored backup, as far as evidence sees them: its journal, and the list of earlier backups that it leaves.
-import { contentsFile, rememberContents } from '../../../src/contents/remembered.ts';
+import { contentsFile, rememberContents } from '../../../src/pipeline/verify/trends/remembered.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
 import type { CheckResult } from '../../../src/model/check.ts';
 import { storedSample } from '../report/stored.ts';

@@ -1,15 +1,20 @@
 // A directory of reports that passes the verifier, for tests that break one thing in it.
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { canonicalJson } from '../../../src/evidence/format/json.ts';
-import { appendEntry } from '../../../src/evidence/ledger/append.ts';
+import { canonicalJson } from '../../../src/records/evidence/format/json.ts';
+import { appendEntry } from '../../../src/records/evidence/ledger/append.ts';
 import type { AttestationRole } from '../../../src/model/approval.ts';
-import { IN_TOTO, payloadOf, renderBundle, signPayload } from '../../../src/evidence/format/bundle.ts';
-import { type KeyPair, parseSigningKey, readPublicKey } from '../../../src/evidence/format/keys.ts';
+import {
+  IN_TOTO,
+  payloadOf,
+  renderBundle,
+  signPayload,
+} from '../../../src/records/evidence/format/bundle.ts';
+import { type KeyPair, parseSigningKey, readPublicKey } from '../../../src/records/evidence/format/keys.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
-import { type Pinned, readPeople } from '../../../src/evidence/verify/pinned.ts';
-import type { PointNumber } from '../../../src/evidence/verify/result.ts';
-import { verifyEvidence } from '../../../src/evidence/verify/verify.ts';
+import { type Pinned, readPeople } from '../../../src/records/evidence/verify/pinned.ts';
+import type { PointNumber } from '../../../src/records/evidence/verify/result.ts';
+import { verifyEvidence } from '../../../src/records/evidence/verify/verify.ts';
 import type { SampleReports } from './signed-run.ts';
 
 /** A day after the last sample. */

@@ -2,8 +2,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { canonicalJson } from '../../../src/evidence/format/json.ts';
-import type { DrillResult, LedgerEntry, NewEntry } from '../../../src/evidence/format/ledger.ts';
+import { canonicalJson } from '../../../src/records/evidence/format/json.ts';
+import type { DrillResult, LedgerEntry, NewEntry } from '../../../src/records/evidence/format/ledger.ts';
 import { worstOf } from '../../../src/drill/verdict/verdict.ts';
 import { sha256 } from '../../../src/support/sha256.ts';
 

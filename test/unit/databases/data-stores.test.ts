@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { RestoreEntry } from '../../../src/own-backup/drill-file/definition.ts';
-import { findTargets } from '../../../src/own-backup/drill-file/targets.ts';
-import { proposeDrill } from '../../../src/own-backup/init/propose.ts';
+import type { RestoreEntry } from '../../../src/project/drill-file/definition.ts';
+import { findTargets } from '../../../src/project/drill-file/targets.ts';
+import { proposeDrill } from '../../../src/commands/init/propose.ts';
 import { readStarting } from '../../../src/databases/starting.ts';
-import { lookInto } from '../../../src/own-backup/locate/search/look-into.ts';
-import { readFiles } from '../own-backup/compose/files.ts';
+import { lookInto } from '../../../src/pipeline/locate/search/look-into.ts';
+import { readFiles } from '../project/compose/files.ts';
 
 const stackOf = (image: string, data: string, environment = {}) =>
   readFiles({

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readFiles } from '../own-backup/compose/files.ts';
+import { readFiles } from '../project/compose/files.ts';
 
 /** @param service JSON of the fields of a service @returns its kind of database, or why it makes backups */
 async function recognise(service: object, name = 'one', others: object = {}): Promise<string | undefined> {

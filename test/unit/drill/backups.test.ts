@@ -1,7 +1,7 @@
 // What `backup` returns reaches `restore` and `verify` in parts.
 import { expect, test } from 'vitest';
 import { drill } from '../../../src/drill/drill.ts';
-import type { Kept } from '../../../src/vault/vault.ts';
+import type { Kept } from '../../../src/lab/vault/vault.ts';
 import { InMemoryApplication, outagePlan, runInMemory } from '../../support/in-memory-drill.ts';
 
 test('a state that is recorded between two backups reaches the checks, and not the restore', async () => {

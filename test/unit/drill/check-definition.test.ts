@@ -7,8 +7,7 @@ import { hashDefinition, hashFiles } from '../../../src/drill/check-definition.t
 import { runCheck } from '../../../src/drill/run-check.ts';
 import { CHECK_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
-import { ruleFilesOf } from '../../../src/own-backup/checks/select.ts';
-import { CHECKS } from '../../../src/own-backup/checks/table.ts';
+import { CHECKS } from '../../../src/pipeline/verify/checks/table.ts';
 
 const check: Check = {
   name: 'a',
@@ -21,7 +20,7 @@ const check: Check = {
 test('each kind has a rule that can be read, and a hash of its own', () => {
   const kinds = [
     ...Object.keys(CHECK_RULES).map((kind) => ({ kind })),
-    ...CHECKS.map((row) => ({ kind: row.kind, ruleFiles: ruleFilesOf(row) })),
+    ...CHECKS.map((row) => ({ kind: row.kind, ruleFiles: row.rule })),
   ];
   expect(new Set(kinds.map((kind) => hashDefinition({ ...check, ...kind }))).size).toBe(kinds.length);
 });

@@ -7,7 +7,7 @@ import { currentRun } from '../../../src/drill/current-run.ts';
 import { check } from '../../../src/drill/define-check.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
 import type { Check } from '../../../src/model/check.ts';
-import { renderReport } from '../../../src/report/html.ts';
+import { renderReport } from '../../../src/pipeline/report/html.ts';
 import { knowSecrets } from '../../../src/support/redaction/names.ts';
 import { InMemoryApplication, outagePlan, runInMemory } from '../../support/in-memory-drill.ts';
 

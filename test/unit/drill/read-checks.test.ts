@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/drill/plan.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
-import { renderReport } from '../../../src/report/html.ts';
-import { Report } from '../../../src/report/schema.ts';
+import { renderReport } from '../../../src/pipeline/report/html.ts';
+import { Report } from '../../../src/pipeline/report/schema.ts';
 import { InMemoryApplication, outagePlan, runInMemory } from '../../support/in-memory-drill.ts';
 
 /** A check of an author whose editor shows no types. */

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { Application, Plan } from '../../../src/drill/plan.ts';
-import { renderReport } from '../../../src/report/html.ts';
+import { renderReport } from '../../../src/pipeline/report/html.ts';
 import type { Check } from '../../../src/model/check.ts';
-import { listWarnings } from '../../../src/report/view/drill/notices-view.ts';
-import { buildFigures } from '../../../src/report/view/drill/objectives-view.ts';
+import { listWarnings } from '../../../src/pipeline/report/view/drill/notices-view.ts';
+import { buildFigures } from '../../../src/pipeline/report/view/drill/objectives-view.ts';
 import { seconds } from '../../../src/support/clock.ts';
 import { DrillError } from '../../../src/support/errors.ts';
 import { reportFact } from '../../../src/support/trace.ts';

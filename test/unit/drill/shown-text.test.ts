@@ -1,6 +1,6 @@
 // No text that somebody typed into an expectation is in the name of its check, or in a refusal of it.
 import { expect, test } from 'vitest';
-import { findLess, listGone } from '../../../src/evidence/format/as-strict.ts';
+import { findLess, listGone } from '../../../src/records/evidence/format/as-strict.ts';
 import { isShownAs, recordedText, shown, withoutTyped } from '../../../src/drill/shown-text.ts';
 import { usage } from '../../../src/support/errors.ts';
 

@@ -7,9 +7,9 @@ import type { Part } from '../../../src/drill/parts.ts';
 import type { Plan } from '../../../src/drill/plan.ts';
 import { WatchedDrill } from '../../../src/drill/watched.ts';
 import type { Check } from '../../../src/model/check.ts';
-import type { Report } from '../../../src/report/schema.ts';
-import { writeDrillReport } from '../../../src/report/write.ts';
-import type { Site } from '../../../src/swarm/site.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import { writeDrillReport } from '../../../src/pipeline/report/write.ts';
+import type { Site } from '../../../src/lab/swarm/site.ts';
 import { InMemoryApplication, outagePlan, runtime } from '../../support/in-memory-drill.ts';
 
 let home: string;

@@ -8,11 +8,11 @@ import { finishRun } from '../../../src/runner/finish.ts';
 import { prepareObservers } from '../../../src/runner/observers.ts';
 import type { RunSettings } from '../../../src/runner/jobs/settings.ts';
 import type { Drill } from '../../../src/drill/plan.ts';
-import { collectDrills } from '../../../src/history/drill-history.ts';
-import { readHistory } from '../../../src/history/history.ts';
-import { describeDrill } from '../../../src/nights/overview/status/drill-status.ts';
-import { describeDrillProblems } from '../../../src/nights/overview/status/problems.ts';
-import type { Baseline } from '../../../src/nights/overview/regression/baseline.ts';
+import { collectDrills } from '../../../src/records/history/drill-history.ts';
+import { readHistory } from '../../../src/records/history/history.ts';
+import { describeDrill } from '../../../src/records/nights/overview/status/drill-status.ts';
+import { describeDrillProblems } from '../../../src/records/nights/overview/status/problems.ts';
+import type { Baseline } from '../../../src/records/nights/overview/regression/baseline.ts';
 import { labFailure, usage } from '../../../src/support/errors.ts';
 import { HttpServer } from '../../support/http-server.ts';
 import {

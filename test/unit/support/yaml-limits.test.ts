@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readWritten } from '../../../src/own-backup/compose/project/project-files.ts';
+import { readWritten } from '../../../src/project/compose/project/project-files.ts';
 import { readYaml } from '../../../src/support/yaml.ts';
 
 const level = (index: number): string => `x-${index + 1}: &a${index + 1} [${`*a${index}, `.repeat(10)}]\n`;

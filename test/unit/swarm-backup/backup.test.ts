@@ -25,8 +25,8 @@ const CHANGES = [
   'src/swarm-backup/raft-snapshot.ts',
   'src/swarm-backup/running/containers.ts',
   'src/swarm-backup/running/pin.ts',
-  'src/swarm/membership.ts',
-  'src/swarm/service/edit-service.ts',
+  'src/lab/swarm/membership.ts',
+  'src/lab/swarm/service/edit-service.ts',
 ];
 
 test('loads nothing that stops or changes what runs', async () => {

@@ -5,9 +5,9 @@ import { createPalette } from '../../../src/terminal/palette.ts';
 import { formatDrill, formatSummary } from '../../../src/terminal/summary.ts';
 import type { JournalEvent } from '../../../src/drill/events.ts';
 import { advised, withCause } from '../../../src/model/advised-text.ts';
-import type { Report } from '../../../src/report/schema.ts';
-import { buildReport } from '../../../src/report/build.ts';
-import { buildRun } from '../../../src/report/run.ts';
+import type { Report } from '../../../src/pipeline/report/schema.ts';
+import { buildReport } from '../../../src/pipeline/report/build.ts';
+import { buildRun } from '../../../src/pipeline/report/run.ts';
 import { recoveredSample } from '../../support/report/samples.ts';
 
 const PLAIN = createPalette({ isTTY: false } as NodeJS.WriteStream);

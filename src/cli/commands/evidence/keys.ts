@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { Command } from 'commander';
-import { createKeyPair, parsePublicKey, parseSigningKey } from '../../../evidence/format/keys.ts';
+import { createKeyPair, parsePublicKey, parseSigningKey } from '../../../records/evidence/format/keys.ts';
 import { usage } from '../../../support/errors.ts';
 import { readText } from '../../../support/read-text.ts';
 import { createFile } from '../../../support/write-file.ts';

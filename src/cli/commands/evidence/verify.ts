@@ -1,12 +1,12 @@
 // swarm-drill verify: verifies evidence with what an auditor has from elsewhere, and trusts.
 import { accessSync, constants } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
-import { readChain } from '../../../evidence/format/certificates.ts';
-import { type PublicKey, readPublicKey } from '../../../evidence/format/keys.ts';
-import { EVIDENCE_LIMITS } from '../../../evidence/format/limits.ts';
-import { type Pinned, readPeople } from '../../../evidence/verify/pinned.ts';
-import { renderVerification } from '../../../evidence/verify/print.ts';
-import { verifyEvidence } from '../../../evidence/verify/verify.ts';
+import { readChain } from '../../../records/evidence/format/certificates.ts';
+import { type PublicKey, readPublicKey } from '../../../records/evidence/format/keys.ts';
+import { EVIDENCE_LIMITS } from '../../../records/evidence/format/limits.ts';
+import { type Pinned, readPeople } from '../../../records/evidence/verify/pinned.ts';
+import { renderVerification } from '../../../records/evidence/verify/print.ts';
+import { verifyEvidence } from '../../../records/evidence/verify/verify.ts';
 import { systemReason } from '../../../support/system-error.ts';
 import { jsonOption, parseTime, repeated } from '../options.ts';
 

@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { DrillError, finding } from '../../../support/errors.ts';
-import { execInTask } from '../../../containers/task.ts';
+import { execInTask } from '../../../lab/containers/task.ts';
 import { Refusals } from '../client-error.ts';
 import { clientCommand, FAILED, LOAD_OPTIONS, type MariadbServer } from '../server.ts';
 import { UNKNOWN_ERROR_HINT } from '../../common/load-hints.ts';

@@ -1,6 +1,6 @@
 // Everything that a database's system catalogs know about the objects of its users, as plain values. The statement is generated from the
 // catalogs themselves: everything is compared that not-compared.ts does not list, in every version of Postgres.
-import type { Objects } from '../../../swarm/inventory.ts';
+import type { Objects } from '../../../lab/swarm/inventory.ts';
 import { groupBy } from '../../../support/backports/backports.ts';
 import type { DatabaseObjects } from '../../common/contents.ts';
 import { NAME_TYPES, type Catalog } from './catalog-columns.ts';

@@ -1,5 +1,5 @@
 // Renames the rows of Postgres' catalogs for messages: `column public.orders.total`, and a privilege in place of an item of `attacl`.
-import type { Objects } from '../../../swarm/inventory.ts';
+import type { Objects } from '../../../lab/swarm/inventory.ts';
 
 /** The other catalogs are named after their objects: `pg_index`, `pg_trigger`. */
 const NOUNS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 // What a drill in TypeScript compares of a database of Postgres.
 import { DRILL_WRITE } from '../../../model/own-writes.ts';
-import type { Objects } from '../../../swarm/inventory.ts';
+import type { Objects } from '../../../lab/swarm/inventory.ts';
 import type { DatabaseContents } from '../../common/contents.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { readDatabaseObjects } from './catalog.ts';

@@ -1,5 +1,5 @@
 // Makes room for a dump in a database that the image has filled.
-import { inServiceCommand } from '../../../containers/operator-command.ts';
+import { inServiceCommand } from '../../../lab/containers/operator-command.ts';
 import { commandLine } from '../../../support/program/shell.ts';
 import { FIRST_USER_OBJECT, quoteIdentifier } from '../../../support/sql.ts';
 import { step } from '../../../support/trace.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll } from 'vitest';
-import type { Report } from '../../../../src/report/schema.ts';
+import type { Report } from '../../../../src/pipeline/report/schema.ts';
 import { MAIN } from '../../../support/program.ts';
 import type { Project } from './write-project.ts';
 

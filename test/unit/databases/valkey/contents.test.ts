@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareKeyspace, type KeyValueContents } from '../../../../src/databases/valkey/contents.ts';
-import { parseManifest } from '../../../../src/method/valkey/aof.ts';
+import { parseManifest } from '../../../../src/pipeline/backup/methods/valkey/aof.ts';
 
 type Database = KeyValueContents['databases'][string];
 const holding = (

@@ -1,8 +1,8 @@
 // What is refused before anything is stored. The replies are those of the client program of Valkey 8 with --json.
 import { expect, test } from 'vitest';
-import { valkeyAof } from '../../../../src/method/valkey/aof.ts';
+import { valkeyAof } from '../../../../src/pipeline/backup/methods/valkey/aof.ts';
 import { requireSupported } from '../../../../src/databases/valkey/server.ts';
-import { valkeyRdb } from '../../../../src/method/valkey/rdb.ts';
+import { valkeyRdb } from '../../../../src/pipeline/backup/methods/valkey/rdb.ts';
 import { openKeyValueClient } from '../../../../src/databases/valkey/client.ts';
 import { createInMemorySwarm, InMemoryArtifact } from '../../../support/in-memory-swarm.ts';
 import { failureOf, finding } from '../../../support/method-lab.ts';

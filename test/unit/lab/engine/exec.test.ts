@@ -7,8 +7,8 @@ import { connectInside } from '../../../../src/lab/engine/connect.ts';
 import type { Engine } from '../../../../src/lab/engine/engine.ts';
 import { startProcess } from '../../../../src/lab/engine/start-process.ts';
 import { execInContainer } from '../../../../src/lab/engine/process.ts';
-import { execInTask } from '../../../../src/containers/task.ts';
-import type { Node } from '../../../../src/swarm/node/node.ts';
+import { execInTask } from '../../../../src/lab/containers/task.ts';
+import type { Node } from '../../../../src/lab/swarm/node/node.ts';
 import { failureOf } from '../../../support/method-lab.ts';
 
 interface Run {

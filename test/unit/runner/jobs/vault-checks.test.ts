@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { createRuntime } from '../../../../src/runner/jobs/runtime.ts';
 import type { LabFacts } from '../../../../src/lab/lab.ts';
-import type { Swarm } from '../../../../src/swarm/swarm.ts';
-import type { Vault } from '../../../../src/vault/vault.ts';
+import type { Swarm } from '../../../../src/lab/swarm/swarm.ts';
+import type { Vault } from '../../../../src/lab/vault/vault.ts';
 import { InMemoryApplication, outagePlan, runInMemory } from '../../../support/in-memory-drill.ts';
 
 const lab = { host: 'unix:///nowhere/docker.sock', images: [] } as unknown as LabFacts;

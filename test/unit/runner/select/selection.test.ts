@@ -1,8 +1,8 @@
 // Which drills a run has: by tag and by what they did when they last ran.
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { select, type Selectors } from '../../../../src/runner/select/selection.ts';
-import { readLastResults } from '../../../../src/history/drill-history.ts';
-import { buildReport } from '../../../../src/report/build.ts';
+import { readLastResults } from '../../../../src/records/history/drill-history.ts';
+import { buildReport } from '../../../../src/pipeline/report/build.ts';
 import {
   daysAfter,
   directoryOf,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { splitForShard } from '../../../../src/runner/select/shard.ts';
 import type { Drill } from '../../../../src/drill/plan.ts';
-import type { LastResults } from '../../../../src/history/drill-history.ts';
+import type { LastResults } from '../../../../src/records/history/drill-history.ts';
 
 const drills = ['e', 'a', 'd', 'b', 'c'].map((name) => ({ name }) as Drill);
 const historyOf = (seconds: Readonly<Record<string, number>>) =>

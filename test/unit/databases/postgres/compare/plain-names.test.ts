@@ -1,7 +1,7 @@
 // Differences between two Postgres catalogs, in the words of SQL.
 import { expect, test } from 'vitest';
 import { withPlainNames } from '../../../../../src/databases/postgres/compare/plain-names.ts';
-import { differencesBetween } from '../../../../../src/swarm/differences.ts';
+import { differencesBetween } from '../../../../../src/lab/swarm/differences.ts';
 
 const compare = (before: unknown, after: unknown, key = 'pg_class public.orders'): string[] =>
   differencesBetween('access', withPlainNames({ [key]: before }), withPlainNames({ [key]: after }));

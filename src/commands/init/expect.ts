@@ -1,0 +1,164 @@
+// Proposes expectations: rows, pages and files that only the backup has, and ports that answer.
+import { posix } from 'node:path';
+import type { ServiceFacts, StackFacts } from '../../project/compose/facts.ts';
+import {
+  addressOf,
+  mostTelling,
+  proposeQuestion,
+  proposeCount,
+} from '../../pipeline/verify/expect/proposal.ts';
+import { fullPath, usersOf } from '../../project/mounts/lookup.ts';
+import { primariesOf } from '../../pipeline/locate/search/dump-jobs.ts';
+import type { FoundDump, Sources } from '../../pipeline/locate/search/sources.ts';
+import { DAY_MS, QUIET_DAYS } from '../../pipeline/locate/search/newest-row.ts';
+import { isCountable, runsSql } from '../../databases/recognise.ts';
+import { isForTool } from '../../project/drill-file/load-target.ts';
+import type { RestoreEntry } from '../../project/drill-file/definition.ts';
+import type { Entry } from './drill-text.ts';
+import { comesAndGoes } from '../../pipeline/locate/search/comes-and-goes.ts';
+import type { CountedTable } from '../../pipeline/locate/search/read-dump.ts';
+import type { Choices } from './choices.ts';
+import { filesOfRows, findMissedFiles, findMissedTable } from './missed.ts';
+import { dumpOf } from './restore-entries.ts';
+import { findKept } from '../../project/mounts/kept.ts';
+
+export function proposeExpectations(
+  stack: StackFacts,
+  restored: readonly Entry[],
+  sources: Sources,
+  choices: Choices,
+): Entry[] {
+  const byTool = stack.services.flatMap((service) => {
+    const entry = restored.find(({ name }) => name === service.name || name === service.fullName);
+    return entry && isForTool(entry.value as RestoreEntry) && isCountable(service)
+      ? [{ service, entry }]
+      : [];
+  });
+  const counts = byTool.map(({ service, entry: { number } }) =>
+    proposeCount(service, number === undefined ? undefined : mostOf(number)),
+  );
+  // Keys expire: nobody knows how many there have to be.
+  const keys = stack.services
+    .filter(({ name, database }) =>
+      restored.some((one) => one.name === name && `${database}` in (one.value as object)),
+    )
+    .filter((service) => !runsSql(service))
+    .map((service) => proposeCount(service, 1));
+  const servers = primariesOf(stack).filter(
+    (server) => isLoaded(server, restored, stack) && !byTool.some(({ service }) => service === server),
+  );
+  const isOneOfSeveral = primariesOf(stack).length > 1;
+  const folders = restored.flatMap(({ name = '', value }) => {
+    const { files: folder } = value as { readonly files?: string };
+    return folder === undefined || serverAt(name, stack) || comesAndGoes(posix.basename(name))
+      ? []
+      : { name, paths: sources.filesIn?.(folder) ?? [] };
+  });
+  const filesOf = filesOfRows(folders.flatMap(({ paths }) => paths));
+  const dumps = servers.map((server) => ({ server, isOneOfSeveral, dump: dumpOf(server, sources, choices) }));
+  const rows = dumps.map((one) => askForRows(one, findMissedTable(one.dump?.tables ?? [], filesOf), choices));
+  const named = new Set(dumps.flatMap(({ dump }) => dump?.tables ?? []).flatMap(filesOf));
+  const files = folders.flatMap(({ name, paths }): Entry[] => {
+    const found = findMissedFiles(paths, named);
+    return found ? [{ value: { files: `${name}/${found.pattern}`, 'at-least': mostOf(found.count) } }] : [];
+  });
+  const ports = new Map(stack.services.flatMap(portOf));
+  const asked = rows.length + counts.length + keys.length === 0 ? askForFiles(stack, restored) : [];
+  const ages = dumps.flatMap(askForAge);
+  return [...rows, ...ages, ...counts, ...keys, ...asked, ...ports.values(), ...files];
+}
+
+interface Loaded {
+  readonly server: ServiceFacts;
+  readonly dump: FoundDump | undefined;
+  readonly isOneOfSeveral: boolean;
+}
+
+/** Returns the fields that say where a statement is asked, as far as they are needed. */
+const whereToAsk = ({ server, isOneOfSeveral }: Loaded, database: string | undefined): object => ({
+  ...(isOneOfSeveral && { in: server.name }),
+  ...(database !== undefined && !Object.values(server.environment).includes(database) && { database }),
+});
+
+function askForRows(loaded: Loaded, missed: CountedTable | undefined, choices: Choices): Entry {
+  const { tables = [] } = loaded.dump ?? {};
+  const { value, todo } = choices.choose(
+    {
+      about: `expect.sql in ${loaded.server.name}`,
+      what: 'a table with important data',
+      placeholder: 'TODO-table',
+    },
+    {
+      fitting: (missed ? [missed] : tables.filter(({ name }) => !comesAndGoes(name))).map(({ name }) => ({
+        value: name,
+      })),
+      others: tables.map(({ name }) => ({ value: name })),
+    },
+  );
+  const { database, rows = 0 } = missed ?? tables.find(({ name }) => name === value) ?? {};
+  return {
+    value: {
+      sql: `select count(*) from ${value}`,
+      ...whereToAsk(loaded, database),
+      'at-least': mostOf(rows),
+    },
+    todo,
+  };
+}
+
+/** The date of a dump says nothing about its rows: it may be of a replica that has stopped. */
+function askForAge(loaded: Loaded): Entry[] {
+  const { times = [] } = loaded.dump ?? {};
+  const [first] = times;
+  if (!first) return [];
+  const each = times.slice(0, ASKED_TABLES).map(({ table, column }) => `select max(${column}) from ${table}`);
+  const sql = each.length === 1 ? each[0] : `select greatest(${each.map((one) => `(${one})`).join(', ')})`;
+  const { database, lastDay, pause } = first;
+  const days = lastDay === undefined ? 2 * QUIET_DAYS : Math.max(QUIET_DAYS, 2 * pause);
+  const age = Math.floor(Date.now() / DAY_MS) - (lastDay ?? Infinity);
+  const value = { sql, ...whereToAsk(loaded, database), 'not-older-than': `${days}d` };
+  const todo = `its newest row is ${age} days old: is this a dump from a stopped replica? If nobody has written since, remove this line`;
+  return [{ value, ...(age > days && { todo }) }];
+}
+
+/** Of a dump whose rows were not read: the busiest one is probably among them. */
+const ASKED_TABLES = 8;
+
+/** Files are where the restore puts them, and a port answers without any data: only a service shows that it can use what came back. */
+function askForFiles(stack: StackFacts, restored: readonly Entry[]): Entry[] {
+  const places = restored.filter(({ value }) => !('empty' in (value as object)));
+  const users = places.flatMap(({ name = '' }) => usersOf(fullPath(name, stack), [stack]));
+  const services = stack.services.filter(
+    ({ fullName, backsUp, schedules }) =>
+      users.includes(fullName) && backsUp === undefined && schedules === undefined,
+  );
+  const service = mostTelling(services);
+  return service ? [proposeQuestion(service)] : [];
+}
+
+/** Returns the server that has its own files in the place with this name. */
+const serverAt = (name: string, stack: StackFacts): ServiceFacts | undefined =>
+  findKept(stack).find((place) => place.name === fullPath(name, stack))?.server;
+
+/** From a dump, or as a copy of its files. */
+const isLoaded = (server: ServiceFacts, restored: readonly Entry[], stack: StackFacts): boolean =>
+  restored.some(({ name = '', value }) =>
+    'files' in (value as object)
+      ? serverAt(name, stack) === server
+      : name === server.name && !('empty' in (value as object)),
+  );
+
+/** Nine tenths, in round numbers: a shop may lose some from one day to the next. */
+function mostOf(count: number): number {
+  const most = Math.floor(count * 0.9);
+  const unit = 10 ** Math.max(0, String(most).length - 2);
+  return Math.max(1, Math.floor(most / unit) * unit);
+}
+
+/** Which page answers with which status, no compose file says. */
+function portOf(service: ServiceFacts): [string, Entry][] {
+  const { database, backsUp, schedules, mode } = service;
+  if ((database ?? backsUp ?? schedules) !== undefined || mode.endsWith('job')) return [];
+  const tcp = addressOf(service);
+  return tcp ? [[tcp, { value: { tcp } }]] : [];
+}

@@ -1,0 +1,60 @@
+// Proposes the drill for compose files of this machine, with the questions that only such a drill has: profiles, and copies of secret files.
+import { relative } from 'node:path';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import type { Sources } from '../../pipeline/locate/search/sources.ts';
+import type { Choices } from './choices.ts';
+import { proposeCopies } from './copy-entries.ts';
+import { ALL_PROFILES, chooseProfiles } from './profiles.ts';
+import { proposeDrill } from './propose.ts';
+import type { Subject } from './read-subject.ts';
+
+interface ProjectOptions {
+  /** Absolute paths of the compose files. */
+  readonly paths: readonly string[];
+  /** Directory of the drill file. */
+  readonly base: string;
+  /** Returns undefined without `--from`. */
+  readonly look: (stack: StackFacts) => Promise<Sources | undefined>;
+  readonly isNamed: boolean;
+  readonly mayBeProject: boolean;
+}
+
+/** Asks until no question is left, if somebody can be asked. */
+export async function proposeForProject(
+  subject: Subject,
+  { paths, base, look, ...options }: ProjectOptions,
+  choices: Choices,
+) {
+  const fromDrill = (path: string): string => relative(base, path);
+  const envFile = subject.envFile && fromDrill(subject.envFile);
+  const known = new Map<string | undefined, ReturnType<typeof examine>>();
+  const examine = async (profiles: string | undefined) => {
+    const { stack, variables } = (profiles && (await subject.withProfiles?.(profiles))) || subject;
+    const stored = await look(stack);
+    return {
+      stack,
+      variables,
+      stored,
+      copies: stored ? await proposeCopies(stack, stored, envFile, base) : [],
+    };
+  };
+  const withProfiles = (profiles: string | undefined): ReturnType<typeof examine> => {
+    const examined = known.get(profiles) ?? examine(profiles);
+    known.set(profiles, examined);
+    return examined;
+  };
+  // A profile may hold a service that can't be read, and that production does not start.
+  const all =
+    subject.withProfiles && (await withProfiles(ALL_PROFILES.COMPOSE_PROFILES).catch(() => undefined));
+  return choices.settle(async () => {
+    const profiles = all && chooseProfiles(all.stack, all.stored, choices);
+    const { stack, ...found } = await withProfiles(profiles?.value);
+    const values = profiles?.entry ? [profiles.entry] : [];
+    const proposal = await proposeDrill(
+      stack,
+      { ...options, ...found, files: paths.map(fromDrill), envFile, values },
+      choices,
+    );
+    return { ...proposal, notes: [...proposal.outside, ...proposal.notes] };
+  });
+}

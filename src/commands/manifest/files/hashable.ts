@@ -1,0 +1,45 @@
+// Decides by its path whether a file may be hashed. The reader also looks at its content.
+import { posix } from 'node:path';
+import { SQLITE_LOG } from '../../../pipeline/verify/production/manifest/format.ts';
+import { isSecretFile } from '../../../pipeline/verify/production/manifest/secret-files.ts';
+import { isServerData } from '../databases/servers.ts';
+import type { LiveContainer } from '../live.ts';
+import { type LiveMount, pathBelow } from '../mounts.ts';
+
+const ENV_FILES_LABEL = 'com.docker.compose.project.environment_file';
+
+/** @param containers all of them: the secrets or the data directory of one may be in the bind mount of another */
+export function hashableIn(
+  mount: LiveMount,
+  containers: readonly LiveContainer[],
+): (path: string) => boolean {
+  const excluded = [
+    ...containers.flatMap(secretsOnHost).map((path) => pathBelow(mount.hostPath, path)),
+    ...containers.flatMap(serverDataOnHost).map((path) => pathBelow(mount.hostPath, path)),
+    ...mount.uses.flatMap((use) => secretsInside(use.container).map((path) => pathBelow(use.path, path))),
+  ].filter((path) => path !== undefined);
+  const roots = [mount.hostPath, ...mount.uses.map(({ path }) => path)];
+  return (path) =>
+    // A name that is not UTF-8 can't be opened again.
+    !path.includes('\uFFFD') &&
+    !SQLITE_LOG.test(path) &&
+    !excluded.some((one) => one === '' || pathBelow(one, path) !== undefined) &&
+    !roots.some((root) => isSecretFile(posix.join(root, path)));
+}
+
+/** Compose mounts each of a service's `secrets` from the host. */
+const secretsOnHost = ({ inspection: { Config, Mounts } }: LiveContainer): string[] => [
+  ...(Config.Labels[ENV_FILES_LABEL]?.split(',') ?? []),
+  ...Mounts.filter(({ Destination }) => isSecretFile(Destination)).map(({ Source }) => Source),
+];
+
+const serverDataOnHost = (container: LiveContainer): string[] =>
+  container.inspection.Mounts.filter(({ Destination }) => isServerData(container, Destination)).map(
+    ({ Source }) => Source,
+  );
+
+/** As in `DB_PASSWORD_FILE=/data/db`. */
+const secretsInside = ({ environment }: LiveContainer): string[] =>
+  Object.entries(environment)
+    .filter(([name]) => name.endsWith('_FILE') || isSecretFile(name))
+    .map(([, path]) => path);

@@ -1,0 +1,83 @@
+// Records one mount: its listing, a sample of hashes, and its SQLite databases.
+import { utcNow } from '../../support/clock.ts';
+import { reasonOf } from '../../support/errors.ts';
+import type {
+  MountEnd,
+  MountRecord,
+  SqliteRecord,
+} from '../../pipeline/verify/production/manifest/format.ts';
+import type { ManifestPart } from '../../pipeline/verify/production/manifest/write.ts';
+import { isServerData } from './databases/servers.ts';
+import { recordSqlite } from './databases/sqlite.ts';
+import type { MountAccess } from './files/access.ts';
+import { hashableIn } from './files/hashable.ts';
+import { hashSample, sqliteCandidates } from './files/samples.ts';
+import type { Budget, LiveContainer } from './live.ts';
+import { type LiveMount, pathBelow } from './mounts.ts';
+
+export interface Recording {
+  readonly access: MountAccess;
+  readonly containers: readonly LiveContainer[];
+  readonly dockerRoot: string;
+  readonly budget: Budget;
+  readonly hashes: boolean;
+  readonly isOutput: (path: string) => boolean;
+}
+
+const DAY_MS = 86_400_000;
+
+/** Yields nothing for a socket or a device. A failure becomes `unknown`. */
+export async function* recordMount(
+  mount: LiveMount,
+  { access, containers, dockerRoot, budget, isOutput, ...options }: Recording,
+): AsyncIterable<ManifestPart> {
+  const isOfServer = mount.uses.some(({ container, path }) => isServerData(container, path));
+  const candidates = isOfServer ? undefined : sqliteCandidates();
+  const day = Math.floor(Date.now() / DAY_MS);
+  const sample = options.hashes && !isOfServer ? hashSample(day, hashableIn(mount, containers)) : undefined;
+  // Held back until it is clear that the mount is a file or a directory.
+  const opening = [openingOf(mount)];
+  const total = { files: 0, bytes: 0 };
+  const databases: SqliteRecord[] = [];
+  let hashes: MountEnd['hashes'] = [];
+  let unknown: string | undefined;
+  const fail = (error: unknown): void => {
+    unknown ??= reasonOf(budget.signal.aborted ? budget.signal.reason : error);
+  };
+  try {
+    const reader = await access.open(mount);
+    try {
+      for await (const listed of reader.list(pathBelow(mount.hostPath, dockerRoot))) {
+        const batch = listed.filter(([path]) => !isOutput(path));
+        for (const entry of batch) {
+          if (entry[1] === null) continue;
+          total.files++;
+          total.bytes += entry[1];
+          candidates?.offer(entry);
+          sample?.offer(entry);
+        }
+        yield* [...opening.splice(0), batch];
+      }
+      if (opening.length > 0) return;
+    } catch (error) {
+      // One unreadable directory must not hide the databases next to it.
+      fail(error);
+    }
+    for (const path of await reader.findSqlite(candidates?.files().map(([name]) => name) ?? []))
+      databases.push(await recordSqlite(reader, path, budget));
+    hashes = await reader.hash(sample?.files() ?? []);
+  } catch (error) {
+    fail(error);
+  } finally {
+    await access.release();
+  }
+  yield* opening;
+  yield { record: 'mount-end', ...total, hashes, ...(unknown !== undefined && { unknown }) };
+  yield* databases;
+}
+
+function openingOf({ kind, source, uses }: LiveMount): MountRecord {
+  const ofReplicas = uses.map(({ container: { project, service }, path }) => ({ project, service, path }));
+  const distinct = new Map(ofReplicas.map((use) => [JSON.stringify(use), use]));
+  return { record: 'mount', kind, source, uses: [...distinct.values()], listedAt: utcNow() };
+}

@@ -1,0 +1,162 @@
+// What people still have to do after a restore, with the commands for it.
+import { startConstraint, startLabel } from '../../../pipeline/deploy/adapt.ts';
+import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
+import { servicesOf } from '../../../pipeline/deploy/session.ts';
+import { addedVolumes } from '../../../project/drill-file/targets.ts';
+import { findService } from '../../../project/mounts/lookup.ts';
+import { commandLine } from '../../../support/program/shell.ts';
+import { SERVICE_LABEL } from '../../../lab/swarm/service/containers.ts';
+import { tiedServices } from '../deploy/stacks.ts';
+import { typedCompose } from '../deploy/users-docker.ts';
+import { dockerOn, type Machine } from '../machine/machine.ts';
+import { hasService, type Job, stackOf } from '../plan/job.ts';
+import { replaceLostNodes, type Task } from '../plan/missing-nodes.ts';
+import { homesOf } from '../plan/placement.ts';
+import type { Plan } from '../plan/plan.ts';
+import { waitingServices } from '../plan/services.ts';
+import { withoutAnySecret } from '../../../support/redaction/names.ts';
+import type { ServiceFacts } from '../../../project/compose/facts.ts';
+import type { Stopped } from '../machine/record.ts';
+import { adviseRetry, type Outcome } from './outcome.ts';
+
+const say = (text: string): Task => ({ text, commands: [] });
+const withCommands = (text: string, commands: readonly string[]): Task[] =>
+  commands.length === 0 ? [] : [{ text, commands }];
+
+/** @param ran the containers that ran before the restore */
+export async function listLeftToDo(
+  plan: Plan,
+  result: Outcome['result'],
+  ran: readonly Stopped[],
+): Promise<Task[]> {
+  const { job, placement, survey } = plan;
+  const [machine] = placement.machines;
+  const onNewMachine = (text: string): Task[] => (job.only ? [] : [say(text)]);
+  const inactive = ran.filter(
+    ({ id, service }) => service === '' && survey.machines[0]?.containers.some(({ Id }) => Id === id),
+  );
+  return [
+    ...onNewMachine(
+      'If this is a new machine, make sure that the old machine is off, and stays off: two running copies of the application would both send mail and make backups.',
+    ),
+    ...(await ofExpectations(plan)),
+    say(adviseOnUse(job, result)),
+    ...(await ofWaiting(plan, ran)),
+    ...withCommands(
+      'These containers belong to no active service, and were stopped. Start those that you need:',
+      [...new Set(inactive.map(({ name }) => dockerOn(machine, 'start', name)))],
+    ),
+    ...onNewMachine(
+      'Recreate anything that the compose files do not define, such as a cron job for backups.',
+    ),
+    ...nameAddedVolumes(plan),
+    ...(orchestratorOf(job).hasNodes ? await ofSwarm(plan) : []),
+  ];
+}
+
+function adviseOnUse(job: Job, result: Outcome['result']): string {
+  if (result === 'check-failed')
+    return `Do not send users to the restored application yet. Fix the cause of the failed check. ${job.remaining ? adviseRetry(job) : 'Then run the same command again.'} If the backup is at fault, add --at with an earlier day to restore an older backup.`;
+  if (job.only)
+    return 'Check the application. The volumes and databases that you did not select with --only are unchanged, so they may be newer than the restored data.';
+  return `Check the application. Then point its DNS records to ${orchestratorOf(job).words.machines}.`;
+}
+
+async function ofWaiting({ job, placement, survey }: Plan, ran: readonly Stopped[]): Promise<Task[]> {
+  const waiting = waitingServices(job).filter(({ fullName }) =>
+    job.only && orchestratorOf(job).reusesContainers
+      ? ran.some(({ service }) => service === fullName)
+      : survey.scope.stopped.has(fullName),
+  );
+  return withCommands(
+    'Start the services that wait, once you trust the data. Backups of a bad restore can push good backups out of the retention period:',
+    await typeStarts(job, placement.machines[0], waiting),
+  );
+}
+
+async function ofExpectations(plan: Plan): Promise<Task[]> {
+  const text = 'These expectations may change data, so they were not run. Run them if they are harmless:';
+  const published = commandsOf(plan.job).map(
+    ({ in: name }) => `# the \`command\` for ${name} in the drill file`,
+  );
+  return withCommands(text, await typeExpectations(plan)).map((task) => ({ ...task, published }));
+}
+
+const commandsOf = ({ drill }: Pick<Job, 'drill'>) =>
+  drill.expect.flatMap((one) =>
+    'command' in one
+      ? { in: one.in, argv: typeof one.command === 'string' ? ['sh', '-c', one.command] : one.command }
+      : [],
+  );
+
+const typeExpectations = ({ job, placement: { machines, allowed } }: Plan): Promise<string[]> =>
+  Promise.all(
+    commandsOf(job).map(async ({ in: name, argv: written }) => {
+      const argv = written.map(withoutAnySecret);
+      const service = findService(name, job.stacks, 'expect');
+      const machine = allowed.get(service.fullName)?.[0] ?? machines[0];
+      if (service.inProject)
+        return typedCompose({ job, machine, stack: stackOf(service, job) }, [
+          'exec',
+          '-T',
+          service.name,
+          ...argv,
+        ]);
+      const label = `${SERVICE_LABEL}=${service.fullName}`;
+      const running = await Promise.all(
+        machines.map(({ engine }) => engine.containers.list({ filters: { label: [label] } })),
+      );
+      const node = machines[running.findIndex((all) => all.length > 0)] ?? machine;
+      return `${dockerOn(node, 'exec')} "$(${dockerOn(node, 'ps', '-q', '-f', `label=${label}`)} | head -n 1)" ${commandLine(argv)}`;
+    }),
+  );
+
+const typeRelease = (machine: Machine, service: string): string =>
+  dockerOn(machine, 'service', 'update', '--detach', '--constraint-rm', startConstraint(service), service);
+
+const typeStarts = (job: Job, machine: Machine, services: readonly ServiceFacts[]): Promise<string[]> =>
+  Promise.all(
+    services.map(async (service) =>
+      service.inProject
+        ? typedCompose({ job, machine, stack: stackOf(service, job) }, [
+            'up',
+            '--detach',
+            '--no-recreate',
+            service.name,
+          ])
+        : typeRelease(machine, service.fullName),
+    ),
+  );
+
+const nameAddedVolumes = ({ job, places }: Plan): Task[] =>
+  servicesOf(job).flatMap(({ name, fullName }) =>
+    [...(addedVolumes(job.targets).get(fullName) ?? [])]
+      .filter(([volume]) => places.some(({ source, entries }) => source === volume && entries.length > 0))
+      .map(([volume, path]) =>
+        say(
+          `The restore put the data of service ${name} into the volume ${volume}, because the compose file mounts no named volume at ${path}. Add the external volume ${volume} to service ${name} in the compose file, at that path. Otherwise, a new container would start without the restored data.`,
+        ),
+      ),
+  );
+
+async function ofSwarm(plan: Plan): Promise<Task[]> {
+  const { job, placement } = plan;
+  const [manager] = placement.machines;
+  const held = (await manager.engine.services.list())
+    .filter(({ Spec }) => Spec.TaskTemplate.Placement?.Constraints?.includes(startConstraint(Spec.Name)))
+    .map(({ Spec }) => Spec.Name)
+    .filter((name) => !hasService(job, name))
+    .filter((name) => !placement.members.some(({ Spec }) => Spec.Labels?.[startLabel(name)] === 'yes'));
+  return [
+    ...tiedServices(plan).map(({ name, fullName }) =>
+      say(
+        `The data of service ${name} is on node ${homesOf(placement).get(fullName)}, and the service is pinned to that node only until your next \`docker stack deploy\`. Add a placement constraint for that node to the compose file.`,
+      ),
+    ),
+    ...withCommands(
+      'Other services of the swarm are held back. Restore them with their own drills or, if they need no data, start them:',
+      held.sort().map((name) => typeRelease(manager, name)),
+    ),
+    ...replaceLostNodes(placement),
+  ];
+}

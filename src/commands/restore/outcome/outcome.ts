@@ -1,0 +1,80 @@
+// How a restore has ended, once it has begun to change a machine.
+import type { CheckResult } from '../../../model/check.ts';
+import { countStatus } from '../../../pipeline/report/check-status.ts';
+import { count } from '../../../support/count.ts';
+import { causesOf, DrillError, hintOf, reasonOf, wordsOf } from '../../../support/errors.ts';
+import { fullDiskIn } from '../../../support/program/machine-failure.ts';
+import type { Task } from '../plan/missing-nodes.ts';
+import type { Plan } from '../plan/plan.ts';
+
+export interface Outcome {
+  readonly plan: Plan;
+  /** With the first three, all data is there, and the services were started. After `unfinished`, the same command goes on. */
+  readonly result: 'restored' | 'check-failed' | 'unproven' | 'unfinished';
+  readonly reason: string;
+  /** What has stopped it. */
+  readonly error?: DrillError;
+  readonly checks: readonly CheckResult[];
+  /** What the way from the store has left out, one sentence each. */
+  readonly remarks: readonly string[];
+  readonly leftToDo: readonly Task[];
+  /** The path of the rollback script, if there is an earlier state. */
+  readonly rollback?: string | undefined;
+}
+
+/** After any other result, the next run is another attempt of the same restore. */
+export const isFinished = ({ result }: Outcome): boolean => result === 'restored' || result === 'unproven';
+
+export const adviseRetry = ({ remaining }: Plan['job']): string =>
+  remaining
+    ? `Run \`swarm-drill restore ${remaining.join(' ')}\` with the same options, but without --all. This resumes the restore of ${remaining[0]}, and leaves out the projects that are already restored.`
+    : 'Run the same restore command again to resume the restore.';
+
+export function judgeChecks(
+  { job, gaps }: Plan,
+  checks: readonly CheckResult[],
+): Pick<Outcome, 'result' | 'reason' | 'checks'> {
+  const failed = checks.find(({ result }) => result === 'fail');
+  if (failed) return { checks, result: 'check-failed', reason: failed.differences[0] ?? failed.detail };
+  const open = checks.find(({ result, required }) => result === 'unproven' && required);
+  if (open) return { checks, result: 'unproven', reason: `${open.claim ?? open.name}: ${open.detail}` };
+  const passed = countStatus(checks, 'pass');
+  const skipped = countStatus(checks, 'not checked');
+  const data = job.only ? `the data of ${[...job.only].join(', ')}` : 'the data';
+  const except =
+    gaps.length > 0
+      ? `. Not restored, as the drill declares: ${gaps.map(({ name }) => name).join(', ')}`
+      : '';
+  return {
+    checks,
+    result: 'restored',
+    reason: `${data} is back${job.only ? '' : ', the services run'}, and ${count(passed, 'check')} passed${skipped > 0 ? ` (${skipped} not checked)` : ''}${except}`,
+  };
+}
+
+export function stoppedBy(plan: Plan, cause: unknown): Outcome {
+  const known = causesOf(cause).filter((one) => one instanceof DrillError);
+  const output = known.find((one) => one.output)?.output;
+  const isFull = fullDiskIn(`${wordsOf(cause)}\n${output ?? ''}`) !== undefined;
+  const isOfBackup = !isFull && known.some(({ blame }) => blame === 'finding');
+  const said = reasonOf(cause);
+  const reason = isFull && !said.includes('disk is full') ? `the disk is full: ${said}` : said;
+  const hint =
+    isFull && known[0]?.code !== 'cannot-set-aside'
+      ? 'Free some disk space. `docker system df` and `df -h` on that machine show what uses it.'
+      : hintOf(cause);
+  const again = `${adviseRetry(plan.job)}${isOfBackup ? ' If the backup is damaged, add --at with an earlier day.' : ''}`;
+  return {
+    plan,
+    result: 'unfinished',
+    reason,
+    error: new DrillError(reason, {
+      code: known[0]?.code ?? 'unexpected',
+      blame: isOfBackup ? 'finding' : 'lab',
+      output,
+    }),
+    checks: [],
+    remarks: [],
+    leftToDo: [hint, again].flatMap((text) => (text === undefined ? [] : { text, commands: [] })),
+  };
+}

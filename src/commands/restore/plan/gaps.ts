@@ -1,0 +1,145 @@
+// Finds the data that a restore does not restore, so that "Restored" never covers a volume that was left empty.
+import type { StackFacts } from '../../../project/compose/facts.ts';
+import { isAbout } from '../../../project/drill-file/is-about.ts';
+import {
+  adviseOnUnused,
+  describeEntry,
+  type FoundData,
+  type MissingEntry,
+  nameInDrill,
+  type Search,
+  searchEverywhere,
+  searchNearby,
+  sortPlaces,
+  type Unused,
+} from '../../../drill-kinds/real-restore.ts';
+import { findKept, type KeptPlace } from '../../../project/mounts/kept.ts';
+import { reasonOf } from '../../../support/errors.ts';
+import { yamlLine } from '../../../support/yaml.ts';
+import type { Job } from './job.ts';
+import { note, type Row } from './row.ts';
+
+export interface Gap {
+  /** The volume or bind mount as a drill file names it, or the path of a dump in the backup. */
+  readonly name: string;
+  /** Whether the drill declares it `empty`. Such a gap does not change the result. */
+  readonly isDeclared: boolean;
+  readonly reason: string;
+  /** The change to the drill file that closes the gap. */
+  readonly fix: string;
+}
+
+export async function findGaps(job: Job): Promise<Gap[]> {
+  const { missingEntries, unused = [] } = job.found;
+  const searched = await Promise.all(
+    job.stacks.flatMap((stack) => {
+      const nearby = searchNearby(job.found.stored, stack);
+      return [findLeftOut(job, stack, nearby), findDeclared(job, stack, nearby)];
+    }),
+  );
+  return [
+    ...missingEntries.map((entry) => gapOfMissing(entry, job)),
+    ...unused.filter(({ isNeeded }) => isNeeded).map(gapOfUnused),
+    ...searched.flat(),
+  ];
+}
+
+export const describeGaps = (gaps: readonly Gap[]): Row[] =>
+  gaps.map(({ name, reason, fix }) => note(name, `not restored: ${reason}`, fix));
+
+const gapOfMissing = (entry: MissingEntry, { stacks }: Job): Gap => ({
+  name: nameInDrill(entry, stacks),
+  isDeclared: false,
+  reason: `the drill has no restore target for ${entry.text}`,
+  fix: describeEntry(entry),
+});
+
+const gapOfUnused = (unused: Unused): Gap => ({
+  name: unused.pattern,
+  isDeclared: false,
+  reason: `no restore target covers ${unused.what}`,
+  fix: `In the drill file, ${adviseOnUnused(unused)}.`,
+});
+
+/** A drill requires no entry for a mount that only services of `leave-out` use. */
+async function findLeftOut(job: Job, stack: StackFacts, nearby: Search): Promise<Gap[]> {
+  const { targets, leftOut, found } = job;
+  if (!stack.services.some(({ fullName }) => leftOut.has(fullName))) return [];
+  const { withoutEntry } = await sortPlaces([stack], {
+    targets,
+    leftOut: new Set(),
+    isStored: async () => true,
+  });
+  const places = withoutEntry.flatMap(({ place, services, isCommitted }) =>
+    place && place.kind !== 'anonymous' && !isCommitted && services.every((one) => leftOut.has(one))
+      ? place
+      : [],
+  );
+  const everywhere = searchEverywhere(found.stored, stack);
+  const gaps = places
+    .filter((place) => !isBackupInput(place))
+    .map(async (place): Promise<Gap[]> => {
+      const name = entryNameOf(place, stack, job);
+      const gap = (reason: string, fix: string): Gap[] => [
+        {
+          name,
+          isDeclared: false,
+          reason: `service ${place.service.name} is excluded by \`leave-out\` in the drill file, and ${reason}`,
+          fix: `${fix} If the data is not needed, set \`${yamlLine({ [name]: { empty: '<why>' } })}\` in \`restore\`.`,
+        },
+      ];
+      try {
+        // Most projects have a backup sidecar, whose cache and output do not justify listing the whole backup.
+        const data = (await nearby(place)) ?? (place.role === 'data' ? await everywhere(place) : undefined);
+        if (!data) return [];
+        const loadDump = `A dump can only be loaded into a running database server: remove ${place.service.name} from \`leave-out\`, and add the dump to \`restore\`.`;
+        return gap(
+          `the backup has this service's data at ${data.pattern}`,
+          data.isDump ? loadDump : adviseEntry(name, data, job),
+        );
+      } catch (error) {
+        return gap(
+          `swarm-drill could not check whether the backup has data for this service: ${reasonOf(error)}`,
+          'Fix this error and repeat the command, to learn whether the restore skips any backed-up data.',
+        );
+      }
+    });
+  return (await Promise.all(gaps)).flat();
+}
+
+/** What a backup sidecar only reads belongs to another project, or to the host. */
+const isBackupInput = ({ role, service, name }: KeptPlace): boolean =>
+  role === 'backup' && service.mounts.some(({ source, readOnly }) => source === name && readOnly);
+
+async function findDeclared(job: Job, stack: StackFacts, nearby: Search): Promise<Gap[]> {
+  const gaps = findKept(stack).map(async (place): Promise<Gap[]> => {
+    const entries = job.targets.filter((target) => isAbout(target, place, stack));
+    const isDeclared = entries.length > 0 && entries.every(({ kind }) => kind === 'empty');
+    if (!isDeclared || place.kind === 'anonymous' || place.isInMemory) return [];
+    // This gap is only a remark, so a failed listing must not stop the restore.
+    const data = await nearby(place).catch(() => undefined);
+    if (!data) return [];
+    const name = entryNameOf(place, stack, job);
+    const reason = `the drill declares it \`empty\`, but the backup has files for it at ${data.pattern}`;
+    return [{ name, isDeclared, reason, fix: adviseEntry(name, data, job) }];
+  });
+  return (await Promise.all(gaps)).flat();
+}
+
+/** Returns the full name of a volume if a service with the same name has an entry already. */
+function entryNameOf(place: KeptPlace, stack: StackFacts, { stacks, targets }: Job): string {
+  const name = nameInDrill({ name: place.name, isOfProject: false, stack }, stacks);
+  const isTaken = targets.some((one) => one.name === name && 'service' in one);
+  return stack.volumes.find((volume) => isTaken && volume.name === name)?.fullName ?? name;
+}
+
+/** It does not quote `from`, which may contain credentials. */
+function adviseEntry(
+  name: string,
+  { pattern, beside: { target }, isSeparate }: FoundData,
+  { drill }: Job,
+): string {
+  const advice = `To restore it, write \`${yamlLine({ [name]: { files: pattern } })}\` in \`restore\``;
+  if (isSeparate) return `${advice}, with a \`from\` that selects its archive or snapshot.`;
+  return target.from === drill.from ? `${advice}.` : `${advice}, with the same \`from\` as ${target.name}.`;
+}

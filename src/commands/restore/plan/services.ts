@@ -1,0 +1,110 @@
+// What the plan says of the compose files: what starts, what it may do to the machine, and what only a lab can run.
+import { dirname } from 'node:path';
+import type { ServiceFacts, StackFacts } from '../../../project/compose/facts.ts';
+import { nameOf } from '../../../project/compose/names.ts';
+import { fieldsOf, textOf } from '../../../project/compose/raw.ts';
+import { externalNetworksOf, listExternalValues, listLiterals } from '../../../pipeline/deploy/externals.ts';
+import { orchestratorOf } from '../../../pipeline/deploy/orchestrator.ts';
+import { servicesOf } from '../../../pipeline/deploy/session.ts';
+import { copiesOf } from '../../../project/drill-file/targets.ts';
+import { isPerTask } from '../../../project/mounts/data.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import { allServices, type Job } from './job.ts';
+import type { Place } from './places.ts';
+import { note, ok, type Row, stop } from './row.ts';
+import { DRILL_LITERALS, judgeVariables } from './variables.ts';
+import { powersOf } from '../../../project/compose/powers.ts';
+
+/** Returns the services that the restore starts. One of `leave-out` is among them if another can't run without its network. */
+export const startedServices = (job: Job): ServiceFacts[] =>
+  allServices(job).filter(
+    (service) =>
+      !job.leftOut.has(service.fullName) || servicesOf(job).some((other) => isInNetworkOf(other, service)),
+  );
+
+const isInNetworkOf = ({ inProject }: ServiceFacts, owner: ServiceFacts): boolean =>
+  inProject?.networkMode === `service:${owner.name}` && inProject.project === owner.inProject?.project;
+
+export const waitingServices = (job: Job): ServiceFacts[] =>
+  allServices(job).filter((one) => !startedServices(job).includes(one));
+
+export async function describeServices(job: Job, places: readonly Place[]): Promise<Row[]> {
+  const { stacks } = job;
+  const list = (services: readonly ServiceFacts[]): string =>
+    services.map((one) => nameOf(one, stacks)).join(', ');
+  const outside = places.filter(
+    ({ source, entries }) =>
+      entries.length > 0 &&
+      source.startsWith('/') &&
+      !stacks.some(({ files: [file = ''] }) => isWithin(source, dirname(file))),
+  );
+  const unset = stacks.flatMap(({ variables }) =>
+    variables.filter(({ isSet }) => !isSet).map(({ name }) => name),
+  );
+  return [
+    ...stacks.map(({ name, project, files }) =>
+      ok(`${project ? 'project' : 'stack'} ${name}`, files.join(', ')),
+    ),
+    ok('will start', list(startedServices(job))),
+    note('will wait for you', job.only ? '' : list(waitingServices(job))),
+    ok('external networks, created if missing', externalNetworksOf(stacks).join(', ')),
+    ...stacks.flatMap((stack) =>
+      stack.services.map((one) => note(nameOf(one, stacks), describePowers(one, stack).join('; '))),
+    ),
+    note('filled outside of the project', outside.map(({ source }) => source).join(', ')),
+    note(
+      'variables without a value',
+      [...new Set(unset)].join(', '),
+      'Add them to `env:` in the drill file, or the services get empty values.',
+    ),
+    ...(await judgeVariables(job)),
+    note(
+      DRILL_LITERALS,
+      listLiterals(job.drill).join(', '),
+      'These values are written in the drill file with `value:`, so they are probably meant for tests. The restore creates each missing secret or config with that value. To use the production value, replace `value:` with `file:`, `env:` or `command:`.',
+    ),
+    ...findImpossible(job, places),
+  ].filter(({ detail }) => detail !== '');
+}
+
+const describePowers = (service: ServiceFacts, { project }: StackFacts): string[] => [
+  ...powersOf(service, fieldsOf(fieldsOf(project?.config.services)[service.name])),
+  ...(service.inProject?.networkMode === 'host' ? ['uses the host network'] : []),
+];
+
+function findImpossible(job: Job, places: readonly Place[]): Row[] {
+  const isFilled = (volume: string): boolean =>
+    places.some(({ source, entries }) => source === volume && entries.length > 0) ||
+    // `validate` does not look into a backup that has to be fetched first.
+    job.targets.flatMap(copiesOf).includes(volume);
+  const volumes = job.stacks.flatMap(({ volumes, services }) =>
+    volumes
+      .filter(({ fullName }) => isFilled(fullName))
+      .flatMap(({ name, fields }) => {
+        const isOfCluster = services.some(({ mounts }) =>
+          mounts.some((one) => one.source === name && one.isOfCluster),
+        );
+        if (isOfCluster || isPerTask(textOf(fields.name).replaceAll(/\{\{\s*\.Task\.Slot\s*\}\}/g, '')))
+          return stop(
+            `volume ${name}`,
+            `${isOfCluster ? 'is a cluster volume' : 'has a template in its name'}, so it is not available before a task starts, and \`swarm-drill restore\` cannot fill it`,
+            'Use an ordinary volume with a fixed name. Or set the restore target of the volume to { empty: <why> } in the drill file, and restore the data yourself.',
+          );
+        return isPerTask(textOf(fields.name))
+          ? note(
+              `volume ${name}`,
+              'each task has its own volume, and only the volume of the first task is restored',
+            )
+          : [];
+      }),
+  );
+  const values = (orchestratorOf(job).storesSecrets ? [] : listExternalValues(job.stacks)).map(
+    ({ kind, name }) =>
+      stop(
+        `${kind} "${name}"`,
+        `the compose file declares it as \`external\`, but \`docker compose\` does not support external ${kind}s`,
+        `In the compose file, read the ${kind} from a file with \`file:\`. Then, in the drill file, remove "${name}" from \`${kind}s:\`.`,
+      ),
+  );
+  return [...volumes, ...values];
+}

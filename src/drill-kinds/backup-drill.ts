@@ -1,0 +1,192 @@
+// A drill of a user's own backup, as a plan for the runner: what happens, in this order, and which file does it.
+import { dirname } from 'node:path';
+import { callingFile, declare } from '../drill/drill.ts';
+import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
+import { STORED_BACKUP } from '../drill/failure-class.ts';
+import type { Tag } from '../drill/tags.ts';
+import { DrillError, usage } from '../support/errors.ts';
+import { reportFact } from '../support/trace.ts';
+import { BackupDrill, type BackupDrillInput } from '../project/drill-file/definition.ts';
+import { askRestored } from '../pipeline/verify/expect/ask-restored.ts';
+import { questionsOf } from '../pipeline/verify/expect/questions-of-drill.ts';
+import { findBackup, findOptionsOf, listBackups, readExternals } from './stored-backup/find-backup.ts';
+import { findMachineNeeds } from './stored-backup/machine-needs.ts';
+import { checkNeeds } from './stored-backup/needs.ts';
+import { readDrill, type ReadDrill } from './stored-backup/read-drill.ts';
+import { prepareSwarm, restoreBackup } from './stored-backup/restore-backup.ts';
+import { type FoundBackup, restorerOf } from './stored-backup/restorer.ts';
+import { scopeOf } from './stored-backup/scope.ts';
+import { coverageOfStack } from '../pipeline/verify/checks/coverage.ts';
+import { recordNewestRecords } from '../pipeline/verify/checks/newest-records.ts';
+import type { RestoredStacks } from '../pipeline/verify/checks/restored.ts';
+import { areServicesUp } from '../pipeline/verify/checks/services-up.ts';
+import { selectChecks } from '../pipeline/verify/checks/select.ts';
+import { describeConditions, objectivesOf, tagsOf } from './stored-backup/conditions.ts';
+import { isInParts } from '../project/drill-file/targets.ts';
+import { declareJobDrill, type JobFunctions } from './backup-job/job-drill.ts';
+import { checkNumbers } from '../project/drill-file/unclear-numbers.ts';
+import { checkUnfilledLines } from '../project/drill-file/placeholders.ts';
+import { readFields } from '../project/drill-file/read-fields.ts';
+import { sourcesOf, storesOf } from '../pipeline/locate/find-stored.ts';
+import { findManifests } from '../pipeline/locate/find-manifests.ts';
+import { reportProduction } from '../pipeline/verify/production/report-production.ts';
+import { describeOptionsError } from '../support/schema-issues.ts';
+
+/** The fields of a `<name>.drill.yml`. With `backup`, `seed` may be a function, and `verify` adds checks. */
+export type BackupDrillDefinition = Omit<BackupDrillInput, 'seed'> &
+  Pick<JobFunctions, 'verify'> & { readonly seed?: BackupDrillInput['seed'] | JobFunctions['seed'] };
+
+/**
+ * Declares a drill of a stored backup, or of the job in `backup`, in `drills/<name>.drill.ts`.
+ * @throws DrillError `usage` for a field that is wrong, or a name that no compose file has
+ */
+export const backupDrill = ({ seed, verify, ...fields }: BackupDrillDefinition): Promise<Drill> => {
+  const file = callingFile();
+  const isFunction = typeof seed === 'function';
+  const parsed = BackupDrill.safeParse(
+    { ...fields, ...(seed && { seed: isFunction ? [] : seed }) },
+    { reportInput: true },
+  );
+  if (!parsed.success)
+    throw usage(
+      `${file}: ${describeOptionsError(parsed.error)}`,
+      'Correct the options of `backupDrill()`. docs/reference/drill-file.md describes all fields.',
+    );
+  if (parsed.data.backup) return declareJobDrill(file, parsed.data, { verify, ...(isFunction && { seed }) });
+  if (verify)
+    throw usage(
+      `${file}: the option \`verify\` works only in a drill that runs a backup job (the \`backup\` field)`,
+      'To use `verify`, add a backup job in `backup`. To test an existing backup instead, replace `verify` with `expect`, which lists queries, HTTP requests or commands and their expected results.',
+    );
+  return declareBackupDrill(file, parsed.data);
+};
+
+/** Reads `drills/<name>.drill.yml`. @throws DrillError `usage` with file and line of each mistake */
+export const loadDrillFile = async (file: string): Promise<Drill> =>
+  declareBackupDrill(file, await readFields(file));
+
+/** Returns the tags of `drills/<name>.drill.yml`, also if a file that it names is missing here. @throws as `loadDrillFile` for its fields */
+export const readTags = async (file: string): Promise<readonly Tag[]> => tagsOf(await readFields(file));
+
+export async function declareBackupDrill(file: string, written: BackupDrill): Promise<Drill> {
+  if (written.backup) return declareJobDrill(file, written);
+  // The first check goes on with the stores from which the compose files were read. Then their listings can go.
+  const opened = [storesOf(dirname(file))];
+  const read = await readDrill(file, written, opened[0]).catch((error: unknown) => {
+    if (error instanceof DrillError && error.blame === 'finding') return error;
+    throw error;
+  });
+  if (read instanceof DrillError) return declareLost(file, written, read);
+  const { drill, base } = read;
+  const restorer = restorerOf(read);
+  const plan: BackupPlan<FoundBackup, RestoredStacks> = {
+    ...describeConditions(read),
+    ...describePlan(read),
+    scope: scopeOf(written),
+
+    // Before any node starts.
+    ofMachine: () => findMachineNeeds(written, base, read.stacks),
+    check: async (onFound) => [
+      ...(await checkNeeds({
+        ...read,
+        options: findOptionsOf(read, opened.pop()),
+        readExternals: (swarm) => readExternals(read, restorer, swarm),
+        onFound,
+      })),
+      ...(await restorer.check()),
+      ...(await checkNumbers(file, drill)),
+      ...(await checkUnfilledLines(file)),
+    ],
+    listBackups: ({ at }) => listBackups(read, at),
+    async find(context) {
+      const found = await findBackup(read, restorer, context);
+      for (const source of sourcesOf(found.stored)) reportFact({ event: 'source', ...source });
+      for (const { target, item } of found.stored)
+        reportFact({ event: 'saved', of: target.name, savedAt: item.changedAt.toISOString() });
+      const history = { drillFile: file, reports: context.reports };
+      return {
+        ...found,
+        manifestSearch: findManifests(found.stored, { setting: drill.manifest, at: found.at, history }),
+      };
+    },
+
+    // On an empty swarm.
+    prepare: (empty) => prepareSwarm(read, restorer, empty),
+    restore: (empty) => restoreBackup(read, restorer, empty),
+    differences: ({ restored }) => restored.data.differences,
+    expecting: ({ restored }) => ({
+      ...restored,
+      drill,
+      questions: questionsOf(read, restored.asked, restored.found.stored),
+      answers: [],
+      servers: new Map(),
+    }),
+    async answers({ restored, reports }) {
+      const { session, questions, answers, startedAt, runbook, found } = restored;
+      // A manifest may prove the data without an expectation. The recovery then ends when the services run.
+      if (questions.length === 0 && found.manifests?.usable[0])
+        return { answered: await areServicesUp(restored, { drillFile: file, reports }) };
+      const isByRunbook = runbook !== undefined;
+      answers.push(...(await askRestored(session, questions, { rto: drill.rto, startedAt, isByRunbook })));
+      return { answered: answers.length > 0 && answers.every(({ reply }) => reply.holds) };
+    },
+
+    verify: ({ restored, reports }) =>
+      selectChecks(restored, { runner: 'yaml', stages: ['arrival', 'data'], drillFile: file, reports }),
+    async recordFacts({ restored }) {
+      const { asked, found } = restored;
+      if (found.manifests) await reportProduction(asked, found.manifests);
+      await recordNewestRecords(restored);
+    },
+    controls: ({ restored, reports, spare }) =>
+      selectChecks(restored, { runner: 'yaml', stages: ['controls'], drillFile: file, reports, spare }),
+    coverage: ({ restored, results }) => coverageOfStack(restored, results),
+  };
+  const declared = declare(drill.title ?? titleOf(read), file, plan as unknown as BackupPlan);
+  readOfDrills.set(declared, read);
+  return declared;
+}
+
+/** A backup that lacks the compose files is a result, as is one that lacks a dump. */
+function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
+  const plan: Conditions & Pick<BackupPlan, 'find' | 'listBackups'> = {
+    failure: STORED_BACKUP,
+    topology: { managers: 1, workers: 0 },
+    objectives: objectivesOf(written),
+    ...(written.tags && { tags: written.tags }),
+    ...(written.formerly !== undefined && { formerly: written.formerly }),
+    scope: scopeOf(written),
+    ofMachine: () => findMachineNeeds(written, dirname(file)),
+    check: async () => [{ subject: 'compose files', state: 'missing', detail: lost.message, fix: lost.hint }],
+    listBackups: async () => [],
+    find: () => Promise.reject(lost),
+  };
+  const title = written.title ?? 'does the last backup have the compose files?';
+  const declared = declare(title, file, plan as BackupPlan);
+  readOfDrills.set(declared, lost);
+  return declared;
+}
+
+const readOfDrills = new WeakMap<Drill, ReadDrill | DrillError>();
+
+/** Returns the fields and files of a drill of a stored backup; undefined for any other drill. @throws DrillError if the backup lacks them */
+export function readOf(drill: Drill): ReadDrill | undefined {
+  const read = readOfDrills.get(drill);
+  if (read instanceof DrillError) throw read;
+  return read;
+}
+
+/** Returns what is known of the drill without looking into a store. */
+const describePlan = ({ runbook, stacks, targets }: ReadDrill) => ({
+  failure: STORED_BACKUP,
+  ...(targets.some(isInParts) && { inParts: targets.filter(isInParts).map(({ name }) => name) }),
+  ...(!runbook && stacks.length > 0 && { isRestorable: true as const }),
+  ...(stacks.some(({ backedUp }) => backedUp) && { hasFilesInBackup: true as const }),
+});
+
+function titleOf({ stacks, runbook }: ReadDrill): string {
+  const names = stacks.map(({ name }) => name).join(', ');
+  return runbook
+    ? `restore of ${names || 'everything'} with ${runbook.name}`
+    : `restore of ${names} from its backup`;
+}

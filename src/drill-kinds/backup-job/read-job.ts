@@ -1,0 +1,62 @@
+// Reads a drill file with `backup:`, and everything that it names on this machine. Nothing here reaches a backup repository.
+import { dirname } from 'node:path';
+import { usage } from '../../support/errors.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import type { BackupDrill } from '../../project/drill-file/definition.ts';
+import { isInParts } from '../../project/drill-file/targets.ts';
+import { usersOf } from '../../project/mounts/lookup.ts';
+import { isWithin, type ProjectPath } from '../../project/mounts/project.ts';
+import { readDrill, type ReadDrill } from '../stored-backup/read-drill.ts';
+import { findMounted } from '../../pipeline/deploy/mounted.ts';
+import { planJob, type PlannedJob } from '../../pipeline/backup/job/run-job.ts';
+import { planSeed, type Seed } from '../../pipeline/seed/seed.ts';
+import { planStorage, type StoragePlan } from '../../pipeline/backup/storage/plan-storage.ts';
+
+export interface JobDrill {
+  /** Its `from` fields lead nowhere until the job has run. */
+  readonly read: ReadDrill;
+  readonly storage: StoragePlan;
+  readonly job: PlannedJob;
+  readonly seed: Seed;
+  /** The mounted files that the nodes get from the working tree. */
+  readonly ofProject: readonly ProjectPath[];
+}
+
+/** No file can exist below it. */
+export const NOWHERE = '/dev/null/backup';
+
+/** @throws DrillError `usage` */
+export async function readJobDrill(file: string, written: BackupDrill): Promise<JobDrill> {
+  const base = dirname(file);
+  const storage = await planStorage(written, base);
+  const plain = await readDrill(file, storage.localDrill(NOWHERE));
+  const stacks = plain.stacks.map((stack) => ({ ...stack, workTree: rootOf(stack, base) }));
+  const read = { ...plain, stacks, knownStacks: stacks };
+  const inParts = read.targets.find(isInParts);
+  if (inParts)
+    throw usage(
+      `restore.${inParts.name}: \`part\` can't be used in a drill with \`backup\`, which restores and compares every file`,
+      'Remove `part`.',
+    );
+  return {
+    read,
+    storage,
+    job: await planJob(written, stacks, base),
+    seed: planSeed(written.seed ?? [], read, base),
+    ofProject: await findProjectFiles(read, storage),
+  };
+}
+
+/** Without git, the project is the directory that has both the compose file and `drills/`. */
+function rootOf({ files: [first = ''] }: StackFacts, base: string): string {
+  return [base, dirname(base)].find((one) => one !== '/' && isWithin(first, one)) ?? dirname(first);
+}
+
+async function findProjectFiles(read: ReadDrill, storage: StoragePlan): Promise<readonly ProjectPath[]> {
+  const declared = Object.entries(read.drill.restore).filter(([, one]) => 'empty' in one || 'project' in one);
+  const ofBackups = storage.paths
+    .filter((path) => usersOf(path, read.stacks).length > 0)
+    .map((path) => [path, { empty: 'the job writes here' }] as const);
+  const found = await findMounted(read, Object.fromEntries([...declared, ...ofBackups]), 'restore');
+  return storage.withoutStorage(found);
+}

@@ -1,0 +1,73 @@
+// Runs the team's job between two readings of the baseline, and finds its backup as the nightly drill would.
+import { mkdtemp } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isFinding } from '../../support/errors.ts';
+import { reportFact, step } from '../../support/trace.ts';
+import type { Session } from '../../pipeline/deploy/session.ts';
+import { copiesOf } from '../../project/drill-file/targets.ts';
+import { findBackup } from '../stored-backup/find-backup.ts';
+import { isWithin } from '../../project/mounts/project.ts';
+import { type ReadDrill, withSources } from '../stored-backup/read-drill.ts';
+import { type FoundBackup, restorerOf } from '../stored-backup/restorer.ts';
+import type { BucketNote } from '../../pipeline/restore/runbook/servers/bucket-notes.ts';
+import { readSnapshot, type Snapshot } from '../../pipeline/verify/baseline/job/snapshot.ts';
+import type { Seeded } from './deploy-seeded.ts';
+import type { JobDrill } from './read-job.ts';
+import { runJob } from '../../pipeline/backup/job/run-job.ts';
+import { blameUnserved, describeNote } from '../../pipeline/backup/storage/s3-calls.ts';
+
+/** What outlives the nodes. */
+export interface TakenBackup extends Pick<Seeded, 'data' | 'directory' | 'canStart'> {
+  /** The drill with the copy of the backup as its source. */
+  readonly read: ReadDrill;
+  readonly found: FoundBackup;
+  readonly marker: string;
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+}
+
+/** Returns where the copy of the job's output is. */
+export const copyIn = (directory: string): string => join(directory, 'backup');
+
+export const takeSnapshot = async (
+  session: Session,
+  { data, directory }: Pick<Seeded, 'data' | 'directory'>,
+): Promise<Snapshot> => readSnapshot(session, data, await mkdtemp(join(directory, 'snapshot-')));
+
+/** @throws DrillError if the job fails, or its backup lacks a restore target: a finding, or `call-not-served` */
+export async function takeBackup(drill: JobDrill, seeded: Seeded, marker: string): Promise<TakenBackup> {
+  const { session, storage, data, directory, canStart } = seeded;
+  const record = (when: string): Promise<Snapshot> =>
+    step(`record the baseline ${when} the job`, () => takeSnapshot(session, seeded), { harness: true });
+  const before = await record('before');
+  await runJob(session, drill.job).catch(async (error: unknown) => {
+    throw isFinding(error) ? blameUnserved(error, await reportNotes(seeded)) : error;
+  });
+  const notes = await reportNotes(seeded);
+  // A script without `set -e` exits with code 0 after a refused upload.
+  const orUnserved = (error: unknown): never => {
+    throw blameUnserved(error, notes);
+  };
+  const [after] = await Promise.all([
+    record('after'),
+    step('copy the backup out of the lab', () => storage.collect(copyIn(directory))).catch(orUnserved),
+  ]);
+  const read = withSources(drill.read, drill.storage.localDrill(copyIn(directory)));
+  // A directory that the backup restores must not get its files from the working tree.
+  const restored = read.targets.flatMap(copiesOf);
+  const ofProject = drill.ofProject
+    .filter(({ path }) => !restored.some((one) => isWithin(path, one)))
+    .map((one) => ({ ...one, except: [...one.except, ...restored] }));
+  // A volume without a restore target stays empty, and the comparison names it.
+  const origins = { ofProject, missingEntries: [], remarks: [] };
+  const found = await step('find the backup', () =>
+    findBackup(read, restorerOf(read), { at: undefined, origins }),
+  ).catch(orUnserved);
+  return { read, found, data, directory, canStart, marker, before, after };
+}
+
+async function reportNotes({ storage }: Seeded): Promise<BucketNote[]> {
+  const notes = await storage.readNotes();
+  if (notes.length > 0) reportFact({ event: 'adapted', differences: notes.map(describeNote) });
+  return notes;
+}

@@ -1,0 +1,90 @@
+// A backup that exists already, for drills in TypeScript: production's data comes back into their swarm after any failure.
+import { dirname } from 'node:path';
+import type { z } from 'zod';
+import { callingFile } from '../../drill/drill.ts';
+import type { Volume } from '../../lab/containers/volume.ts';
+import { StoreSource } from '../../sources/kinds.ts';
+import { usage } from '../../support/errors.ts';
+import { describeOptionsError } from '../../support/schema-issues.ts';
+import { declareStore } from './declared-stores.ts';
+import type { StoredKind } from '../../project/drill-file/targets.ts';
+import { findStored, storesOf, type StoredTarget } from '../../pipeline/locate/find-stored.ts';
+import { dumpTarget, filesTarget, newStoredPart, type UnwrappedPart } from './stored-part.ts';
+import type { DatabaseTarget } from '../../pipeline/verify/baseline/stack/stack-database.ts';
+import { askedBackup } from '../../sources/asked.ts';
+
+/** The fields of `from` in a drill file: `{ restic: 's3:https://s3.example/backup', env: '../ops/backup.env' }`. */
+export type StoredBackupSource = z.input<typeof StoreSource>;
+
+export interface FilesOptions {
+  /** Whether the services only read these files, so that they need no write permission. Default false. */
+  readonly readOnly?: boolean;
+}
+
+export interface DumpOptions {
+  /** Pattern of the file with the roles, where they are not in the dump of a Postgres database. */
+  readonly roles?: string;
+  /** Default: the one that the service creates. */
+  readonly database?: string;
+}
+
+/** What production's own backup job has stored. Nothing in the store is changed. */
+export interface StoredBackup {
+  /** Returns a folder, or a tar of one, for a volume. @param path as the store has it; `*` and `?` match within one part of it */
+  files(path: string, options?: FilesOptions): UnwrappedPart<Volume>;
+  /** Returns the newest match, for the Postgres, MariaDB or MySQL server that it is restored into. */
+  dump(path: string, options?: DumpOptions): UnwrappedPart<DatabaseTarget>;
+}
+
+/**
+ * Names the store with the last backup of production. Each part of it is looked for when it is first restored, and stays the same for the whole
+ * drill, also if a newer backup comes meanwhile.
+ * @param source paths start from the calling file
+ * @throws DrillError `usage` for a field that is wrong
+ */
+export function storedBackup(source: StoredBackupSource): StoredBackup {
+  const file = callingFile();
+  const { data: from, error } = StoreSource.safeParse(source, { reportInput: true });
+  if (!from)
+    throw usage(
+      `storedBackup: the backup source is not valid: ${describeOptionsError(error)}`,
+      'Pass the same fields as for `from` in a drill file, e.g. `{ restic: "/srv/restic" }`. See docs/reference/drill-file.md.',
+    );
+  declareStore({ file, from });
+  const base = dirname(file);
+  const open = storesOf(base);
+  /** An undated copy is dated by all of its directories. */
+  const restored: { readonly from: StoreSource; readonly path: string }[] = [];
+  const known = new Map<string, Promise<StoredTarget[]>>();
+  const find = async <T extends StoredKind>(target: T): Promise<StoredTarget<T>> => {
+    const key = JSON.stringify([target.kind, target.name, target.path, 'roles' in target && target.roles]);
+    const finding =
+      known.get(key) ?? findStored([target], { base, rpo: undefined, at: askedBackup(), open, restored });
+    known.set(key, finding);
+    const [one] = (await finding) as [StoredTarget];
+    return { ...one, target };
+  };
+  return {
+    files(path, options = {}) {
+      restored.push({ from, path });
+      const refusal = (): Error => misplaced(`files('${path}')`, 'volume');
+      return newStoredPart(path, refusal, async (volume, stacks) => {
+        if (typeof volume !== 'string') throw refusal();
+        return find(filesTarget(volume, { ...options, path, from }, stacks));
+      });
+    },
+    dump(path, options = {}) {
+      const refusal = (): Error => misplaced(`dump('${path}')`, 'database');
+      return newStoredPart(path, refusal, async (service, stacks) => {
+        if (typeof service === 'string') throw refusal();
+        return find(dumpTarget(service, { ...options, path, from }, stacks));
+      });
+    },
+  };
+}
+
+const misplaced = (part: string, place: string): Error =>
+  usage(
+    `${part} can be restored only into a ${place} of a stack`,
+    'Restore the whole stack in one call, with `files(…)` under `volumes` and `dump(…)` under `databases`. For a stack `shop` and a stored backup `backup`: `shop.restoreInto(swarm, { volumes: { uploads: backup.files(…) }, databases: { db: backup.dump(…) } })`.',
+  );

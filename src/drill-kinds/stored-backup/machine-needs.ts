@@ -1,0 +1,116 @@
+// What a drill of a stored backup needs of the machine that it is started on, told from its fields: `ci init` writes jobs that have it.
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { MachineNeeds } from '../../drill/plan.ts';
+import { findStoreNeeds } from '../../sources/needs.ts';
+import { storeKindOf, type StoreSource } from '../../sources/kinds.ts';
+import { resolvePath } from '../../sources/tool.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import { headersOf } from '../../pipeline/verify/expect/header-values.ts';
+import { findRepository, readClone } from '../../project/mounts/clone.ts';
+import { isWithin } from '../../project/mounts/project.ts';
+import type { BackupDrill, Source } from '../../project/drill-file/definition.ts';
+import { isCalledZip } from '../../support/file-extensions.ts';
+import { pathsIn } from '../../project/drill-file/known-paths.ts';
+import { isInBackup } from '../../project/drill-file/in-backup.ts';
+
+/** Returns the files and directories of this machine that the fields of a drill name, committed or not. */
+export async function listLocalPaths(drill: BackupDrill, base: string): Promise<string[]> {
+  const { files, stores } = await findNamed(drill, base, []);
+  const pathOf = (name: string): string => resolvePath(base, name);
+  return [
+    ...files,
+    ...stores.flatMap((one) => storeKindOf(one).placeOf(one).path ?? []).map(pathOf),
+    // The script of a `fetch` command.
+    ...stores
+      .flatMap(({ fetch = '' }) => fetch.split(/[\s'";]+/))
+      .map(pathOf)
+      .filter((path) => existsSync(path) && isFile(path)),
+  ];
+}
+
+async function findNamed(drill: BackupDrill, base: string, stacks: readonly StackFacts[]) {
+  const sources = sourcesOf(drill);
+  const stores = sources.filter((one): one is StoreSource => !('swarm-state' in one));
+  const needs = await Promise.all(stores.map((one) => findStoreNeeds(one, base)));
+  const values = [
+    ...Object.values(drill.secrets ?? {}),
+    ...Object.values(drill.configs ?? {}),
+    ...Object.values(drill.runbook?.place ?? {}),
+    ...Object.values(drill.copies ?? {}),
+    ...headersOf(drill.expect),
+  ].filter((one) => typeof one === 'object');
+  const swarms = [drill.swarm, ...sources.filter((one) => 'swarm-state' in one)];
+  const named = [
+    ...[drill.env].flat().flatMap((one) => (typeof one === 'string' && !isInBackup(one) ? one : [])),
+    // Docker reads them by itself, and git often ignores them.
+    ...stacks.flatMap(({ project, files, envFiles, secrets }) => [
+      ...(project ? files : []),
+      ...envFiles,
+      ...secrets.map(({ file }) => file),
+    ]),
+    ...values.flatMap((one) => ('file' in one ? one.file : [])),
+    ...swarms.flatMap((one) => [one?.identity, one?.passphrase, one?.['unlock-key']]),
+  ].filter((name) => name !== undefined);
+  const files = [...needs.flatMap((one) => one.files), ...named.map((name) => resolvePath(base, name))];
+  const directories = unique(needs.flatMap(({ path }) => path ?? []));
+  return { stores, needs, values, files, directories };
+}
+
+/** @param base directory of the drill file */
+export async function findMachineNeeds(
+  drill: BackupDrill,
+  base: string,
+  all: readonly StackFacts[] = [],
+): Promise<MachineNeeds> {
+  const stacks = all.filter(({ backedUp }) => !backedUp);
+  const { stores, needs, values, files, directories } = await findNamed(drill, base, stacks);
+  const configs = stacks.flatMap((stack) => stack.configs.flatMap(({ file }) => file ?? []));
+  const placed = Object.values(drill.runbook?.place ?? {}).filter((one) => typeof one === 'string');
+  // Mostly committed, so they count only where git can be asked.
+  const others = [...configs, ...placed.map((name) => resolvePath(base, name))].filter(isFile);
+  return {
+    packages: unique([...needs.flatMap(({ packages }) => packages), ...(namesZip(drill) ? ['7zip'] : [])]),
+    files: unique([...((await notCloned(files, base)) ?? files), ...((await notCloned(others, base)) ?? [])]),
+    variables: unique(values.flatMap((one) => ('env' in one ? one.env : []))),
+    usesSsh: needs.some(({ usesSsh }) => usesSsh),
+    directories: (await notCloned(directories, base)) ?? directories,
+    hasFetch: stores.some(({ fetch }) => fetch !== undefined),
+  };
+}
+
+const namesZip = ({ from, restore, runbook, compose, stack }: BackupDrill): boolean =>
+  !runbook && pathsIn({ from, restore, compose, stack }).some((path) => path.split('/').some(isCalledZip));
+
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+
+const unique = (values: readonly string[]): string[] => [...new Set(values)];
+
+/** Returns the store of the drill, and those that an entry has for itself. */
+export function sourcesOf({ from, swarm, restore, copies = {} }: BackupDrill): Source[] {
+  const entries = [...Object.values(restore), ...Object.values(copies)].filter(
+    (one) => typeof one === 'object',
+  );
+  const own = entries.map((one) => ('from' in one ? one.from : undefined));
+  return [from, swarm?.from, ...own].filter((one) => one !== undefined);
+}
+
+/** Returns the paths of which a fresh clone of the project has nothing: undefined where git can't be asked. */
+async function notCloned(paths: readonly string[], base: string): Promise<string[] | undefined> {
+  if (paths.length === 0) return [];
+  const top = await findRepository(realpathSync(base)).catch(() => undefined);
+  if (top === undefined) return undefined;
+  const known = paths.map((path) => ({ path, real: realPath(path) }));
+  const inside = known.filter(({ real }) => isWithin(real, top)).map(({ real }) => real);
+  const { files } = await readClone(top, inside);
+  return known.filter(({ real }) => !files.some((one) => isWithin(one.path, real))).map(({ path }) => path);
+}
+
+/** Of the file itself, also if it is missing here. */
+function realPath(path: string): string {
+  try {
+    return join(realpathSync(dirname(path)), basename(path));
+  } catch {
+    return path;
+  }
+}

@@ -1,0 +1,343 @@
+// Checks what a drill of a stored backup needs, before anything starts: compose files, values, the store, the disk.
+import { basename, relative } from 'node:path';
+import type { CheckedNeed } from '../../drill/plan.ts';
+import type { NamedImage } from '../../lab/lab.ts';
+import { parseImageName } from '../../lab/named/name.ts';
+import { NEWEST_FILE } from '../../sources/age.ts';
+import type { StoredItem } from '../../sources/store.ts';
+import { formatAge } from '../../support/clock.ts';
+import { count } from '../../support/count.ts';
+import { finding, hintOf, reasonOf, usage } from '../../support/errors.ts';
+import { runProgram } from '../../support/program/command.ts';
+import { openPackedDump } from '../../databases/common/dump-in-tar.ts';
+import { openDecrypted } from '../../sources/archives/decrypt.ts';
+import { environmentIn } from '../../project/compose/docker-environment.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import { describeExternalValues } from '../../pipeline/deploy/externals.ts';
+import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
+import type { Session, Stacks } from '../../pipeline/deploy/session.ts';
+import { type BackupDrill, namesStacks } from '../../project/drill-file/definition.ts';
+import { addedVolumes, isFromBackup, type Target } from '../../project/drill-file/targets.ts';
+import { requireHeaders } from '../../pipeline/verify/expect/header-values.ts';
+import { toQuestion } from '../../pipeline/verify/expect/questions.ts';
+import { findOrigins } from '../../pipeline/locate/origins/find-origins.ts';
+import { describeEntry, describeMissing } from '../../pipeline/locate/origins/missing-entries.ts';
+import { findNamed } from '../../project/mounts/lookup.ts';
+import { findSwarmFile, namedIn, type SwarmFile } from '../../pipeline/restore/swarm/file.ts';
+import type { FoundBackup } from './restorer.ts';
+import { checkRoom, findRoom } from './room.ts';
+import { formatRoughly } from '../../support/size.ts';
+import { FETCHED, isFetched, observe } from '../../pipeline/locate/check-store.ts';
+import { type FindOptions, findTarget, type StoredTarget } from '../../pipeline/locate/find-stored.ts';
+import { requireContainedLinks } from '../../pipeline/locate/restored-links.ts';
+import { type Tops, topsOf } from '../../pipeline/locate/top-folders.ts';
+import { adviseOnUnused, describeUnused, findUnused, type Unused } from '../../pipeline/locate/unused.ts';
+import { adviseOnEmpty, findEmptyParts } from '../../pipeline/locate/origins/came-back-empty.ts';
+import { USE_COMPOSE } from '../../project/compose/swarm-changes.ts';
+import { adviseOnCopies, describeCopy, isLost } from '../../pipeline/locate/copies/describe.ts';
+import { findCopies } from '../../pipeline/locate/copies/find-copies.ts';
+import { listNeededFiles } from '../../pipeline/locate/copies/needed-files.ts';
+import { sourcesOf } from './machine-needs.ts';
+import { findTestService } from '../../pipeline/verify/checks/own-tests.ts';
+import { checkCounts } from '../../pipeline/verify/checks/production-counts.ts';
+import { findManifests } from '../../pipeline/locate/find-manifests.ts';
+import { checkManifests } from '../../pipeline/verify/production/check-manifests.ts';
+
+export interface Needs extends Pick<Stacks, 'stacks' | 'env' | 'leftOut'> {
+  readonly drill: BackupDrill;
+  readonly images: readonly NamedImage[];
+  readonly targets: readonly Target[];
+  readonly options: FindOptions;
+  /** Reads the values of external secrets and configs that the swarm file does not have. */
+  readonly readExternals: (swarm: SwarmFile | undefined) => Promise<readonly unknown[]>;
+  /** Gets the restore targets that were found without running `fetch`, and no secret values. */
+  readonly onFound?: ((found: FoundBackup) => void) | undefined;
+}
+
+/** @throws DrillError `usage` for a name that no stack has, and for what Docker would refuse: nothing should start then */
+export async function checkNeeds(request: Needs): Promise<CheckedNeed[]> {
+  const { drill, stacks, leftOut, targets, options } = request;
+  const ofStacks = await checkStacks(request, options.base);
+  const found: StoredTarget[] = [];
+  const stored = targets.filter(isFromBackup).map((target) =>
+    observe(`restore.${target.name}`, async () => {
+      if (isFetched(target.from)) return FETCHED;
+      const one = await findTarget(target, { ...options, parts: { file: undefined, isKept: false } });
+      const { item } = one;
+      found.push(one);
+      await requireDump(one);
+      return [describeItem(item, options), ...describePartOf(one)].join('; ');
+    }),
+  );
+  const needs = await Promise.all([...stored, checkObjects(request)]);
+  // To find the symlinks, a tar is read in full, and may turn out to be damaged.
+  const links = await observe('restore', () => requireContainedLinks(stacks, found).then(() => ''));
+  const origins = await findOrigins({ drill, stacks, leftOut, targets, options, withFetched: false });
+  const unused = await findUnused(found, { ...request, base: options.base });
+  const broughtAlong = { files: [], values: {}, secrets: [] };
+  // Only for `validate` and `init`: a run searches later, while its nodes start.
+  const manifests = request.onFound && (await findManifests(found, { setting: drill.manifest }));
+  request.onFound?.({
+    ...origins,
+    manifests,
+    stored: found,
+    unused,
+    externals: [],
+    swarm: undefined,
+    broughtAlong,
+  });
+  return [
+    ...ofStacks,
+    ...origins.missingEntries.map((one) => unproven('restore', describeMissing([one]), describeEntry(one))),
+    // A manifest decides whether a directory may be empty.
+    ...checkGaps(manifests?.usable[0] ? [] : found, unused, request),
+    ...(drill.expect.length === 0 && !manifests?.usable[0]
+      ? [
+          unproven(
+            'expect',
+            'no expectations and no usable manifest',
+            'Under `expect`, add an expectation that fails without the restored data, such as a minimum row count. Or run `swarm-drill manifest` before each backup, and include its file in the backup.',
+          ),
+        ]
+      : []),
+    ...(stored.length === 0 && !namedIn(drill) && origins.missingEntries.length === 0 ? [NO_BACKUP] : []),
+    ...needs.flat(),
+    ...(links.state === 'ok' ? [] : [links]),
+    ...(manifests ? checkManifests(manifests, stacks) : []),
+    ...(await checkCounts(found, request)),
+    ...(await checkCopies(found, request)),
+    ...checkRoom(found, request, await findRoom()),
+  ];
+}
+
+/** Checks the compose files, and the names that the drill file takes from them. @throws as `checkNeeds` */
+export async function checkStacks(
+  request: Omit<Needs, 'options' | 'readExternals'>,
+  base: string,
+): Promise<CheckedNeed[]> {
+  const { drill, images, stacks, env } = request;
+  // A runbook may start the file with `docker compose`, which has other rules, and otherwise Docker refuses it there.
+  if (!drill.runbook) requireAccepted(request);
+  requireNames(request);
+  await requireHeaders(drill.expect, base);
+  // Whether they can be had is checked by `validate`, or when the lab opens.
+  for (const { name, isOptional } of images) if (isOptional !== true) requireImageName(name, stacks);
+  // A runbook sets the variables itself.
+  if (drill.runbook) return [];
+  const unset = stacks.flatMap(({ variables }) => variables).filter(({ isSet }) => !isSet);
+  return [
+    ...(await Promise.all(stacks.map((stack) => checkStack(stack, env)))),
+    ...stacks.flatMap(checkBreaking),
+    ...[...new Set(unset.map(({ name }) => name))].map((name) => ({
+      subject: `variable ${name}`,
+      state: 'missing' as const,
+      detail: `has no value: ${orchestratorOf(request).words.unsetVariable}`,
+      fix: 'Set the variable under `env:` in the drill file.',
+    })),
+  ];
+}
+
+const NO_BACKUP: CheckedNeed = {
+  subject: 'restore',
+  state: 'missing',
+  detail: 'no restore target reads from a backup',
+  fix: 'Under `restore` in the drill file, add a line like `<destination>: { files: <path in the backup> }`. The drill copies those files to the destination: a volume, a bind mount, or the directory where your runbook expects them.',
+};
+
+const unproven = (subject: string, detail: string, fix: string): CheckedNeed => ({
+  subject,
+  state: 'unproven',
+  detail: `${detail}, so the drill would be inconclusive`,
+  fix,
+});
+
+/** Names what is empty in the backup, and what it has that no restore target covers. */
+function checkGaps(found: readonly StoredTarget[], unused: readonly Unused[], request: Needs): CheckedNeed[] {
+  return [
+    ...request.targets
+      .flatMap((target) =>
+        findEmptyParts(target, listedTops(found.find((one) => one.target === target)), request),
+      )
+      .map((name) => unproven(`restore.${name}`, 'is empty in the backup', adviseOnEmpty([name]))),
+    ...unused.map((one): CheckedNeed => {
+      const detail = `no restore target covers ${describeUnused(one)}`;
+      const advice = adviseOnUnused(one);
+      return one.isNeeded
+        ? unproven('restore', detail, `${advice.charAt(0).toUpperCase()}${advice.slice(1)}.`)
+        : { subject: 'not used', state: 'ok', detail: `${detail}: ${advice}` };
+    }),
+  ];
+}
+
+/** Names the files with secrets that have no copy, or another one. */
+async function checkCopies(stored: readonly StoredTarget[], request: Needs): Promise<CheckedNeed[]> {
+  const { drill, targets, options } = request;
+  // The copy may be in a part of the backup that was not fetched or found.
+  const isFetchedLater = sourcesOf(drill).some((one) => 'fetch' in one);
+  if (drill.runbook || isFetchedLater || stored.length < targets.filter(isFromBackup).length) return [];
+  const search = { ...request, base: options.base, stored };
+  const needed = (await listNeededFiles(search)).filter(({ hasSecrets }) => hasSecrets);
+  return (await findCopies(needed, search)).flatMap((file): CheckedNeed[] => {
+    if (isLost(file)) return [unproven('copies', describeCopy(file), `${adviseOnCopies([file])}.`)];
+    return file.copy.is === 'other' ? [{ subject: 'copies', state: 'ok', detail: describeCopy(file) }] : [];
+  });
+}
+
+/** Reads the beginning of a dump: a file that has a size may have nothing in it. @throws as `openPackedDump` */
+async function requireDump({ target, item }: StoredTarget): Promise<void> {
+  // All of an archive may come before the dump.
+  if (target.kind !== 'dump' || item.kind !== 'file' || (item.isSlow && item.bytes > SMALL_DUMP)) return;
+  const { stream } = await openPackedDump(await openDecrypted(item), item.path);
+  stream.on('error', () => undefined).destroy();
+}
+
+/** In bytes. */
+const SMALL_DUMP = 1000;
+
+const listedTops = (one: StoredTarget | undefined): Tops | undefined =>
+  one?.item.kind === 'directory' && one.target.kind !== 'dump' ? topsOf(one.item.entries) : undefined;
+
+/** Has the Docker of this machine read the files, if there is one: its schema has more rules than ours. */
+async function checkStack(
+  { name, files, services, project, backedUp }: StackFacts,
+  env: Needs['env'],
+): Promise<CheckedNeed> {
+  // Compose has read it.
+  if (project) return { subject: `project ${name}`, state: 'ok', detail: count(services.length, 'service') };
+  const need = { subject: `stack ${name}`, detail: count(services.length, 'service') };
+  const argv = [
+    'stack',
+    'config',
+    ...files.flatMap((file) => ['--compose-file', (backedUp?.root ?? '') + file]),
+  ];
+  const refusal = await runProgram('docker', argv, { env: environmentIn(process.cwd(), env) }).then(
+    () => undefined,
+    reasonOf,
+  );
+  // Older versions and Podman have no such command.
+  if (
+    refusal === undefined ||
+    /no program|(?:unknown|unrecognized) (?:command|flag|shorthand)|not a docker command/.test(refusal)
+  )
+    return { ...need, state: 'ok' };
+  return {
+    ...need,
+    state: 'missing',
+    detail: refusal,
+    fix: 'Correct the compose file: some fields need a higher `version`.',
+  };
+}
+
+const checkBreaking = ({ name, problems }: StackFacts): CheckedNeed[] =>
+  problems
+    .filter(({ breaks = [] }) => breaks.length > 0)
+    .map(({ reason }) => ({
+      subject: `stack ${name}`,
+      state: 'unproven',
+      detail: reason,
+      fix: USE_COMPOSE,
+      isNotice: true,
+    }));
+
+/** Looks at the swarm file, then for what it does not have. */
+async function checkObjects({ drill, options, readExternals }: Needs): Promise<CheckedNeed[]> {
+  const named = namedIn(drill);
+  if (named && isFetched(named.from)) return [{ subject: 'swarm', state: 'ok', detail: FETCHED }];
+  let swarm: SwarmFile | undefined;
+  const ofSwarm = await observe('swarm', async () => {
+    swarm = await findSwarmFile(drill, options);
+    if (!swarm) return '';
+    const changedAt = new Date(swarm.manifest.createdAt);
+    return describeItem({ ...swarm.item, changedAt, datedBy: 'its own manifest', doubts: [] }, options);
+  });
+  let values = 0;
+  const externals = await observe('external secrets and configs', async () => {
+    values = (await readExternals(swarm)).length;
+    return describeExternalValues(values);
+  });
+  return [...(named ? [ofSwarm] : []), ...(externals.state === 'ok' && values === 0 ? [] : [externals])];
+}
+
+/** @throws DrillError `usage` for files that Docker would refuse */
+export function requireAccepted(request: Pick<Needs, 'stacks'>): void {
+  const [first, ...others] = request.stacks
+    .flatMap(({ problems }) => problems)
+    .filter(({ isFatal }) => isFatal);
+  if (!first) return;
+  const more = others.length === 0 ? '' : ` (and ${count(others.length, 'more error')})`;
+  throw usage(
+    `${first.position.file}, line ${first.position.line}: ${first.reason}${more}`,
+    orchestratorOf(request).unit === 'project'
+      ? 'Add what is missing. You can set variables in `.env`, or under `env:` in the drill file. `docker compose up` rejects this project, too.'
+      : `Fix the problem at that line of the compose file. \`docker stack deploy\` rejects this stack, too.${first.suitsCompose ? ` ${USE_COMPOSE}` : ''}`,
+  );
+}
+
+/** @throws DrillError `usage`, with the variables that may be the cause */
+function requireImageName(name: string, stacks: readonly StackFacts[]): void {
+  try {
+    parseImageName(name);
+  } catch (error) {
+    const stack = stacks.find(({ services }) => services.some(({ image }) => image === name));
+    const service = stack?.services.find(({ image }) => image === name);
+    if (!stack || !service) throw error;
+    const { file, line } = service.position;
+    const unset = stack.variables
+      .filter(({ isSet, position }) => !isSet && position.file === file && position.line >= line)
+      .toSorted((a, b) => a.position.line - b.position.line);
+    const where = `${relative(process.cwd(), file)}, line ${unset[0]?.position.line ?? line}`;
+    if (!unset[0]) throw usage(`${where}: service ${service.name}: ${reasonOf(error)}`, hintOf(error) ?? '');
+    const lacksFile = stack.project && !stack.envFiles.some((one) => basename(one) === '.env');
+    throw usage(
+      `${where}: the image of ${service.name} is "${name}", because ${unset.map((one) => one.name).join(', ')} ${unset.length === 1 ? 'has' : 'have'} no value`,
+      `${lacksFile ? 'There is no .env beside the compose file. Add that file, or set' : 'Set'} each missing variable under \`env:\` in the drill file.`,
+    );
+  }
+}
+
+/** @throws DrillError `usage` for a name in `secrets`, `configs` or `expect` that no stack has */
+export function requireNames({
+  drill,
+  stacks,
+  leftOut,
+  targets,
+}: Pick<Needs, 'drill' | 'stacks' | 'leftOut' | 'targets'>): void {
+  for (const kind of ['secret', 'config'] as const) {
+    const externals = stacks.flatMap((stack) => stack[`${kind}s`]).filter(({ isExternal }) => isExternal);
+    // In the swarm, an external one has no other name.
+    const known = externals.map(({ fullName }) => ({ name: fullName, fullName }));
+    for (const name of Object.keys(drill[`${kind}s`] ?? {}))
+      findNamed(`external ${kind}`, name, known, `${kind}s.${name}`);
+  }
+  // The runbook decides what there is.
+  if (!namesStacks(drill)) return;
+  if (drill.tests) findTestService(drill.tests, { stacks, leftOut });
+  // Only names are looked up: there is no swarm yet.
+  const session = { stacks, leftOut, addedVolumes: addedVolumes(targets) };
+  for (const one of drill.expect) toQuestion(one, session as unknown as Session, { backupAt: new Date() });
+}
+
+/** @throws DrillError `too-old`, a finding */
+function describeItem(
+  { path, bytes, changedAt, datedBy, datedIn, doubts }: StoredItem,
+  { rpo }: FindOptions,
+): string {
+  const age = (Date.now() - Number(changedAt)) / 1000;
+  const by = datedIn === undefined ? datedBy : `the newest file in ${datedIn}`;
+  const text = `${path} (${formatRoughly(bytes)}) is ${formatAge(age)} old, judging by ${by}`;
+  if (rpo === undefined || age <= rpo) return [text, ...doubts].join('; ');
+  throw finding(
+    `there is no backup from the last ${formatAge(rpo)} (the RPO). The newest one is too old: ${text}${doubts.length > 0 ? `. Note: ${doubts.join('; ')}` : ''}`,
+    {
+      code: 'too-old',
+      hint: `Check that the backup job still runs, and look for errors in its log.${datedBy === NEWEST_FILE ? ' If the job ran but no file had changed, make the job `touch` a file in that folder on every run.' : ''}${doubts.length > 0 ? ' If the job does run, check that it gives each new backup the expected name and the current date.' : ''}`,
+    },
+  );
+}
+
+const describePartOf = ({ item, part }: StoredTarget): string[] =>
+  part
+    ? [
+        `a drill restores ${formatRoughly(part.item.bytes)} of it${item.isSlow ? ', but has to read the whole tar archive' : ''}`,
+      ]
+    : [];

@@ -1,0 +1,123 @@
+// Who brings the data back: swarm-drill itself, or the user's own runbook. What differs between these two kinds of drills is here.
+import type { CheckedNeed } from '../../drill/plan.ts';
+import { effectiveRto, recoveryLimit } from '../../drill/rto.ts';
+import type { ProofRow } from '../../model/disaster.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import type { Session } from '../../pipeline/deploy/session.ts';
+import type { ReadDrill } from './read-drill.ts';
+import {
+  type FoundInStores,
+  proveLost,
+  restoreData,
+  startOthers,
+} from '../../pipeline/restore/restore-stacks.ts';
+import type { RestoredData } from '../../pipeline/restore/restored-data.ts';
+import { withoutKnown } from '../../pipeline/restore/swarm/swarm-contents.ts';
+import type { SwarmFile } from '../../pipeline/restore/swarm/file.ts';
+import { dissolve } from '../../pipeline/restore/swarm/restore-swarm.ts';
+import { checkRunbook, findForeign } from '../../pipeline/restore/runbook/foreign.ts';
+import {
+  type BroughtAlong,
+  readBroughtAlong,
+  storesOf,
+} from '../../pipeline/restore/runbook/brought-along.ts';
+import type { PlannedRunbook } from '../../pipeline/restore/runbook/plan.ts';
+import {
+  type FollowedRunbook,
+  followRunbook,
+  proveNothingRuns,
+} from '../../pipeline/restore/runbook/follow-runbook.ts';
+import { onlyNamed } from '../../pipeline/restore/runbook/runbook-targets.ts';
+import { serveBackups, type Served } from '../../pipeline/restore/runbook/servers/serve.ts';
+import type { OnArtifact } from '../../pipeline/locate/find-stored.ts';
+import { checkTyped } from '../../pipeline/restore/runbook/check-typed.ts';
+import { commandToStart } from '../../pipeline/restore/runbook/start-services.ts';
+import type { FoundManifests } from '../../pipeline/locate/find-manifests.ts';
+
+export interface FoundBackup extends FoundInStores {
+  /** What people bring to the manager before they follow the runbook: nothing without one. */
+  readonly broughtAlong: BroughtAlong;
+  /** Runs while the nodes start. */
+  readonly manifestSearch?: Promise<FoundManifests>;
+}
+
+export interface Restorer {
+  /** Checks what only this way of a restore needs, before anything starts. */
+  readonly check: () => Promise<readonly CheckedNeed[]>;
+  /** Returns the stacks with the external secrets and configs whose values the drill has to know. */
+  readonly needingValues: (swarm: SwarmFile | undefined) => readonly StackFacts[];
+  readonly readBroughtAlong: () => Promise<BroughtAlong>;
+  /** Prepares the empty swarm. @returns proof that it has nothing of what will be restored */
+  readonly prepare: (session: Session, found: FoundBackup) => Promise<readonly ProofRow[]>;
+  readonly restore: (session: Session, found: FoundBackup, hooks: RestoreHooks) => Promise<BroughtBack>;
+}
+
+export interface RestoreHooks {
+  readonly onArtifact: OnArtifact;
+  /** Is awaited when the data is restored and the application is still held back. A runbook has no such moment. */
+  readonly beforeStart?: ((session: Session) => Promise<void>) | undefined;
+}
+
+interface BroughtBack {
+  readonly data: RestoredData;
+  readonly runbook?: FollowedRunbook;
+}
+
+export const restorerOf = (read: ReadDrill): Restorer =>
+  read.runbook ? byRunbook(read, read.runbook) : bySwarmDrill(read);
+
+const bySwarmDrill = ({ stacks, nodes, drill }: ReadDrill): Restorer => ({
+  check: async () => [],
+  needingValues: (swarm) => withoutKnown(stacks, swarm?.manifest.objects),
+  readBroughtAlong: async () => ({ files: [], values: {}, secrets: [] }),
+  async prepare(session, found) {
+    const { swarm } = session;
+    const rows = await proveLost(session, found.stored);
+    if (found.swarm) return [await dissolve(swarm, found.swarm), ...rows];
+    for (const { name, labels } of nodes.nodes) await swarm.label(name, labels);
+    return rows;
+  },
+  async restore(session, found, { onArtifact, beforeStart }) {
+    const limit = recoveryLimit(drill.rto);
+    const data = await restoreData(session, found, { onArtifact, limit });
+    await beforeStart?.(session);
+    await startOthers(session, limit);
+    return { data };
+  },
+});
+
+const byRunbook = (
+  { stacks, knownStacks, drill, base, env }: ReadDrill,
+  runbook: PlannedRunbook,
+): Restorer => {
+  const servedTo = new WeakMap<Session['swarm'], Served>();
+  const options = { base, stacks: knownStacks, env, stores: storesOf(drill) };
+  return {
+    async check() {
+      await commandToStart(runbook.fields, options);
+      await commandToStart(runbook.fields, options, 'starts-after');
+      return [...checkTyped(runbook), ...(await checkRunbook(runbook, drill, options))];
+    },
+    needingValues: () => onlyNamed(stacks, drill),
+    readBroughtAlong: () => readBroughtAlong(runbook.fields, options),
+    // The labels of the nodes are the business of the runbook, too.
+    async prepare(session, found) {
+      const rows = [...(await proveLost(session, found.stored)), ...(await proveNothingRuns(session))];
+      servedTo.set(session.swarm, await serveBackups(session, found));
+      return rows;
+    },
+    async restore(session, found, { onArtifact }) {
+      const followed = await followRunbook(session, found, {
+        runbook,
+        broughtAlong: found.broughtAlong,
+        onArtifact,
+        limit: effectiveRto(drill.rto),
+        starts: await commandToStart(runbook.fields, options),
+        startsAfter: await commandToStart(runbook.fields, options, 'starts-after'),
+        foreign: findForeign(runbook, drill, knownStacks),
+        served: servedTo.get(session.swarm),
+      });
+      return { data: followed.data, runbook: followed };
+    },
+  };
+};

@@ -1,0 +1,118 @@
+// Whether a drill fits on the disk and into a night, before it starts, and which `part` would.
+import { existsSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import type { CheckedNeed } from '../../drill/plan.ts';
+import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
+import type { NamedImage } from '../../lab/lab.ts';
+import { cacheDirectory } from '../../support/cache-directory.mjs';
+import { formatAge } from '../../support/clock.ts';
+import type { StackFacts } from '../../project/compose/facts.ts';
+import type { BackupDrill } from '../../project/drill-file/definition.ts';
+import { databaseIn } from '../../project/drill-file/may-be-in-parts.ts';
+import type { StoredTarget } from '../../pipeline/locate/find-stored.ts';
+import { formatRoughly } from '../../support/size.ts';
+
+/** Bytes a second, as a small machine restores them from a disk of its own. */
+const SPEED = { files: 50e6, dump: 10e6, load: 10e6 };
+/** In bytes, about, with the copy that the nodes share: the images of the lab, and each of the user's. */
+const IMAGES = { lab: 1.2e9, each: 0.6e9 };
+/** In seconds: nodes, services and checks. */
+const BESIDES = 90;
+const NIGHT = 8 * 3600;
+
+export interface Room {
+  /** In bytes. */
+  readonly free: number;
+  /** Whether the lab is on a Docker engine, to which a part goes through a folder of this machine. */
+  readonly isStaged: boolean;
+}
+
+/** The embedded lab is in the cache. */
+export async function findRoom(): Promise<Room> {
+  const isStaged = !isEmbedded(namedEngine()) && existsSync('/var/lib/docker');
+  let place = isStaged ? '/var/lib/docker' : cacheDirectory();
+  while (!existsSync(place)) place = dirname(place);
+  const { bavail, bsize } = await statfs(place);
+  return { free: bavail * bsize, isStaged };
+}
+
+type Sized = Pick<StoredTarget, 'target' | 'item' | 'part'>;
+
+export function checkRoom(
+  found: readonly Sized[],
+  {
+    drill,
+    stacks,
+    images = [],
+  }: {
+    readonly drill: Pick<BackupDrill, 'runbook'>;
+    readonly stacks: readonly StackFacts[];
+    readonly images?: readonly NamedImage[];
+  },
+  { free, isStaged }: Room,
+): CheckedNeed[] {
+  // Data is unpacked once; a database needs about twice the size of its dump.
+  const diskOf = ({ target, item, part }: Sized): number =>
+    part ? part.item.bytes * (isStaged ? 2 : 1) : item.bytes * (target.kind === 'dump' ? 3 : 1);
+  const timeOf = ({ target, item, part }: Sized): number =>
+    (part && !item.isSlow ? part.item : item).bytes / SPEED[target.kind];
+  const sum = (of: (one: Sized) => number, all = found): number =>
+    all.reduce((total, one) => total + of(one), 0);
+  const [needed, seconds] = [sum(diskOf), BESIDES + sum(timeOf)];
+
+  const largest = found
+    .filter(({ target, item }) => target.kind === 'files' && item.inParts && !drill.runbook)
+    .sort((a, b) => diskOf(b) - diskOf(a))
+    .find(({ target }) => databaseIn(target, stacks) === undefined);
+  const others = found.filter((one) => one !== largest);
+  // The rest is for images, growth and a second copy.
+  const fitting = Math.min(
+    (free - sum(diskOf, others)) / 3,
+    ((NIGHT - sum(timeOf, others)) / 2) * SPEED.files,
+  );
+  const proposal =
+    largest &&
+    fitting >= 1e6 &&
+    `Let each run restore only some of the files, in rotation: set \`part: ${formatPart(fitting)}\` in \`restore.${largest.target.name}\`.`;
+
+  const ofImages = IMAGES.lab + IMAGES.each * new Set(images.map(({ name }) => name)).size;
+  const disk = {
+    subject: 'disk',
+    detail: `${formatRoughly(needed)} needed for the data, and about ${formatRoughly(ofImages)} for images in the first run; ${formatRoughly(free)} free`,
+  };
+  const speeds = `${SPEED.files / 1e6} MB/s for files and ${SPEED.dump / 1e6} MB/s for databases`;
+  const time = {
+    subject: 'time',
+    detail: `about ${formatAge(Math.ceil(seconds / 60) * 60)} for the whole drill, including the start of the lab (assuming ${speeds})`,
+  };
+  const makeRoom = 'more disk space available, or use an engine on another machine with --engine.';
+  return [
+    free > needed
+      ? free > needed + ofImages
+        ? { ...disk, state: 'ok' }
+        : {
+            ...disk,
+            state: 'unproven',
+            fix: `Unless an earlier run has already stored the images, make ${makeRoom}`,
+          }
+      : { ...disk, state: 'missing', fix: proposal ? `${proposal} Or make ${makeRoom}` : `Make ${makeRoom}` },
+    seconds <= NIGHT
+      ? { ...time, state: 'ok' }
+      : {
+          ...time,
+          state: 'unproven',
+          detail: `${time.detail}: this is too long for a nightly run (limit: ${NIGHT / 3600} h)`,
+          fix:
+            (!largest?.item.isSlow && proposal) ||
+            'Run this drill weekly, with a longer timeout (--drill-limit).',
+        },
+  ];
+}
+
+/** Rounded down to one digit: `20GB`. */
+function formatPart(bytes: number): string {
+  const power = 10 ** Math.floor(Math.log10(bytes));
+  const round = Math.floor(bytes / power) * power;
+  return round < 1e9 ? `${round / 1e6}MB` : `${round / 1e9}GB`;
+}

@@ -1,0 +1,75 @@
+// The end of `swarm-drill restore`: starts the services, and runs the checks of a drill that only read.
+import { observeOwn, runCheck } from '../../drill/run-check.ts';
+import type { CheckResult } from '../../model/check.ts';
+import { monotonic, type Seconds } from '../../support/clock.ts';
+import { step } from '../../support/trace.ts';
+import { type Filled, newRestored } from '../../pipeline/verify/checks/restored.ts';
+import { selectChecks } from '../../pipeline/verify/checks/select.ts';
+import { copiesOf } from '../../project/drill-file/targets.ts';
+import { askAll } from '../../pipeline/verify/expect/ask.ts';
+import { patienceWithData } from '../../pipeline/verify/expect/ask-restored.ts';
+import type { Question } from '../../pipeline/verify/expect/question.ts';
+import { questionsOf } from '../../pipeline/verify/expect/questions-of-drill.ts';
+import type { ReadDrill } from './read-drill.ts';
+import { startOthers } from '../../pipeline/restore/restore-stacks.ts';
+import { findManifests } from '../../pipeline/locate/find-manifests.ts';
+
+interface Options {
+  /** How long the services may take to start. */
+  readonly limit: Seconds;
+  /** Whether only some of the drill's targets were restored. */
+  readonly isPartial: boolean;
+  /** Gets each reason why a manifest is not used. */
+  readonly onRemark: (remark: string) => void;
+}
+
+/**
+ * Starts the services, queries them, and runs the checks that only read. A failed check stops nothing.
+ * @throws what keeps the services from starting
+ */
+export async function startAndCheck(
+  read: ReadDrill,
+  filled: Filled,
+  { limit, isPartial, onRemark }: Options,
+): Promise<CheckResult[]> {
+  const { session, found } = filled;
+  // A command may write.
+  const drill = { ...read.drill, expect: read.drill.expect.filter((one) => !('command' in one)) };
+  const questions = questionsOf(
+    { ...read, drill },
+    { ...session, leftOut: read.leftOut },
+    found.stored,
+  ).filter((question) => !isPartial || isAboutRestored(question, filled));
+  const releasedAt = monotonic();
+  await startOthers(session, limit);
+  const started = newRestored(filled);
+  const answers = await step('ask the expectations', () =>
+    askAll(
+      session.swarm,
+      questions,
+      limit,
+      patienceWithData(session, { startedAt: started.startedAt, rto: drill.rto }),
+    ),
+  );
+  // The services already run, and a bad manifest is no fault of the restore.
+  const { usable, problems } = await findManifests(found.stored, { setting: drill.manifest, at: found.at });
+  for (const problem of problems) onRemark(`not compared with production: ${problem}`);
+  const checks = selectChecks(
+    { ...started, found: { ...found, manifests: { usable, problems: [] } }, releasedAt, questions, answers },
+    // A restore does not change the history of drills.
+    { runner: 'restore', drillFile: read.file, reports: undefined, mayDestroy: false },
+  );
+  return step('check the data and the services', () =>
+    Promise.all(checks.map((check) => runCheck(check, false, observeOwn))),
+  );
+}
+
+function isAboutRestored({ services, about }: Question, { found, session }: Filled): boolean {
+  const asked = [...about, ...services.map(({ fullName }) => fullName)];
+  return (
+    !services.some(({ fullName }) => session.leftOut.has(fullName)) &&
+    found.stored.some(({ target }) =>
+      [target.name, ...copiesOf(target), ...target.services].some((name) => asked.includes(name)),
+    )
+  );
+}

@@ -1,0 +1,111 @@
+// Disks of nodes: volumes that already contain the workload's images. A disk is a 2 MB copy of the engine's state; image layers are links
+// into the lab's template, which every node mounts read-only.
+import { join } from 'node:path';
+import type { Labels } from '../../engine/api.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { ignoreNotFound } from '../../engine/errors.ts';
+import { execInContainer } from '../../engine/process.ts';
+import { imageReference } from '../../image/images.ts';
+import type { LabFacts } from '../../lab.ts';
+import { runProgram } from '../../../support/program/command.ts';
+import type { Scope } from '../../../support/scope.ts';
+import { loadTestcontainers, type NodeIdentity, TEMPLATE_MOUNT } from './container.ts';
+
+/**
+ * Makes a disk in the empty directory `$2` from the template `$1`. Leaves out the engine's identity, and networks: removing and recreating
+ * them would take a fifth of its start. Layers outside of `overlay2` are copied.
+ */
+const MAKE_DISK = `set -eu
+cd "$1"
+tar -cf "$2/disk.tar" --exclude='./overlay2/*/diff' --exclude=./engine-id --exclude=./network --exclude=./volumes/backingFsBlockDev .
+tar -xpf "$2/disk.tar" -C "$2"
+rm "$2/disk.tar"
+for layer in overlay2/*/diff; do [ ! -e "$layer" ] && [ ! -L "$layer" ] || ln -s "${TEMPLATE_MOUNT}/$layer" "$2/$layer"; done`;
+
+/** Limits the part `$2` (`swarm` or `all`) of the disk `$1` to `$3` bytes: a file system in a sparse file, which `node-start.sh` mounts. */
+const LIMIT_DISK = `set -eu
+cd "$1"
+part=$2
+contents=$(mktemp -d)
+[ "$part" = swarm ] || tar -cf - . | tar -xpf - -C "$contents"
+mkdir -p swarm limited
+truncate -s "$3" "limited/$part"
+mkfs.ext4 -q -F -m 0 -d "$contents" "limited/$part"
+rm -rf "$contents"`;
+
+interface NodeDisksOptions {
+  readonly lab: LabFacts;
+  readonly engine: Engine;
+  readonly scope: Scope;
+  readonly labels: Labels;
+  /** Name of the helper container. */
+  readonly helper: string;
+  /** The nodes' network, and the helper's address in it. */
+  readonly network: string;
+  readonly address: string;
+}
+
+export type NodeDisks = Awaited<ReturnType<typeof openDisks>>;
+
+/** Starts the helper, which mounts all volumes as one directory. */
+export async function openDisks({ lab, engine, scope, labels, helper, network, address }: NodeDisksOptions) {
+  const { containers, volumes } = engine;
+  scope.defer('remove the volume helper', () => ignoreNotFound(containers.remove(helper)));
+  /** Of the engine's volumes on its machine. */
+  const directory = `${(await engine.info()).DockerRootDir}/volumes`;
+  await containers.create({
+    name: helper,
+    // The node image may have BusyBox, whose tar takes other options.
+    Image: imageReference(lab, 'tools'),
+    Entrypoint: ['sleep', 'infinity'],
+    Labels: labels,
+    HostConfig: { Binds: [`${directory}:/volumes`], NetworkMode: network, Init: true },
+    NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
+  });
+  // The first node needs it next.
+  await Promise.all([containers.start(helper), loadTestcontainers()]);
+
+  /** Path of a volume in the helper. */
+  const pathOf = (volume: string): string => `/volumes/${volume}/_data`;
+  /** Path of the volume on this machine; undefined if the lab's engine is elsewhere. */
+  const localPath = (volume: string): string | undefined =>
+    lab.volumes === undefined ? undefined : join(lab.volumes, volume, '_data');
+  const disks: string[] = [];
+  const removeNode = async (disk: string): Promise<void> => {
+    await ignoreNotFound(containers.remove(disk));
+    await ignoreNotFound(volumes.remove(disk, { force: true }));
+  };
+  let removals: ReadonlyMap<string, Promise<void>> | undefined;
+  /** The first clean-up step removes all nodes in parallel; each step reports its own. */
+  const remove = async (disk: string): Promise<void> => {
+    removals ??= new Map(disks.map((one) => [one, removeNode(one)]));
+    for (const removal of removals.values()) removal.catch(() => undefined);
+    await removals.get(disk);
+  };
+  return {
+    helper,
+    /** The helper, and the volume's path in it. */
+    helperFor: (volume: string) => ({ container: helper, path: pathOf(volume) }),
+    localPath,
+    /** Removes all nodes with their disks. */
+    async clear(): Promise<void> {
+      await Promise.all(disks.splice(0).map(removeNode));
+    },
+    /** Creates a disk. Closing the scope removes it, with the container of the same name. */
+    async create(disk: string, { name: node, limitedDisk }: NodeIdentity, own: Labels): Promise<void> {
+      disks.push(disk);
+      scope.defer(`remove ${node}`, () => remove(disk));
+      await volumes.create({ Name: disk, Labels: own });
+      const [from, to] = [localPath(lab.template), localPath(disk)];
+      // Run directly if possible: starting a program in a container takes longer than the copy.
+      if (from !== undefined && to !== undefined) await runProgram('sh', ['-c', MAKE_DISK, 'disk', from, to]);
+      else {
+        const argv = ['sh', '-c', MAKE_DISK, 'disk', pathOf(lab.template), pathOf(disk)];
+        await execInContainer(engine, helper, argv);
+      }
+      if (!limitedDisk) return;
+      const limit = [pathOf(disk), limitedDisk.part, String(limitedDisk.bytes)];
+      await execInContainer(engine, helper, ['sh', '-c', LIMIT_DISK, 'disk', ...limit]);
+    },
+  };
+}

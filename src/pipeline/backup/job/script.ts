@@ -1,0 +1,147 @@
+// Runs a step of a backup job on the manager, as cron would run the script there.
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { stopOnAbort } from '../../../lab/tool-container.ts';
+import { resolvePath } from '../../../sources/tool.ts';
+import { labFailure, usage } from '../../../support/errors.ts';
+import { systemReason } from '../../../support/system-error.ts';
+import type { Node } from '../../../lab/swarm/node/node.ts';
+import { copyFiles, type HostFile } from '../../deploy/host-files.ts';
+import { NO_SERVERS } from '../../deploy/reach.ts';
+import { servicesOf, type Session } from '../../deploy/session.ts';
+import type { JobStep } from '../../../project/drill-file/job-fields.ts';
+import { isOfHost } from '../../../project/mounts/data.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import { readBroughtAlong } from '../../restore/runbook/brought-along.ts';
+import { type ManagerContainer, withManagerContainer } from '../../restore/runbook/manager-container.ts';
+import { findPlaced, interpreterOf } from '../../restore/runbook/plan.ts';
+import { findStartFolder, foldersUpTo } from '../../restore/runbook/start-folder.ts';
+import type { JobOutput } from './output.ts';
+import { findProjectRoot, listProjectFiles } from './project-files.ts';
+import { registerSecrets } from './secrets.ts';
+import { fieldPath } from '../../../support/field-path.ts';
+
+type ScriptFields = Extract<JobStep, { run: string }>;
+
+export interface ScriptContext {
+  /** The directory of the drill file. */
+  readonly base: string;
+  /** Paths of the nodes that the job writes to. What this machine has there stays here. */
+  readonly storage: readonly string[];
+  /** Env files that the drill names, and git may ignore. */
+  readonly envFiles: readonly string[];
+}
+
+export interface PlannedScript extends ScriptContext {
+  readonly fields: ScriptFields;
+  readonly root: string | undefined;
+  readonly file: HostFile;
+  readonly argv: readonly string[];
+  readonly directory: string;
+}
+
+/** @throws DrillError `usage` for a file that is missing */
+export async function planScript(fields: ScriptFields, context: ScriptContext): Promise<PlannedScript> {
+  const { base, storage } = context;
+  const from = resolvePath(base, fields.run);
+  const text = await readFile(from, 'utf8').catch((error: unknown) => {
+    throw usage(`backup.run: ${fields.run}: ${systemReason(error)}`, 'Correct the path.');
+  });
+  for (const [path, placed] of Object.entries(fields.place)) {
+    if (typeof placed !== 'string') continue;
+    const where = fieldPath('backup.place', path);
+    if (storage.some((one) => isWithin(resolvePath(base, placed), one)))
+      throw usage(
+        `${where}: this entry would copy existing backups from ${placed} on this machine into the lab`,
+        'Remove the entry from `backup.place` in the drill file. In the lab, the backup job must start with empty backup storage.',
+      );
+    if (!existsSync(resolvePath(base, placed)))
+      throw usage(
+        `${where}: the local path ${placed} does not exist`,
+        'Correct the local path in this entry of `backup.place`. A relative path starts at the directory of the drill file.',
+      );
+  }
+  const root = await findProjectRoot(base);
+  const start = findStartFolder(text, foldersUpTo(dirname(from), root ?? dirname(from))) ?? dirname(from);
+  const path = (await findPlaced(from, fields, base)) ?? from;
+  return {
+    ...context,
+    fields,
+    root,
+    file: { path, from, mode: 0o755 },
+    argv: [...interpreterOf(basename(from), text), path],
+    directory: (await findPlaced(start, fields, base)) ?? start,
+  };
+}
+
+/** @throws DrillError `backup-job-failed`, a finding */
+export async function runScript(session: Session, script: PlannedScript, output: JobOutput): Promise<void> {
+  const { fields, argv, directory } = script;
+  const container: ManagerContainer = {
+    program: 'unattended.py',
+    settings: { argv, arguments: fields.arguments ?? [] },
+    packages: fields.packages,
+    paths: await copyToManager(session, script),
+    reach: session.reach ?? NO_SERVERS,
+    directory,
+  };
+  await withManagerContainer(session, container, async ({ name, engine }, id) => {
+    const running = await engine.containers.startAttached(id);
+    stopOnAbort(engine, id, running);
+    const exitCode = await output.follow(name, running);
+    if (exitCode !== 0 && running.stderr() !== '')
+      throw labFailure(`the lab could not run ${fields.run}`, {
+        code: 'backup-job-not-run',
+        node: name,
+        output: running.stderr(),
+      });
+    output.requireSuccess(exitCode);
+  });
+}
+
+/** @returns the paths of the node that the script has to see */
+async function copyToManager(
+  session: Session,
+  { fields, base, root, file, storage, envFiles }: PlannedScript,
+): Promise<string[]> {
+  const { swarm, stacks } = session;
+  // The services are running on these, so nothing may overwrite them.
+  const inUse = [
+    ...servicesOf(session)
+      .flatMap(({ mounts }) => mounts)
+      .flatMap(({ kind, source }) => (kind === 'bind' && !isOfHost(source) ? source : [])),
+    ...stacks.flatMap(({ secrets, configs }) => [...secrets, ...configs].flatMap((one) => one.file ?? [])),
+  ];
+  const ofProject =
+    root === undefined
+      ? []
+      : await listProjectFiles(root, [
+          ...storage,
+          join(base, '../reports'),
+          ...inUse.filter((path) => isWithin(path, root)),
+        ]);
+  const named = [...envFiles, ...stacks.flatMap((stack) => [...stack.files, ...stack.envFiles])].filter(
+    (path) => !inUse.includes(path) && existsSync(path),
+  );
+  const placed = await readBroughtAlong(fields, { base, stacks, stores: storage, field: 'backup' });
+  const files = [...ofProject, ...named.map((path) => ({ path, from: path })), ...placed.files, file];
+  await registerSecrets(files, Object.values(placed.values));
+  await copyFiles(
+    swarm.nodes[0] as Node,
+    [...new Map(files.map((one) => [one.path, one])).values()],
+    placed.values,
+  );
+  const paths = [
+    ...(root === undefined ? [] : [root]),
+    file.path,
+    ...named,
+    ...storage,
+    ...inUse,
+    ...Object.keys(fields.place),
+  ].filter((path) => !OF_IMAGE.test(path));
+  return paths.filter((path) => !paths.some((other) => other !== path && isWithin(path, other)));
+}
+
+/** A monitoring service may mount these. The script needs those of its own image. */
+const OF_IMAGE = /^\/(?:etc|usr|var|lib|s?bin)\/?$/;

@@ -1,0 +1,131 @@
+// Provides the storage that a backup job writes to, under production's addresses and inside the lab.
+import { posix } from 'node:path';
+import type { Node } from '../../../lab/swarm/node/node.ts';
+import type { Reach } from '../../deploy/reach.ts';
+import { homeOf, type Session } from '../../deploy/session.ts';
+import { usersOf } from '../../../project/mounts/lookup.ts';
+import { isWithin } from '../../../project/mounts/project.ts';
+import type { BucketNote } from '../../restore/runbook/servers/bucket-notes.ts';
+import { reachServers } from '../../restore/runbook/servers/reach.ts';
+import { openServers } from '../../restore/runbook/servers/serve.ts';
+import type { ServerDirectory } from '../../restore/runbook/servers/server.ts';
+import { collectStore } from './collect.ts';
+import { onNode, onServer } from './directories.ts';
+import { createEmptyRepository } from './empty-repository.ts';
+import type { Location, NodeLocation } from './locations.ts';
+import type { PlannedStore, StoragePlan } from './plan-storage.ts';
+
+export interface OpenStorage {
+  readonly reach: Reach;
+  /** What is not as in production, one sentence each. */
+  readonly differences: string[];
+  /** Returns what the S3 server has noted about the job's calls. Call it before `collect`. */
+  readNotes(): Promise<BucketNote[]>;
+  /** Copies all stores to where `localDrill(directory)` reads them, and removes the servers. @throws DrillError `nothing-stored`, a finding */
+  collect(directory: string): Promise<void>;
+}
+
+type Collect = OpenStorage['collect'];
+
+const UNPACK = 'tar --extract --same-permissions --ignore-zeros';
+/** In production, somebody has answered this question at the first backup. */
+const KNOWN_TO_BORG = { BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes' };
+
+const isOnNodes = (location: Location): location is NodeLocation =>
+  location.kind === 'path' || location.kind === 'volume';
+
+/** Starts the servers, and creates the buckets, directories and repositories. Call it before the stacks are deployed. */
+export async function openStorage(session: Session, plan: StoragePlan): Promise<OpenStorage> {
+  const { swarm } = session;
+  const { stores } = plan;
+  const [{ servers, directoryOf, readNotes }, repositories] = await Promise.all([
+    openServers(
+      session,
+      stores.flatMap(({ location }) => (isOnNodes(location) ? [] : location)),
+    ),
+    Promise.all((plan.createsRepository ? [] : stores).map((store) => createEmptyRepository(swarm, store))),
+  ]);
+  const collectors: Collect[] = [];
+  for (const [index, store] of stores.entries()) {
+    const { location } = store;
+    const repository = repositories[index];
+    collectors.push(
+      isOnNodes(location)
+        ? await prepareNodes(session, store, { location, repository, hasScript: plan.hasScript })
+        : await prepareServer(directoryOf(location) as ServerDirectory, store, repository),
+    );
+  }
+  const reach = await reachServers(swarm, servers);
+  return {
+    reach: {
+      ...reach,
+      env: { ...reach.env, ...(stores.some(({ field }) => field === 'borg') && KNOWN_TO_BORG) },
+    },
+    differences: stores.map(({ address, location }) =>
+      isOnNodes(location)
+        ? `${address}: is assumed to survive the loss of all nodes`
+        : `${address}: is a server of the lab that accepts any key: production's credentials are not tested`,
+    ),
+    readNotes,
+    async collect(directory) {
+      for (const collect of collectors) await collect(directory);
+      await Promise.all(servers.map(({ server }) => server.engine.containers.remove(server.container)));
+    },
+  };
+}
+
+async function prepareServer(
+  served: ServerDirectory,
+  store: PlannedStore,
+  repository: Buffer | undefined,
+): Promise<Collect> {
+  const run = onServer(served);
+  await run(repository ? UNPACK : 'true', { input: repository });
+  await served.upload?.();
+  return async (directory) => {
+    await served.download?.();
+    await collectStore(store, directory, { from: [run], seenAs: [served.path] });
+  };
+}
+
+interface OnNodes {
+  readonly location: NodeLocation;
+  readonly repository: Buffer | undefined;
+  readonly hasScript: boolean;
+}
+
+async function prepareNodes(
+  session: Session,
+  store: PlannedStore,
+  { location, repository, hasScript }: OnNodes,
+): Promise<Collect> {
+  const { swarm, stacks } = session;
+  const users = usersOf(location.kind === 'volume' ? location.volume : location.path, stacks);
+  // Copies of a restic repository can be merged file by file, and those of a borg repository can't.
+  const nodes: readonly Node[] =
+    store.field === 'borg' ? [homeOf(session, hasScript ? [] : users)] : swarm.nodes;
+  const from = nodes.map((node) => onNode(swarm, node, location));
+  if (location.kind === 'path')
+    await Promise.all(nodes.map((node) => node.exec(['sh', '-ec', 'umask 0; mkdir -p "$0"', location.path])));
+  // Docker gives a volume the owner that the image has there only while it is empty.
+  if (repository)
+    await Promise.all(from.map((run) => run(`chmod a+rwx /storage; ${UNPACK}`, { input: repository })));
+  return (directory) => collectStore(store, directory, { from, seenAs: pathsOf(location, session) });
+}
+
+/** Returns the paths of the location on the node and in the containers that mount it. */
+function pathsOf(location: NodeLocation, { stacks }: Session): string[] {
+  const inContainers = stacks.flatMap(({ services, volumes }) =>
+    services
+      .flatMap(({ mounts }) => mounts)
+      .flatMap(({ kind, source, target }) => {
+        if (location.kind === 'path')
+          return kind === 'bind' && isWithin(location.path, source)
+            ? posix.join(target, posix.relative(source, location.path))
+            : [];
+        const isSame = volumes.some(({ name, fullName }) => name === source && fullName === location.volume);
+        return isSame ? posix.join(target, location.path) : [];
+      }),
+  );
+  return location.kind === 'path' ? [location.path, ...inContainers] : inContainers;
+}

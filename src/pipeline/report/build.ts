@@ -1,0 +1,143 @@
+// Builds a report from a journal: a pure function that accepts any prefix of a journal, so that a crash still leaves a report.
+import type { JournalEvent } from '../../drill/events.ts';
+import { judge } from '../../drill/verdict/verdict.ts';
+import type { Fact } from '../../model/fact.ts';
+import { measureAvailability } from './measure/availability.ts';
+import { selectEvents, selectFacts } from './journal-reader.ts';
+import { findMarks, measureActuals, measurePauses } from './measure/actuals.ts';
+import { nameCauses } from './measure/name-causes.ts';
+import type { Report, Step } from './schema.ts';
+import { measureOthers } from './measure/side-by-side.ts';
+import { buildTimeline, UNFINISHED } from './measure/timeline.ts';
+import { roundToThousandths } from '../../support/clock.ts';
+import { findBasis } from '../../drill/verdict/basis.ts';
+
+/** What is known about a drill from outside its journal. */
+interface ReportContext {
+  /** Used when the journal stops before its plan. Default `unknown`. */
+  readonly name?: string;
+  /** UTC, used when no event carries a date. Default: the epoch. */
+  readonly at?: string;
+  readonly damagedLines?: number;
+}
+
+export function buildReport(events: readonly JournalEvent[], around: ReportContext = {}): Report {
+  const { name = 'unknown', at = new Date(0).toISOString(), damagedLines = 0 } = around;
+  const plan = selectEvents(events, 'plan')[0];
+  const end = selectEvents(events, 'end')[0];
+  const failures = selectFacts(events, 'failed');
+  const total = events.at(-1)?.t ?? 0;
+  const dated = events.find((event) => 'at' in event);
+  const origin = Date.parse(dated?.at ?? at) - (dated?.t ?? 0) * 1000;
+  const utcAt = (t: number): string => new Date(origin + t * 1000).toISOString();
+
+  const causes = selectEvents(events, 'cause').map(({ cause }) => cause);
+  const steps = nameCauses(buildTimeline(events, utcAt), causes);
+  const marks = findMarks(events);
+  const actual = measureActuals(events, marks);
+  const objectives = plan?.objectives ?? { rtoSeconds: null, rpoSeconds: null };
+  const checks = selectEvents(events, 'check').map(({ check }) => check);
+  const production = selectFacts(events, 'production').at(-1);
+  const basis = plan?.namesBasis && findBasis(checks, plan.stored === true, production?.nodesWithoutManifest);
+  const proof = selectEvents(events, 'proof').flatMap(({ rows }) => rows);
+  const cleanup = selectEvents(events, 'cleanup').at(-1)?.cleanup ?? null;
+  const runbooks = selectFacts(events, 'runbook');
+  const attachments = selectFacts(events, 'attachment');
+  const sources = selectFacts(events, 'source');
+  const newestFiles = selectFacts(events, 'newest-file');
+  const newestRecords = selectFacts(events, 'newest-record');
+  const restoreForecast = selectFacts(events, 'restore-forecast').at(-1);
+  const differences = selectEvents(events, 'adapted').flatMap((event) => event.differences);
+  const nodesAt = (when: 'before' | 'after') =>
+    selectEvents(events, 'topology').findLast((event) => event.when === when)?.nodes ?? [];
+
+  const busy = selectEvents(events, 'harness').at(-1)?.busySeconds ?? 0;
+  const harness = roundToThousandths(
+    steps.reduce((sum, step) => sum + (step.harness ? step.seconds : 0), busy),
+  );
+
+  const report: Fact<typeof Report> = {
+    schema: 'swarm-drill/report@2',
+    name: plan?.name ?? name,
+    title: plan?.title ?? name,
+    failureClass: plan?.failure ?? plan?.title ?? name,
+    ...judge({
+      stored: plan?.stored === true || plan?.job === true,
+      basis,
+      objectives,
+      actual,
+      checks,
+      failures,
+      disaster: marks.disaster !== null,
+      proof,
+      cleanup,
+      cutOff: end ? null : describeCutOff(steps),
+      damagedLines,
+    }),
+    ...(basis && { basis }),
+    ...(production && { production }),
+    startedAt: utcAt(0),
+    endedAt: end?.at ?? utcAt(total),
+    totalSeconds: roundToThousandths(total),
+    subject: plan?.subject ?? null,
+    ...(plan?.stored && {
+      stored: {
+        differences,
+        ...(plan.earlier !== undefined && { earlier: plan.earlier }),
+        ...(sources.length > 0 && { sources }),
+        ...(newestFiles.length > 0 && { newestFiles }),
+        ...(newestRecords.length > 0 && { newestRecords }),
+        ...(plan.isProject && { isProject: true }),
+        ...(plan.restoreCommand !== undefined && { restoreCommand: plan.restoreCommand }),
+        ...(restoreForecast && { restoreForecast }),
+        ...(plan.inParts && { inParts: plan.inParts, parts: selectFacts(events, 'part') }),
+      },
+    }),
+    ...(plan?.job && {
+      job: { differences, pausedSeconds: measurePauses(events), ...(plan.isProject && { isProject: true }) },
+    }),
+    ...(runbooks.length > 0 && { runbooks }),
+    baselineTiming: selectFacts(events, 'baseline-timing').at(-1) ?? null,
+    seed: plan?.seed ?? '',
+    size: plan?.size ?? '',
+    file: plan?.file ?? '',
+    text: plan?.text ?? '',
+    rerunCommand: plan?.rerunCommand ?? '',
+    tags: plan?.tags ?? [],
+    shard: plan?.shard ?? null,
+    complete: end !== undefined,
+    damagedLines,
+    topology: plan?.topology ?? { managers: 0, workers: 0 },
+    objectives,
+    ...(plan?.drillObjectives && { drillObjectives: plan.drillObjectives }),
+    actual,
+    availability: measureAvailability(events),
+    marks,
+    sideBySide: measureOthers(events, marks),
+    steps,
+    checks,
+    coverage: selectEvents(events, 'coverage').flatMap(({ rows }) => rows),
+    artifacts: selectEvents(events, 'artifact').map(({ artifact }) => artifact),
+    disaster: proof,
+    topologies: { before: nodesAt('before'), after: nodesAt('after') },
+    environment: selectEvents(events, 'environment').at(-1)?.environment ?? null,
+    ...(plan?.untestedEngines && { untestedEngines: plan.untestedEngines }),
+    logs: selectFacts(events, 'log'),
+    ...(attachments.length > 0 && { attachments }),
+    failure: failures[0] ?? null,
+    harness: { seconds: harness, share: total > 0 ? roundToThousandths(harness / total) : 0 },
+    cleanup,
+  };
+  // A report is plain data that shares nothing with its journal.
+  return structuredClone(report) as Report;
+}
+
+/** Returns where the journal ends, e.g. `in restore, in the step "pg_restore"`. */
+function describeCutOff(steps: readonly Step[]): string {
+  const row = steps.at(-1);
+  if (!row) return 'before the first step';
+  let step = [row].find(isUnfinished);
+  for (let inner = step; inner; inner = inner.parts.findLast(isUnfinished)) step = inner;
+  return step ? `in ${row.phase}, in the step "${step.name}"` : `in ${row.phase}`;
+}
+const isUnfinished = (step: Step): boolean => step.error === UNFINISHED;

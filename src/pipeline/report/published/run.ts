@@ -1,0 +1,87 @@
+// Applies the filter to a run of an older release: to its journals, and to the texts that the ledger and the statement repeat of them.
+// Nothing is written here.
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { NOTHING_STARTED } from '../../../model/released-words.ts';
+import { globSync } from '../../../support/backports/backports.ts';
+import { parseJournal } from '../journal-reader.ts';
+import { buildReadableReport } from '../readable-report.ts';
+import type { Report } from '../schema.ts';
+import { JOURNAL_FILE } from '../write.ts';
+import { type CleanedJournal, cleanJournal } from './journal.ts';
+import { knowOnlyNamesIn, replacing, shownAgain } from './texts.ts';
+
+/** Returns the journals of a run that the filter applies to, by the directory of the drill. */
+export const cleanJournals = (run: string): ReadonlyMap<string, CleanedJournal> =>
+  new Map(
+    globSync(`*/${JOURNAL_FILE}`, { cwd: run })
+      .sort()
+      .flatMap((file) => {
+        const cleaned = cleanJournal(readFileSync(join(run, file), 'utf8'));
+        return cleaned ? [[dirname(file), cleaned] as const] : [];
+      }),
+  );
+
+/** @param journal its text @param name of the drill */
+export function reportOf(journal: string, name: string): Report {
+  const { events, damagedLines } = parseJournal(journal);
+  return buildReadableReport(events, { name, damagedLines });
+}
+
+/** Returns a function that hides the values in the names of the run's checks, also where a text quotes a name as JSON. */
+export function readShownNames(run: string): (text: string) => string {
+  const names = [...cleanJournals(run).values()].flatMap((journal) => [...journal.names]);
+  const quoted = names.map(([earlier, now]) => [JSON.stringify(earlier), JSON.stringify(now)] as const);
+  return replacing(new Map([...names, ...quoted]));
+}
+
+/** What the ledger records of a drill. */
+interface RecordedResult {
+  readonly drill: string;
+  readonly verdict: Report['verdict'];
+  readonly reason: string;
+  readonly method: string;
+  readonly expected?: readonly string[] | undefined;
+}
+
+/** Reasons of comparisons contain only numbers, days, and names of tables and directories. */
+const OF_COMPARISON =
+  /has all that|earlier backups|the newest backup|the backup is |\d (?:rows?|files?) on \d{4}-/;
+/** How the verdict names a check that is no expectation. */
+const FAILED_CHECK = /^check "[^"]*" failed: /;
+
+/**
+ * Returns what may be shown of a recorded reason. The journal tells which words are swarm-drill's own, so more is hidden without it.
+ * @param run the directory of the run; it need not exist
+ */
+export function shownReason(
+  run: string,
+  { drill, verdict, reason, method, expected }: RecordedResult,
+): string {
+  if (verdict === 'recovered') return reason;
+  const journal = readJournal(join(run, drill));
+  if (journal !== undefined) {
+    const cleaned = cleanJournal(journal);
+    return cleaned?.found.length ? reportOf(cleaned.text, drill).reason : reason;
+  }
+  if (OF_COMPARISON.test(reason)) return reason;
+  using _names = knowOnlyNamesIn([drill, method, ...(expected ?? [])]);
+  const [start = ''] = FAILED_CHECK.exec(reason) ?? [];
+  return start + shownAgain(reason.slice(start.length));
+}
+
+/** Returns what may be shown of why a run was removed. If the run could not start, the ledger quotes the error. */
+export function shownRemoval(reason: string): string {
+  if (!reason.startsWith(NOTHING_STARTED)) return reason;
+  using _names = knowOnlyNamesIn([]);
+  return NOTHING_STARTED + shownAgain(reason.slice(NOTHING_STARTED.length));
+}
+
+/** Returns undefined for a journal that is missing, empty or unreadable. */
+function readJournal(drill: string): string | undefined {
+  try {
+    return readFileSync(join(drill, JOURNAL_FILE), 'utf8') || undefined;
+  } catch {
+    return undefined;
+  }
+}

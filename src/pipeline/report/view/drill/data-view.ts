@@ -1,0 +1,173 @@
+// The table of restored data: a row for each database and volume, with what was expected, the newest record and a trend.
+import { type Basis, describeBasis } from '../../../../drill/verdict/basis.ts';
+import type { CheckResult } from '../../../../model/check.ts';
+import type { DataFact } from '../../../../model/data.ts';
+import type { PartFact } from '../../../../model/part.ts';
+import { groupBy } from '../../../../support/backports/backports.ts';
+import { singularOf } from '../../../../support/count.ts';
+import { formatSize } from '../../../../support/size.ts';
+import type { Report } from '../../schema.ts';
+import { formatInteger, formatMinute, pluralize } from '../format.ts';
+import { openGapsOf } from './restore-view.ts';
+
+export interface DataRow {
+  readonly name: string;
+  /** `20,150 rows`. */
+  readonly restored: string;
+  /** `4 tables`, `2.9 MB`, or empty. */
+  readonly size: string;
+  /** Empty if nothing says what to expect. */
+  readonly expected: string;
+  /** `20,120 rows`, for output without column headings. */
+  readonly expectedWithUnit: string;
+  readonly expectedFrom: string;
+  readonly newest: string;
+  readonly newestIn: string;
+  readonly trend: Trend | null;
+  readonly hasFailed: boolean;
+  /** Why it was not restored. The page has that in a section of its own. */
+  readonly reason?: string;
+}
+
+interface Trend {
+  readonly words: string;
+  readonly bars: readonly { x: number; y: number; height: number; isLast: boolean }[];
+}
+
+const FROM: Readonly<Record<NonNullable<DataFact['expected']>['from'], string>> = {
+  fixtures: 'in the fixtures',
+  production: 'in production',
+  'previous backup': 'in the previous backup',
+};
+
+const UNCOUNTED = 'read from the backup, contents not counted';
+
+/** Failed rows first. What was read and not counted has only its size. */
+export function listData(report: Report): DataRow[] {
+  const { checks, stored, artifacts } = report;
+  const withData = checks.flatMap(({ data, ...check }) => (data ? { ...check, data } : []));
+  // Several checks may count the same database or volume.
+  const counted = [...groupBy(withData, ({ subject, data }) => subject ?? data.name).values()].flatMap(
+    (own) =>
+      own
+        .toSorted((a, b) => rankOf(a) - rankOf(b))
+        .slice(0, 1)
+        .map((check) => rowOf(check, check.data, report)),
+  );
+  const uncounted = (stored ? artifacts : []).flatMap((artifact): DataRow[] => {
+    const [name = ''] = artifact.name.split(': ');
+    return counted.some((row) => row.name === name)
+      ? []
+      : [{ ...emptyRow(name, report), restored: formatSize(artifact.bytes), size: UNCOUNTED }];
+  });
+  const restored = [...counted, ...new Map(uncounted.map((row) => [row.name, row])).values()];
+  // Without these rows, the table of a drill that skips a volume would look complete.
+  const skipped = openGapsOf(report)
+    .filter(({ subject }) => !restored.some(({ name }) => name === subject))
+    .map(({ subject, detail }) => ({
+      ...emptyRow(subject, report),
+      restored: 'not restored',
+      reason: detail,
+    }));
+  const rows = [...restored, ...skipped].map((row) => {
+    const part = stored?.parts?.find(({ of }) => of === row.name);
+    return part ? asPartial(row, part, checks) : row;
+  });
+  return rows.sort((a, b) => Number(b.hasFailed) - Number(a.hasFailed));
+}
+
+/** Other checks count the whole backup. The fact has no file of a part that failed its check, so that check has the number. */
+function asPartial(row: DataRow, { of, restored, all }: PartFact, checks: readonly CheckResult[]): DataRow {
+  const failed = checks.find(({ kind, subject }) => kind === 'part-arrived' && subject === of)?.data;
+  return {
+    ...row,
+    restored: `${formatInteger(failed?.restored ?? restored.files)} of ${formatCount(all.files, 'files')}`,
+    size: `partial restore, as the drill file requests (whole backup: ${formatSize(all.bytes)})`,
+  };
+}
+
+/** As `describeBasis`, but "except" would mislead if it covered every row. The comparison has then only found data that was not restored. */
+export function describeComparedData(basis: Basis, rows: readonly DataRow[], { checks }: Report): string {
+  const skipped = rows.map(({ name }) => name).filter((name) => basis.except?.includes(name));
+  if (skipped.length === 0) return describeBasis(basis);
+  const isAll = skipped.length === rows.length;
+  if (basis.comparedWith !== 'production')
+    return describeBasis(isAll ? { ...basis, comparedWith: 'nothing' } : basis);
+  // Whatever the manifest lists has a check, but all databases share one. An unproven check gives its own reason.
+  const isExplained = checks.some(
+    ({ kind, result, excluded, subject = '' }) =>
+      kind === 'matches-production' &&
+      (result === 'unproven' ||
+        (subject === 'databases' && excluded.length > 0) ||
+        skipped.some((name) => `${subject}/`.startsWith(`${name}/`))),
+  );
+  const names = skipped.map((name) => `"${name}"`).join(', ');
+  if (!isAll)
+    return describeBasis(basis) + (isExplained ? '' : `; production's manifest does not list ${names}`);
+  const reason = isExplained
+    ? ''
+    : `, because production's manifest does not list ${skipped.length === 1 ? 'it' : 'them'}`;
+  return `the contents of ${names} were not compared with production${reason}`;
+}
+
+/** The count of a failed check says most, then one that is too low, then one that has an expected count. */
+function rankOf({ result, data }: CheckResult): number {
+  if (result === 'fail') return 0;
+  if (!data?.expected) return 3;
+  return data.restored < data.expected.count ? 1 : 2;
+}
+
+function emptyRow(name: string, { stored, checks }: Report, subject = name): DataRow {
+  const record = stored?.newestRecords?.find(({ of }) => of === subject);
+  const newest = record ?? stored?.newestFiles?.find(({ of }) => of === subject);
+  return {
+    name,
+    restored: '',
+    size: '',
+    expected: '',
+    expectedWithUnit: '',
+    expectedFrom: '',
+    newest: newest ? formatMinute(newest.changedAt) : '',
+    newestIn: record?.column ?? '',
+    trend: null,
+    hasFailed: checks.some((one) => one.subject === subject && one.result === 'fail'),
+  };
+}
+
+const formatCount = (count: number, unit: string): string =>
+  `${formatInteger(count)} ${count === 1 ? singularOf(unit) : unit}`;
+
+function rowOf({ subject, result }: CheckResult, data: DataFact, report: Report): DataRow {
+  const { restored, unit, tables, bytes, expected } = data;
+  // A stored backup has the names of the compose file in `data`, and the node's path in `subject`.
+  const row = emptyRow(report.stored ? data.name : (subject ?? data.name), report, subject ?? data.name);
+  // "0 of 0" would look like a match.
+  if (result === 'fail' && restored === 0 && expected?.count === 0 && expected.from === 'fixtures')
+    return { ...row, restored: 'not restored', hasFailed: true };
+  return {
+    ...row,
+    restored: formatCount(restored, unit),
+    size: tables === undefined ? (bytes === undefined ? '' : formatSize(bytes)) : pluralize(tables, 'table'),
+    expected: expected ? formatInteger(expected.count) : '',
+    expectedWithUnit: expected ? formatCount(expected.count, unit) : '',
+    expectedFrom: expected ? FROM[expected.from] : '',
+    trend: buildTrend(data),
+    hasFailed: row.hasFailed || result === 'fail',
+  };
+}
+
+const TREND = { bars: 14, step: 6, height: 20 };
+
+/** The bars start at zero, so that ordinary growth does not look like a jump. */
+function buildTrend({ history = [], restored, unit }: DataFact): Trend | null {
+  const counts = [...history.map(({ count }) => count), restored].slice(-TREND.bars);
+  if (counts.length < 2) return null;
+  const most = Math.max(1, ...counts);
+  return {
+    words: `${unit} in the last ${counts.length} backups: ${counts.map(formatInteger).join('; ')}`,
+    bars: counts.map((count, index) => {
+      const height = Math.max(1, Math.round((TREND.height * count) / most));
+      return { x: index * TREND.step, y: TREND.height - height, height, isLast: index === counts.length - 1 };
+    }),
+  };
+}

@@ -1,0 +1,64 @@
+// What a failed or unproven check has found, one problem at a time, for the page and the terminal.
+import { splitReason } from '../../../../drill/verdict/verdict.ts';
+import { splitAdvice } from '../../../../model/advised-text.ts';
+import type { CheckResult } from '../../../../model/check.ts';
+import { CHECK_RULES } from '../../../../model/check-kinds.ts';
+import type { Report } from '../../schema.ts';
+
+export interface Problem {
+  readonly text: string;
+  /** The command that accepts it. */
+  readonly accept?: string | undefined;
+}
+
+/** Whether the drill tests a user's stored backup or backup job. */
+export const testsOwnBackup = ({ stored, job }: Report): boolean => (stored ?? job) !== undefined;
+
+/**
+ * Returns the differences of a failed check, if each can be read without the name of the check. That holds for the checks of a user's
+ * backup. Otherwise it returns none, and the caller shows the name and the detail.
+ */
+export function listFaults(check: CheckResult, report: Report): Problem[] {
+  const { differences, findings = [], comparison } = check;
+  const acceptable = [...findings, ...(comparison?.changes ?? [])];
+  // A TypeScript drill runs these checks too, when it restores a stored backup.
+  const isOfBackup = !isNamedByUser(check) && !Object.hasOwn(CHECK_RULES, check.kind ?? '');
+  if (!testsOwnBackup(report) && !isOfBackup && acceptable.length === 0) return [];
+  return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
+}
+
+/**
+ * Returns the reason of a verdict without advice, for views that show the advice next to its finding.
+ * @param formatMore gets the number of further problems, such as "2 more problems"
+ */
+export function briefReason(
+  { reason }: Pick<Report, 'reason'>,
+  formatMore = (more: string): string => ` (and ${more})`,
+): string {
+  const { first, more } = splitReason(reason);
+  return `${splitAdvice(first).text}${more === undefined ? '' : formatMore(more)}`;
+}
+
+/** Returns the problems that an unproven check saw, but could not attribute to the backup. */
+export const listDoubts = ({ findings = [] }: CheckResult): Problem[] =>
+  findings.filter(({ is }) => is === 'doubt');
+
+/** Whether the failures of this check are data that earlier backups or production had. A first backup has nothing to compare with. */
+export function reportsDataLoss(check: CheckResult): boolean {
+  const { comparison } = check;
+  return (
+    comparison !== undefined &&
+    (comparison.backups > 0 || comparison.production) &&
+    !reportsLostBackups(check)
+  );
+}
+
+/** Whether its only failure is that the repository has lost older backups. */
+export function reportsLostBackups({ comparison }: CheckResult): boolean {
+  const losses = comparison?.changes.filter(({ isLoss }) => isLoss) ?? [];
+  return losses.length > 0 && losses.every(({ isOfRepository }) => isOfRepository);
+}
+
+/** Whether a user chose its name. The name of a built-in check states what it wants to show, and would read as a result. */
+export const isNamedByUser = ({ kind }: CheckResult): boolean =>
+  kind === undefined || kind === 'expectation' || kind === 'own-tests';

@@ -1,0 +1,151 @@
+// What to do about each failed check, and about each problem that a check could not attribute to the backup.
+import { NOTHING_RESTORED } from '../../../model/nothing-restored.ts';
+import type { CheckResult } from '../../../model/check.ts';
+import type { CheckKind } from '../../../model/check-kinds.ts';
+import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
+import { MOST_MISSING_FILES } from '../../../support/redaction/in-full.ts';
+import { isUnresolved } from '../check-status.ts';
+import type { Report } from '../schema.ts';
+import { listDoubts, reportsDataLoss, reportsLostBackups } from './drill/problems.ts';
+
+export interface Remedy {
+  readonly advice: string;
+  /** The checks that it is for. */
+  readonly checks: readonly CheckResult[];
+  /** Set if another failure may be their cause. Their own advice would then mislead. */
+  readonly isConsequence?: boolean;
+}
+
+export const BACKUP_JOB =
+  'Check that the backup job still runs and saves new data each time, and read its log.';
+
+const READ_LOG =
+  'Run the drill with `--keep`, which leaves the lab running, and read the log of the service that failed. It may lack a variable or a secret, or its restored data may be damaged or from another version. To skip the service in drills, add it to `leave-out` in the drill file.';
+const ASK_PRODUCTION =
+  'Run the query, request or command of the failed expectation in production. If it fails there too, correct the expectation. If it succeeds there, the backup is probably incomplete: fix the backup job.';
+
+const ASK_RUNBOOK =
+  'Run the drill with `--keep`, which leaves the lab running, and check where the runbook restored the data: the application may read a different database or volume. If the data is nowhere, the backup lacks it: fix the backup job.';
+
+const FIX_RUNBOOK =
+  'Correct the runbook line that failed, and run the drill again. If the line cannot find a file from the backup, also check that the backup contains that file.';
+const FIX_JOB =
+  'Make the backup job save this data, and check that a target under `restore` in the drill file covers it.';
+
+const OF_FIRST_BACKUP =
+  'Change the backup job so that it saves what is missing. If the backup already has it, add it to `restore` in the drill file.';
+
+const LOST_BACKUPS =
+  'Older backups have been deleted from the repository; the drill reports that once for each restore target. Check the retention settings of the backup job, and who can delete backups. If they were deleted on purpose, run each `accept` command.';
+
+const KEEP_OLDER = 'Do not delete the older backups: you need them if production has lost the data, too.';
+const FIND_LAST_GOOD = 'To find the newest complete backup, run this drill with `--last-good`.';
+
+export const REPAIR =
+  'A real recovery would have the same problem. Fix the backup job or the restore procedure, and run the drill again.';
+
+const AFTER_RUNBOOK = 'The runbook error may be the cause. Fix the runbook first, and run the drill again.';
+const AFTER_BACKUP = 'The other failures above may be the cause. Fix them first, and run the drill again.';
+
+const OF_FAILED: Readonly<Partial<Record<CheckKind, string>>> = {
+  'baseline-rows': FIX_JOB,
+  'baseline-files': FIX_JOB,
+  'matches-production':
+    'Production had this data when the backup was made, so look for it in the backup. If the backup lacks it, make the backup job save it. If the backup has it, check that the compose files define its volume, and that the drill file has a target for it under `restore`. If the data is excluded on purpose, run the suggested `accept` command.',
+  'has-all':
+    'If production still has the data, fix the backup job. If the data was deleted on purpose, run the suggested `accept` command.',
+  'files-arrived': NOTHING_RESTORED,
+  'dump-loaded': NOTHING_RESTORED,
+  'database-has-rows': NOTHING_RESTORED,
+  'store-has-data': NOTHING_RESTORED,
+  'part-arrived':
+    'The restored files differ from what the drill found when it first listed the backup, so something may have written to the backup during the drill. Run the drill again when the backup job has finished. If it fails again, check the backup for damage.',
+  'swarm-of-file':
+    'The swarm may have changed while its state was being copied. Make a new backup while nobody changes the swarm, and run the drill again.',
+  'file-access':
+    'Make the backup job keep the owners and permissions of the files, for example with `cp -a` or `rsync -a`. Then make a new backup, and run the drill again.',
+  'database-intact':
+    'Keep the older backups, and run an integrity check on the production database. If that database is intact, the backup job probably copies the files of a running server: stop the server during the backup, or use a dump or the backup tool of the database.',
+  'backup-recent': BACKUP_JOB,
+  'runbook-works': FIX_RUNBOOK,
+  'whole-in-time': 'Make the restore faster, or agree on a longer RTO and set it as `rto` in the drill.',
+  'files-whole':
+    'Keep the older backups. To get a list of the damaged files, run the drill again with `--in-full list.txt`. Check those files in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup. If no intact copy exists, accept the loss with the suggested `accept` command.',
+  'rows-find-files': `Run the drill again with \`--in-full list.txt\`, which writes the names of up to ${MOST_MISSING_FILES} missing files to list.txt. Look for those files in production. If production has the files, fix the backup job: it copies the wrong directory, or only some of the files. If production lacks them too, run the suggested \`accept\` command.`,
+  'application-answers':
+    'Open the failing pages in production; the option `--in-full <file>` saves their addresses. If they work in production, run the drill with `--keep`, and look for missing data in the restored application. If they fail in production too, or fail only because the lab has no internet access, run the suggested `accept` command.',
+  'services-run': READ_LOG,
+  'own-tests':
+    'The report has the output of the command under `tests` in the drill file. To debug the tests against the restored application, run the drill with `--keep`, which leaves the lab running.',
+};
+
+/** Returns the remedies in the order of the checks, but failures that may follow from others come last. */
+export function listRemedies(report: Report): Remedy[] {
+  const failed = report.checks.filter(({ result }) => result === 'fail');
+  const adviceIfConsequence = (check: CheckResult): string | undefined => adviseOnConsequence(check, failed);
+  // A drill of an older backup may itself be a step of `--last-good`.
+  const afterLoss = report.stored?.earlier === undefined ? `${KEEP_OLDER} ${FIND_LAST_GOOD}` : KEEP_OLDER;
+  const ordered = failed.toSorted(
+    (a, b) => Number(adviceIfConsequence(a) !== undefined) - Number(adviceIfConsequence(b) !== undefined),
+  );
+  return [...groupBy(ordered, (check) => adviceIfConsequence(check) ?? adviseOnCheck(check, report))].map(
+    ([advice, checks]) => ({
+      advice: checks.some((check) => reportsDataLoss(check) && check.comparison?.backups !== 0)
+        ? `${advice} ${afterLoss}`
+        : advice,
+      checks,
+      isConsequence: checks.some((check) => adviceIfConsequence(check) !== undefined),
+    }),
+  );
+}
+
+/** A broken runbook can explain any failure but old or lost backups. Missing or damaged data can explain why expectations and tests fail. */
+function adviseOnConsequence(check: CheckResult, failed: readonly CheckResult[]): string | undefined {
+  if (isOfKind(check, 'runbook-works', 'backup-recent') || reportsLostBackups(check)) return undefined;
+  if (failed.some((one) => isOfKind(one, 'runbook-works'))) return AFTER_RUNBOOK;
+  const isDataWrong = failed.some(
+    (one) =>
+      !isOfKind(one, 'expectation', 'own-tests', 'backup-recent', 'whole-in-time') &&
+      !reportsLostBackups(one),
+  );
+  return isDataWrong && isOfKind(check, 'expectation', 'own-tests') ? AFTER_BACKUP : undefined;
+}
+
+function adviseOnCheck(check: CheckResult, report: Report): string {
+  const { kind } = identifyCheck(check);
+  if (kind === 'expectation') return adviseOnExpectation(report);
+  if (reportsLostBackups(check)) return LOST_BACKUPS;
+  if (check.comparison && !reportsDataLoss(check)) return OF_FIRST_BACKUP;
+  return (kind && OF_FAILED[kind]) ?? REPAIR;
+}
+
+function adviseOnExpectation({ checks, runbooks, job }: Report): string {
+  if (checks.some((check) => isOfKind(check, 'services-run', 'application-answers') && isUnresolved(check)))
+    return READ_LOG;
+  if (runbooks) return ASK_RUNBOOK;
+  return job
+    ? 'The restored data equals the data before the backup, so the fixtures probably do not meet this expectation. Correct the expectation or the fixtures.'
+    : ASK_PRODUCTION;
+}
+
+const IN_THE_LAB =
+  'The drill cannot tell the cause. Either the restored data is damaged, or the data has a setting that needs the internet, which the lab cannot reach. To find out, run the drill with `--keep`, which leaves the lab running, and read the log of the service. If the data is damaged, repair the backup. If the service only needs the internet, run the suggested `accept` command.';
+const OF_FOLDERS =
+  'The drill cannot tell whether the backup lacks files. Compare the directory that the backup job copies with the directory that production writes to. If they differ, fix the job. If they are the same, and the backup has all the files that production has, run the suggested `accept` command.';
+
+const NEW_DATABASE =
+  'Make sure that the backup job dumps each database that the application uses, and that the drill file loads each dump into the right database.';
+
+export const listDoubtRemedies = ({ checks }: Report): Remedy[] =>
+  [
+    ...groupBy(
+      checks.filter((check) => listDoubts(check).length > 0),
+      adviseOnDoubt,
+    ),
+  ].map(([advice, own]) => ({ advice, checks: own }));
+
+function adviseOnDoubt(check: CheckResult): string {
+  if (isOfKind(check, 'no-new-database')) return NEW_DATABASE;
+  return isOfKind(check, 'rows-find-files', 'folders-in-use') ? OF_FOLDERS : IN_THE_LAB;
+}

@@ -1,0 +1,141 @@
+// Writes reports to disk, each file whole.
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
+import path from 'node:path';
+import { JOURNAL_VERSION, type JournalEvent } from '../../drill/events.ts';
+import type { Approval } from '../../model/approval.ts';
+import { runNameAt } from '../../support/clock.ts';
+import { reasonOf, usage } from '../../support/errors.ts';
+import { replaceLink, writeAtomically } from '../../support/write-file.ts';
+import { globSync } from '../../support/backports/backports.ts';
+import { readAccounting } from './accounting.ts';
+import { FAILURE_PAGES } from './failures.ts';
+import { renderFailure, renderIndex, renderReport } from './html.ts';
+import { parseJournal, selectEvents } from './journal-reader.ts';
+import { renderJunit } from './junit.ts';
+import { cleanJournal } from './published/journal.ts';
+import { buildReadableReport, reportUnreadable } from './readable-report.ts';
+import { buildRun } from './run.ts';
+import type { Report, Run } from './schema.ts';
+
+export const JOURNAL_FILE = 'journal.jsonl';
+const RUN_HINT = 'Pass the directory of a run, e.g. reports/latest.';
+
+/**
+ * Builds the report of the journal in `dir`, and writes nothing. Passwords and rows in the journal of an older release are left out.
+ * @throws DrillError `usage` when `dir` contains no journal, or one of another version
+ */
+export async function readDrillReport(dir: string): Promise<Report> {
+  const journal = path.join(dir, JOURNAL_FILE);
+  const name = path.basename(path.resolve(dir));
+  let text: string;
+  try {
+    text = await readFile(journal, 'utf8');
+  } catch (error) {
+    if (isMissing(error))
+      throw usage(
+        `the directory "${dir}" contains no ${JOURNAL_FILE}, so it is not the report directory of a drill`,
+        'Pass the report directory of a run, e.g. reports/latest, or of one drill in that run.',
+      );
+    return reportUnreadable(`${JOURNAL_FILE} can't be read: ${reasonOf(error)}`, { name });
+  }
+  const { events, damagedLines } = parseJournal(cleanJournal(text)?.text ?? text);
+  requireVersion(events, journal);
+  const at = (await stat(journal)).mtime.toISOString();
+  return buildReadableReport(events, { name, at, damagedLines });
+}
+
+/**
+ * Writes report.json and report.html next to the journal in `dir`.
+ * @param approval as for `renderReport`
+ * @param run name of the run; null if it has no page. Default: that of the directory
+ * @throws as `readDrillReport`
+ */
+export async function writeDrillReport(
+  dir: string,
+  approval?: Approval | null,
+  run?: string | null,
+): Promise<Report> {
+  const report = await readDrillReport(dir);
+  await writeAtomically(path.join(dir, 'report.json'), toJson(report));
+  const named = run === undefined ? path.basename(path.dirname(await realpath(dir))) : run;
+  await writeAtomically(path.join(dir, 'report.html'), renderReport(report, approval, named));
+  return report;
+}
+
+/** Builds the report of a run from its journals, and writes nothing. @throws as `writeRunReport` */
+export async function readRunReport(runDir: string): Promise<Run> {
+  return buildRun(await Promise.all(requireDrills(runDir).map(readDrillReport)));
+}
+
+/**
+ * Writes the reports of every drill in `runDir`, and its run.json, index.html, junit.xml and a page for each
+ * kind of failure. Points the link `latest` next
+ * to it at it. Rebuilds every report: the same journal always gives the same report.
+ * @throws DrillError `usage` when no directory in `runDir` contains a journal, or one has a journal of another version
+ */
+export async function writeRunReport(runDir: string, approval?: Approval | null): Promise<Run> {
+  const drills = requireDrills(runDir);
+  const run = buildRun(await Promise.all(drills.map((drill) => writeDrillReport(drill, approval))));
+  const target = await realpath(runDir);
+  await writeAtomically(path.join(runDir, 'run.json'), toJson(run));
+  await writeAtomically(
+    path.join(runDir, 'index.html'),
+    renderIndex(run, path.basename(target), approval, readAccounting(runDir)),
+  );
+  await writeFailurePages(run, runDir, path.basename(target), approval);
+  await writeAtomically(path.join(runDir, 'junit.xml'), renderJunit(run));
+  await updateLatestLink(target, run);
+  return run;
+}
+
+/** Writes one page for each kind of failure, and removes those of an earlier report of this run. */
+async function writeFailurePages(
+  { failures }: Run,
+  runDir: string,
+  name: string,
+  approval?: Approval | null,
+): Promise<void> {
+  await rm(path.join(runDir, FAILURE_PAGES), { recursive: true, force: true });
+  await mkdir(path.join(runDir, FAILURE_PAGES));
+  for (const failure of failures)
+    await writeAtomically(path.join(runDir, failure.page), renderFailure(failure, name, approval));
+}
+
+/** Reports are only right for the journal version that this program writes: other versions name phases and fields differently. */
+function requireVersion(events: readonly JournalEvent[], file: string): void {
+  const version = selectEvents(events, 'plan')[0]?.journal ?? JOURNAL_VERSION;
+  if (version !== JOURNAL_VERSION)
+    throw usage(
+      `${file}: the journal is in format ${version}, but this swarm-drill reads only format ${JOURNAL_VERSION}`,
+      version > JOURNAL_VERSION
+        ? 'A newer swarm-drill wrote this journal. Upgrade swarm-drill, and repeat this command.'
+        : 'An older swarm-drill wrote this journal. Rebuild the report with that older release, or run the drill again.',
+    );
+}
+
+/** Returns the directories of the drills in `runDir`. @throws DrillError `usage` if there are none */
+export function requireDrills(runDir: string, hint = RUN_HINT): string[] {
+  const journals = globSync(`*/${JOURNAL_FILE}`, { cwd: runDir });
+  if (journals.length > 0) return journals.sort().map((journal) => path.join(runDir, path.dirname(journal)));
+  const exists = existsSync(runDir);
+  throw usage(
+    `${runDir}: ${exists ? `no subdirectory contains a ${JOURNAL_FILE}` : 'no such directory'}`,
+    hint,
+  );
+}
+
+/** Compares when drills began with run names, which are start times: neither rebuilding nor merging old runs makes them the latest. */
+async function updateLatestLink(runDir: string, { drills }: Run): Promise<void> {
+  const link = path.join(path.dirname(runDir), 'latest');
+  const name = path.basename(runDir);
+  const present = await readlink(link).catch(() => undefined);
+  const began = drills.map(({ startedAt }) => runNameAt(startedAt)).sort();
+  const newer = present !== undefined && present !== name && present.slice(0, 20) > (began.at(-1) ?? name);
+  if (newer && existsSync(link)) return;
+  await replaceLink(link, name);
+}
+
+export const toJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+const isMissing = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && ['ENOENT', 'ENOTDIR'].includes(String(error.code));

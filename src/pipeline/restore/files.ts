@@ -1,0 +1,175 @@
+// Puts files of a backup into a volume or a directory of a node, and compares what has arrived with what the store lists.
+import type { Readable } from 'node:stream';
+import { crc32 } from 'node:zlib';
+import { fileCounter } from '../verify/trends/count-files.ts';
+import { openDump } from '../../databases/common/dump-format.ts';
+import { outputOrThrow } from '../../lab/containers/sidecar.ts';
+import { runAsRoot, type Volume } from '../../lab/containers/volume.ts';
+import type { Counted } from '../../model/contents.ts';
+import { openDecrypted } from '../../sources/archives/decrypt.ts';
+import type { Packed, RunRestore, StoredEntry, StoredItem } from '../../sources/store.ts';
+import { linesOf } from '../../sources/tool.ts';
+import { finding } from '../../support/errors.ts';
+import { streamProgram } from '../../support/program/command.ts';
+import { STACK_LABEL } from '../../lab/swarm/service/service-spec.ts';
+import { homeOf, type Session } from '../deploy/session.ts';
+import { commonFolders } from '../locate/search/top-folder.ts';
+import { type Tops, topsCollector } from '../locate/top-folders.ts';
+import { iterate } from '../../support/backports/backports.ts';
+import { fillDirectory, unpackCommand } from './unpack.ts';
+import { askOwn } from '../../support/own-question.ts';
+import { fillInContainer } from './tool-in-container.ts';
+
+/**
+ * Creates a volume, or a directory of the node, for the data of these services. The volume is always a local one: the lab can't reach
+ * production's shares.
+ * @param name full name of the volume, or path of the directory
+ */
+export async function createDestination(
+  session: Session,
+  services: readonly string[],
+  name: string,
+): Promise<Volume> {
+  const node = homeOf(session, services);
+  const stack = session.stacks.find((one) =>
+    one.services.some(({ fullName }) => services.includes(fullName)),
+  );
+  if (name.startsWith('/')) await node.exec(['mkdir', '-p', name]);
+  else
+    await node.engine.volumes.create({
+      Name: name,
+      Labels: stack?.project ? {} : { [STACK_LABEL]: stack?.name ?? '' },
+    });
+  return { swarm: session.swarm, node, name };
+}
+
+/** Where its files are on this machine, if the lab's disks are. */
+export const localDirectory = ({ swarm, node, name }: Volume): string | undefined =>
+  swarm.localDirectory(node, name);
+
+/** A tool restores by itself where the volume is on this machine: it keeps more than a tar, and says what it could not restore. */
+export async function fill(volume: Volume, item: StoredItem): Promise<void> {
+  const directory = localDirectory(volume);
+  if (item.restoreTo && directory !== undefined)
+    return fillDirectory(directory, await item.packed(), item.restoreTo);
+  const inContainer: RunRestore = async (command) => fillInContainer(volume, await item.packed(), command);
+  // After a failure, the tar shows whether the container was at fault, or else gives the reason.
+  if (volume.swarm.isThisMachine(volume.node) && (await item.restoreBy?.(inContainer))) return;
+  if (item.kind === 'directory') return unpack(volume, await item.open(), await item.packed());
+  const { kind, stream } = await openDump(await openDecrypted(item), item.path);
+  if (kind === 'tar') return unpack(volume, stream);
+  stream.destroy();
+  throw finding(`${item.path} is neither a directory nor a tar archive`, {
+    code: 'not-files',
+    hint: 'In the drill file, find the entry under `restore` that reads this file. Point it to a directory in the backup, or to a tar archive of the files.',
+  });
+}
+
+/** @throws DrillError `not-unpacked` with tar's own reason */
+async function unpack(
+  volume: Volume,
+  tar: Readable,
+  packed: Packed = { root: '.', members: [] },
+): Promise<void> {
+  const argv = unpackCommand('/volume', packed);
+  outputOrThrow('tar', volume.node, 'not-unpacked', await runAsRoot(volume, '/volume', argv, { input: tar }));
+}
+
+export interface Arrived {
+  readonly compared: number;
+  readonly differences: readonly string[];
+  /** Set for a tar, whose entries the store does not list: they were counted, and not compared. */
+  readonly isUnlisted?: true;
+  /** What is there now. */
+  readonly counted: Counted;
+  /** The folder that all files are in, as a path in the volume; empty if there is none. */
+  readonly top: string;
+  /** Undefined for a single file. */
+  readonly tops?: Tops | undefined;
+}
+
+/** Prints what `compareListing` reads. */
+export const LIST = ['-mindepth', '1', '-printf', '%y %s %U %G %m %P\\0'];
+/** The same for a single file. */
+export const LIST_FILE = ['-maxdepth', '0', '-printf', '%y %s %U %G %m %f\\0'];
+const TYPES: Readonly<Record<string, StoredEntry['type']>> = { f: 'file', d: 'directory', l: 'symlink' };
+
+function readEntry(line: string): StoredEntry {
+  const [, kind = '', bytes, uid, gid, mode = '', path = ''] =
+    /^(\S+) (\d+) (\d+) (\d+) (\d+) ([^]*)$/.exec(line) ?? [];
+  return {
+    path,
+    type: TYPES[kind] ?? 'other',
+    bytes: Number(bytes),
+    uid: Number(uid),
+    gid: Number(gid),
+    mode: Number.parseInt(mode, 8),
+  };
+}
+
+/** Names that are no text are written in several ways. */
+const nameOf = ({ path }: StoredEntry): string => path.replaceAll(/[?\x80-\uffff]+/g, '?');
+const describe = ({ type, bytes, uid, gid, mode }: StoredEntry): string =>
+  `${type === 'file' ? `${bytes} bytes` : type} (owner ${uid}:${gid}${type === 'symlink' ? '' : `, mode ${mode.toString(8)}`})`;
+
+function describeDifference(listed: StoredEntry, found: StoredEntry | undefined): string {
+  if (!found) return `${listed.path}: is missing`;
+  return describe({ ...listed, bytes: found.bytes }) === describe(found)
+    ? `the file "${listed.path}" has ${found.bytes} bytes after the restore, but the backup lists ${listed.bytes} bytes`
+    : `${listed.path}: the backup lists ${describe(listed)}, but the restore has ${describe(found)}`;
+}
+
+/** Compares size, owner and mode of each entry with what the store lists. */
+export async function compareArrived(volume: Volume, entries: Iterable<StoredEntry>): Promise<Arrived> {
+  const directory = localDirectory(volume);
+  const read = (listing: Readable): Promise<Arrived> => compareListing(listing, entries);
+  // A container would start only when all that was written is on the disk.
+  const own = directory && (await read(streamProgram('find', [directory, ...LIST])).catch(() => undefined));
+  if (own) return own;
+  const listed = await runAsRoot(volume, '/volume:ro', ['find', '/volume', ...LIST], { read });
+  return askOwn('list the restored files', async () =>
+    outputOrThrow('find', volume.node, 'volume-unreadable', listed),
+  );
+}
+
+/** Remembers one number for each entry that it expects: a list of a million files would take a gigabyte. */
+export async function compareListing(listing: Readable, entries: Iterable<StoredEntry>): Promise<Arrived> {
+  const expected = new Map<number, number>();
+  /** Returns how many entries with this number are expected then: several may have the same. */
+  const count = (entry: StoredEntry, change: 1 | -1): number => {
+    const number = crc32(`${nameOf(entry)}\0${describe(entry)}`);
+    const left = (expected.get(number) ?? 0) + change;
+    if (left === 0) expected.delete(number);
+    else expected.set(number, left);
+    return left;
+  };
+  let compared = 0;
+  for (const entry of entries) compared += Number(count(entry, 1) > 0);
+  const hasList = compared > 0;
+  const others = new Map<string, StoredEntry>();
+  const counter = fileCounter();
+  const collector = topsCollector();
+  let folders: readonly string[] | undefined;
+  for await (const line of linesOf(listing, 'utf8', '\0')) {
+    const found = readEntry(line);
+    counter.add(found);
+    collector.add(found);
+    if (found.type !== 'directory') folders = commonFolders(folders, found.path);
+    // The store has no list of what is in a tar: everything in it has arrived.
+    if (!hasList) compared++;
+    else if (count(found, -1) < 0) others.set(nameOf(found), found);
+  }
+  const missing = iterate(expected.size > 0 ? entries : []).filter((entry) => count(entry, -1) >= 0);
+  // Pipes, sockets and devices have no data, and restic leaves them out of its tars.
+  const differences = missing
+    .filter(({ type }) => type !== 'other')
+    .map((entry) => describeDifference(entry, others.get(nameOf(entry))));
+  return {
+    compared,
+    ...(!hasList && { isUnlisted: true }),
+    differences: differences.toArray(),
+    counted: counter.counted(),
+    top: (folders ?? []).join('/'),
+    tops: collector.tops(),
+  };
+}

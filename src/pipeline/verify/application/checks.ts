@@ -1,0 +1,177 @@
+// The checks that a restored application can live with its data. They need no line in the drill, and know no application by name.
+import type { TablesByDatabase } from '../../../databases/list-tables.ts';
+import type { Check, Observation } from '../../../model/check.ts';
+import { DrillError, reasonOf } from '../../../support/errors.ts';
+import { once } from '../../../support/once.ts';
+import { currentSignal, reportFact, step } from '../../../support/trace.ts';
+import type { RestoredApplication } from './application.ts';
+import { excusing, type Judged, NO_FILES, type Past, readPast, type Remembering } from './findings.ts';
+import { judgeFolders, thingOf } from './folders-in-use.ts';
+import { checkFiles } from './judge-files.ts';
+import { checkDatabases } from './new-databases.ts';
+import { checkRows } from './rows/rows-find-files.ts';
+import { judgeAnswers, judgeServices } from './services/judge-services.ts';
+import { awaitStartUp, lookWithData, lookWithoutData } from './services/look.ts';
+import type { Seen } from './services/seen.ts';
+import { surveyFolders } from './survey.ts';
+
+/** The checks of rows and files, which only read. The first of them starts all three, side by side. */
+export function checksOfData(application: RestoredApplication, memory: Remembering): Check[] {
+  if (!application.findFolders) return [];
+  const observe = async (subject: string, judge: (past: Past) => Promise<Judged>): Promise<Observation> => {
+    const past = await readPast(subject, memory);
+    return judge(past)
+      .then((judged) => explainNoFiles(judged, application))
+      .then(past.conclude, notMade);
+  };
+  const all = onceAsStep('read the restored files and rows', async () => {
+    const survey = surveyFolders(application);
+    // Each check reports that for itself.
+    survey.catch(() => undefined);
+    const [files, rows, folders] = await Promise.all([
+      observe('/files', (past) => checkFiles(application, past)),
+      observe('/rows', async (past) => {
+        // A row's file could belong in any of the folders.
+        const { isAll } = await findComplete(application);
+        return checkRows(
+          application,
+          survey,
+          excusing(past, () => isAll),
+        );
+      }),
+      observe('/folders', async (past) => {
+        const things = (await findComplete(application)).folders.map(thingOf);
+        return judgeFolders(
+          (await survey).folders,
+          excusing(past, ({ thing }) => things.includes(thing)),
+        );
+      }),
+    ]);
+    const surveyed = await survey.catch(() => undefined);
+    return { files, rows, folders, surveyed: surveyed?.folders ?? [] };
+  });
+  const files: Check = {
+    kind: 'files-whole',
+    name: 'files have a valid format',
+    required: true,
+    doesNotProve: 'that each file has the contents that it had, or anything about those that were not read',
+    covers: [],
+    observe: async () => (await all()).files,
+  };
+  const rows: Check = {
+    kind: 'rows-find-files',
+    name: 'files referenced in the database exist',
+    required: true,
+    doesNotProve:
+      'that a column has its files if fewer than five of them were restored, or if it does not have their names',
+    covers: [],
+    observe: async () => (await all()).rows,
+  };
+  const folders: Check = {
+    kind: 'folders-in-use',
+    name: 'recent files are in the backup',
+    required: true,
+    doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
+    covers: [],
+    async observe() {
+      const { surveyed, folders: observation } = await all();
+      for (const { entry, newest } of surveyed)
+        if (entry !== undefined && newest !== undefined)
+          reportFact({ event: 'newest-file', of: entry, changedAt: new Date(newest).toISOString() });
+      return observation;
+    },
+  };
+  return [files, rows, folders];
+}
+
+/** If the summary lists restored files, "no files" needs a reason. */
+async function explainNoFiles(judged: Judged, { findSkipped }: RestoredApplication): Promise<Judged> {
+  if (judged.detail !== NO_FILES) return judged;
+  const reasons = ((await findSkipped?.()) ?? []).map(
+    ({ name, service }) =>
+      `"${name}" was skipped, because the database service "${service}" mounts it, so the drill treats it as the storage of that database`,
+  );
+  return { ...judged, detail: [NO_FILES, ...reasons].join('; ') };
+}
+
+/** Returns the folders that have all of production's files. That excuses absent files, but not broken ones: only a sample is hashed. */
+async function findComplete({ findFolders, isAsInProduction }: RestoredApplication) {
+  const all = (await findFolders?.()) ?? [];
+  const matches = await Promise.all(all.map(async (folder) => isAsInProduction?.(folder)));
+  const folders = all.filter((_, index) => matches[index] === true);
+  return { folders, isAll: all.length > 0 && folders.length === all.length };
+}
+
+/** @param loaded what each server had before the application started */
+export const checkOfDatabases = (
+  application: RestoredApplication,
+  loaded: ReadonlyMap<string, TablesByDatabase>,
+  memory: Remembering,
+): Check => ({
+  kind: 'no-new-database',
+  name: 'the application sets up no new database',
+  required: true,
+  doesNotProve: 'that it reads the restored database, or that it creates none later',
+  covers: [],
+  observe: once(async () => {
+    const [past, ofServices] = await Promise.all([
+      readPast('/databases', memory),
+      readPast('/services', memory),
+    ]);
+    return awaitStartUp(application, ofServices.usual)
+      .then(() => checkDatabases(application.session, loaded, past))
+      .then(past.conclude, notMade);
+  }),
+});
+
+/** What the drill itself can't do is never the fault of the backup. Only a server's refusal leaves the verdict as it is. */
+function notMade(error: unknown): Observation {
+  currentSignal().throwIfAborted();
+  if (!(error instanceof DrillError) || error.blame !== 'finding') return failedItself(error);
+  const text = `the check could not run: ${reasonOf(error)}`;
+  return { unproven: text, isOpen: true, findings: [{ text, is: 'remark' }] };
+}
+
+function failedItself(error: unknown): Observation {
+  currentSignal().throwIfAborted();
+  return { unproven: `the check itself failed: ${reasonOf(error)}` };
+}
+
+const onceAsStep = <T>(name: string, work: () => Promise<T>): (() => Promise<T>) =>
+  once(() => step(name, work));
+
+/** The checks of services and pages. They come after all that reads the data: a request may change it, and a doubt empties the volumes. */
+export function checksOfServices(application: RestoredApplication, memory: Remembering): Check[] {
+  const judgeBoth = async () => {
+    const [ofServices, ofPages] = await Promise.all([
+      readPast('/services', memory),
+      readPast('/pages', memory),
+    ]);
+    const looked = await lookWithData(application, { services: ofServices.usual, pages: ofPages.usual });
+    const lookAtEmpty = (doubtful: readonly Seen[]) =>
+      lookWithoutData(application, [...new Set(doubtful.map(({ service }) => service))]);
+    const services = await judgeServices(looked, { application, past: ofServices, lookAtEmpty });
+    const answers = await judgeAnswers(looked, { application, past: ofPages, lookAtEmpty });
+    return { services: await ofServices.conclude(services), answers: await ofPages.conclude(answers) };
+  };
+  const all = onceAsStep('look at the services and their pages', () =>
+    judgeBoth().catch((error: unknown) => ({ services: failedItself(error), answers: failedItself(error) })),
+  );
+  const run: Check = {
+    kind: 'services-run',
+    name: 'services run',
+    required: true,
+    doesNotProve: 'that the services work correctly: use `expect` to test that',
+    covers: ['services', 'tasks'],
+    observe: async () => (await all()).services,
+  };
+  const answer: Check = {
+    kind: 'application-answers',
+    name: 'the application answers HTTP requests',
+    required: true,
+    doesNotProve: 'that the pages show the data, or anything behind a sign-in: use `expect` to test that',
+    covers: [],
+    observe: async () => (await all()).answers,
+  };
+  return [run, answer];
+}

@@ -1,0 +1,136 @@
+// What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
+import { advised, joinAdvised } from '../../../model/advised-text.ts';
+import { acceptCommand, readAccepted } from '../trends/accepted.ts';
+import { contentsFile, readContents, rememberContents } from '../trends/remembered.ts';
+import { toDrillFile } from '../../../drill/file-name.ts';
+import type { Exclusion, FindingFact, Observation } from '../../../model/check.ts';
+import type { Accepted, Contents } from '../../../model/contents.ts';
+import { utcNow } from '../../../support/clock.ts';
+
+export interface Finding {
+  /** What `accept` calls it: `attachment.uuid`, `web:80`. */
+  readonly thing: string;
+  readonly text: string;
+  /** What to do, if the usual advice of its check does not fit. */
+  readonly advice?: string | undefined;
+  readonly is: FindingFact['is'];
+  /** How much is wrong. */
+  readonly number: number;
+  /** An acceptance of so many covers it. Default: `number`. */
+  readonly coveredBy?: number;
+}
+
+/** For absent files or rows, if the restore matches production's manifest. */
+export const excuse = (text: string): FindingFact => ({
+  text: `${text} (the same in production, according to its manifest)`,
+  is: 'remark',
+});
+
+/** Returns a `Past` that also turns the findings into remarks that production shares. */
+export const excusing = (past: Past, isShared: (finding: Finding) => boolean): Past => ({
+  ...past,
+  settle: (finding) =>
+    finding.is !== 'remark' && isShared(finding)
+      ? { ...finding, ...excuse(finding.text) }
+      : past.settle(finding),
+});
+
+/** Where the drills of one file keep what they know. */
+export interface Remembering {
+  readonly drillFile: string;
+  /** The directory of all runs; undefined: nothing is known, and nothing is kept. */
+  readonly reports: string | undefined;
+  /** Whether tonight says nothing about later nights, as with an older backup. */
+  readonly isAside?: boolean;
+}
+
+/** What a check notes for the next drill, by thing. No name of a file or a page is in it. */
+export type Usual = Readonly<Record<string, string>>;
+
+export interface Judged {
+  readonly findings: readonly Finding[];
+  readonly usual: Usual;
+  /** Things of which nothing is wrong tonight: what was accepted of them before is over. */
+  readonly sound?: readonly string[];
+  readonly compared: number;
+  /** What was seen, for a check that passes, or that had nothing to compare. */
+  readonly detail: string;
+  readonly excluded?: readonly Exclusion[];
+}
+
+/** What earlier drills know about the subject of one check. */
+export interface Past {
+  readonly usual: Usual;
+  /** Returns the finding as a remark if somebody has accepted it. */
+  readonly settle: (finding: Finding) => Finding;
+  /** Keeps tonight for the next drill, and for `accept`. */
+  readonly conclude: (judged: Judged) => Promise<Observation>;
+}
+
+/** @param subject its name among the contents; with a slash in front, no service or volume has it */
+export async function readPast(subject: string, { drillFile, reports, isAside }: Remembering): Promise<Past> {
+  const drill = toDrillFile(drillFile).name;
+  const file = reports && contentsFile(reports, drill);
+  const nights = file === undefined ? [] : ((await readContents(file))[subject] ?? []);
+  const accepted = (await readAccepted(drillFile)).filter(
+    (one) => one.of === subject && !isOver(one, nights),
+  );
+  return {
+    usual: nights.at(-1)?.definitions ?? {},
+    settle(finding) {
+      const { thing, text, is, number, coveredBy = number } = finding;
+      const consent = accepted.findLast(({ name, now }) => name === thing && coveredBy <= (now ?? 0));
+      return consent && is !== 'remark'
+        ? { ...finding, is: 'remark', text: `${text} (accepted: ${consent.because})`, advice: undefined }
+        : finding;
+    },
+    async conclude(judged) {
+      if (file !== undefined && isAside !== true)
+        await rememberContents(file, { [subject]: [toNight(judged)] });
+      return observe(judged, (thing) => acceptCommand(drill, thing, reports));
+    },
+  };
+}
+
+const isOver = ({ name, takenAt }: Accepted, nights: readonly Contents[]): boolean =>
+  nights.some((night) => night.takenAt > takenAt && night.flaws[name] === 0);
+
+const toNight = ({ findings, usual, sound = [] }: Judged): Contents => ({
+  takenAt: utcNow(),
+  backup: '',
+  release: '',
+  amounts: {},
+  flaws: Object.fromEntries(sound.map((thing) => [thing, 0])),
+  definitions: usual,
+  losses: findings
+    .filter(({ is }) => is !== 'remark')
+    .map(({ thing, number }) => ({ kind: 'flaws', name: thing, before: 0, now: number })),
+});
+
+/** More of them would only repeat each other. */
+const MOST = 50;
+const WORST_FIRST = { fault: 0, doubt: 1, remark: 2 };
+
+function observe(judged: Judged, accept: (thing: string) => string): Observation {
+  const { compared, detail, excluded = [] } = judged;
+  const findings = judged.findings
+    .toSorted((a, b) => WORST_FIRST[a.is] - WORST_FIRST[b.is])
+    .slice(0, MOST)
+    .map(({ thing, text, advice, is }) => ({
+      text: advice === undefined ? text : advised(text, advice),
+      is,
+      ...(is !== 'remark' && { accept: accept(thing) }),
+    }));
+  const textsOf = (kind: Finding['is']): string[] =>
+    findings.flatMap(({ text, is }) => (is === kind ? text : []));
+  const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
+  if (faults[0] !== undefined)
+    return { compared, differences: faults, detail: faults[0], excluded, findings };
+  if (doubts.length > 0) return { unproven: joinAdvised(doubts), findings };
+  return compared === 0
+    ? { unproven: detail, isOpen: true, findings }
+    : { compared, differences: [], detail, excluded, findings };
+}
+
+/** Why a check of the application's files does not apply. */
+export const NO_FILES = 'there are no application files to check';

@@ -1,0 +1,198 @@
+// Decides whether broken files are a finding. Every real library has a few broken pictures; no application can spare a repository or a database.
+import { count } from '../../../support/count.ts';
+import { noteInFull } from '../../../support/redaction/in-full.ts';
+import { formatShare, formatSize } from '../../../support/size.ts';
+import { asWallTime, type RestoredApplication } from './application.ts';
+import { type Finding, type Judged, NO_FILES, type Past } from './findings.ts';
+import { describeShare } from './describe-share.ts';
+import { type FileKind, type FormatsRead, type KindRead, readFormats } from './formats/read-formats.ts';
+import {
+  findUnreadableKinds,
+  hasLostFormat,
+  judgeLostFormats,
+  readBaseline,
+  type SampledFolder,
+} from './lost-formats.ts';
+
+/** Of the restore's time. */
+const SHARE_OF_TIME = 0.1;
+
+/** Reads the folders side by side. @throws DrillError if a folder can't be read */
+export async function checkFiles(application: RestoredApplication, past: Past): Promise<Judged> {
+  const folders = (await application.findFolders?.()) ?? [];
+  const seconds = application.seconds * SHARE_OF_TIME;
+  const writtenSince = asWallTime(application.startedAt);
+  const all = await Promise.all(
+    folders.map(async ({ name, volume, except, listed }): Promise<FolderRead> => {
+      const turn = Number(past.usual[turnOf(name)] ?? 0);
+      const { tracked } = readBaseline(past.usual, name);
+      const read = await readFormats(volume, { seconds, turn, tracked, writtenSince, except });
+      for (const { path, reason } of read.examples) noteInFull(`${name}/${path}: ${reason}`);
+      for (const { path } of Object.values(read.tracked).filter(hasLostFormat))
+        noteInFull(`${name}/${path}: its format is no longer recognised`);
+      return { name, read, isPart: listed !== undefined };
+    }),
+  );
+  return judgeFiles(all, past);
+}
+
+export interface FolderRead extends SampledFolder {
+  readonly read: Omit<FormatsRead, 'examples'>;
+}
+
+const turnOf = (folder: string): string => `turn of ${folder}`;
+
+/** Of these, one is too many. */
+const WHOLE: readonly FileKind[] = ['repositories', 'databases'];
+/** While nothing is known of a library, a few broken files and three in a hundred are usual. */
+const AT_FIRST = { files: 2, share: 0.03 };
+/** Counts of earlier nights that are kept: enough to know a small share, and to follow a change. */
+const REMEMBERED = 100_000;
+
+export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'conclude'>): Judged {
+  const kinds = folders.flatMap(({ name, read }) =>
+    (Object.entries(read.kinds) as [FileKind, KindRead][]).map(([kind, counted]) =>
+      judgeKind(name, kind, counted, past),
+    ),
+  );
+  const sum = (of: (kind: KindRead) => number): number =>
+    kinds.reduce((total, { counted }) => total + of(counted), 0);
+  const [all, read] = [sum((one) => one.all), sum((one) => one.read)];
+  const bytes = (key: 'all' | 'read'): number =>
+    folders.reduce((total, one) => total + one.read.bytes[key], 0);
+  const share = `read ${read.toLocaleString('en')} of ${all.toLocaleString('en')} files, with ${formatShare(bytes('read') / bytes('all'))} of ${formatSize(bytes('all'))}`;
+  const unrecognised = folders.reduce((total, one) => total + one.read.unrecognised, 0);
+  const formats = folders.map((folder) => judgeLostFormats(folder, past));
+  const findings = [...kinds, ...formats].flatMap(({ finding }) => finding ?? []);
+  const hasFault = findings.some(({ is }) => is === 'fault');
+  const unreadable = hasFault ? [] : folders.flatMap(findUnreadableKinds);
+  // These were compared with an earlier drill.
+  const lost = formats.reduce(
+    (total, { finding }) => total + (finding?.is === 'fault' ? finding.number : 0),
+    0,
+  );
+  return {
+    findings: [...findings, ...unreadable, ...folders.flatMap(listWarnings)].sort(
+      (a, b) => b.number - a.number,
+    ),
+    usual: Object.fromEntries([
+      ...folders.map(({ name, read: { turn } }) => [turnOf(name), String(turn)] as const),
+      ...kinds.flatMap(({ thing, usual }) => (usual === undefined ? [] : [[thing, usual] as const])),
+      ...formats.flatMap(({ usual }) => Object.entries(usual)),
+    ]),
+    sound: [
+      ...kinds.filter(({ counted }) => counted.broken === 0 && counted.read === counted.all),
+      ...formats.filter(({ finding }) => !finding),
+    ].map(({ thing }) => thing),
+    // A good stylesheet must not earn a pass for a volume of unreadable pictures.
+    compared: unreadable.length > 0 ? 0 : read - unrecognised + Math.min(lost, unrecognised),
+    detail: unreadable[0]?.text ?? describeRead({ all, read, unrecognised }, share),
+    excluded: [
+      { what: 'files that other drills check in rotation', count: all - read },
+      { what: 'files of unknown format', count: Math.max(0, unrecognised - lost) },
+    ],
+  };
+}
+
+/** Complaints of a checker that show no loss of data. */
+const listWarnings = ({ name, read: { blocks, staleIndexes } }: FolderRead): Finding[] =>
+  [
+    {
+      number: blocks,
+      text: `${name} has ${count(blocks, 'file')} that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong`,
+    },
+    {
+      number: staleIndexes,
+      text: `${name} has ${count(staleIndexes, 'SQLite database')} with a full-text index that differs from its table: rebuild the index if searches miss rows`,
+    },
+  ].flatMap((warning) => (warning.number > 0 ? { ...warning, thing: name, is: 'remark' } : []));
+
+function describeRead(
+  { all, read, unrecognised }: Readonly<Record<'all' | 'read' | 'unrecognised', number>>,
+  share: string,
+): string {
+  if (all === 0) return NO_FILES;
+  if (read === 0) return 'no file could be read within the time budget';
+  if (read === unrecognised) return `no known format among the ${count(read, 'file')} read`;
+  const extent =
+    read === all
+      ? `read all ${all.toLocaleString('en')} files`
+      : `${share}: the newest, and the rest in rotation`;
+  return unrecognised === 0
+    ? extent
+    : `${extent}; ${unrecognised.toLocaleString('en')} of unknown format could not be checked`;
+}
+
+/** @returns also what is usual from now on: `<broken> <read>` */
+function judgeKind(folder: string, kind: FileKind, counted: KindRead, past: Omit<Past, 'conclude'>) {
+  const { broken, read } = counted;
+  const thing = `${kind} of ${folder}`;
+  const before = past.usual[thing];
+  const [had = 0, of = 0] = before?.split(' ').map(Number) ?? [];
+  const most = WHOLE.includes(kind) ? 0 : mostUsual(read, of > 0 ? { had, of } : undefined);
+  const text = describeBroken(folder, kind, counted);
+  const found: Finding = {
+    thing,
+    text: broken > most && of > 0 && most > 0 ? `${text}; ${had} of ${of} were in earlier drills` : text,
+    is: broken > most ? 'fault' : 'remark',
+    number: broken,
+  };
+  const finding = broken === 0 ? undefined : past.settle(found);
+  // What was accepted is the new measure.
+  const weight = finding?.is !== found.is && finding ? 0 : Math.min(1, REMEMBERED / Math.max(1, of));
+  const usual =
+    finding?.is === 'fault'
+      ? before
+      : `${Math.round(had * weight + broken)} ${Math.round(of * weight + read)}`;
+  return { thing, counted, finding, usual };
+}
+
+/** Returns how many of so many files may be broken. Each night reads others: chance alone stays below four standard deviations. */
+function mostUsual(read: number, before: { readonly had: number; readonly of: number } | undefined): number {
+  // Where there are only two, both are more than a few.
+  const few = Math.min(AT_FIRST.files, Math.max(1, read - 1));
+  if (!before) return Math.max(few, read * AT_FIRST.share);
+  const expected = (before.had / before.of) * read;
+  // The less was read before, the less a clean night says.
+  const unseen = Math.min((few * read) / before.of, read * AT_FIRST.share);
+  return Math.max(few, unseen, expected + 4 * Math.sqrt(expected * (1 - before.had / before.of)));
+}
+
+const NAMED_FOLDERS = 3;
+
+function describeBroken(
+  folder: string,
+  kind: FileKind,
+  { all, read, broken, zeros, folders }: KindRead,
+): string {
+  const tops = Object.entries(folders)
+    .filter(([top]) => top !== '.')
+    .sort(([, a], [, b]) => b - a)
+    .map(([top]) => top);
+  const named = tops.slice(0, NAMED_FOLDERS).map((top) => `"${top}"`);
+  const where =
+    tops.length === 0
+      ? ''
+      : ` (in the ${tops.length === 1 ? 'subdirectory' : 'subdirectories'} ${named.join(', ')}${tops.length > NAMED_FOLDERS ? ' and more' : ''})`;
+  const isOne = broken === 1;
+  const wrong =
+    zeros === broken
+      ? `${isOne ? 'is' : 'are'} filled with null bytes`
+      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} of them filled with null bytes` : ''}`;
+  return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in "${folder}"${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
+}
+
+const NOUNS: Partial<Record<FileKind, string>> = {
+  // A picture of zeros that has no ending is one of them.
+  'other files': 'files',
+  repositories: 'git repositories',
+  databases: 'SQLite databases',
+};
+const HOW: Readonly<Record<FileKind, string>> = {
+  pictures: 'truncated or damaged',
+  documents: 'truncated or damaged',
+  archives: 'truncated or damaged',
+  'other files': 'damaged',
+  repositories: 'damaged, according to git fsck',
+  databases: 'damaged, according to SQLite’s integrity check',
+};

@@ -1,0 +1,193 @@
+// Looks at the services and their pages: once with the restored data and, if that leaves a doubt, once on empty volumes.
+import { EMPTY_SERVICES_STEP } from '../../../../model/empty-volumes-step.ts';
+import { noteInFull } from '../../../../support/redaction/in-full.ts';
+import { step } from '../../../../support/trace.ts';
+import type { ServiceFacts } from '../../../../project/compose/facts.ts';
+import { nameOf } from '../../../../project/compose/names.ts';
+import { listStarted } from '../../../deploy/containers.ts';
+import { runsSql } from '../../../../databases/recognise.ts';
+import { hasTalkedTo } from '../../../deploy/listening.ts';
+import { type Container, quoteLastError, readLastError, readLives } from '../../../deploy/lives.ts';
+import { withoutTimes } from '../../../deploy/running.ts';
+import { servicesOf, servicesToStart, type Session } from '../../../deploy/session.ts';
+import { isLacking } from '../../../locate/origins/find-origins.ts';
+import type { RestoredApplication } from '../application.ts';
+import type { Usual } from '../findings.ts';
+import { type Asking, askPages } from './ask-pages.ts';
+import { awaitSettled, type Looking, lookAtService, type SeenService } from './look-at-service.ts';
+import { type Before, beforeOf, canStartOf, type Seen } from './seen.ts';
+import { NO_DEADLINES, type StartDeadlines, startDeadlines } from './start-deadlines.ts';
+
+export interface Looked {
+  /** Services and their ports. */
+  readonly services: readonly Seen[];
+  readonly fronts: readonly Front[];
+  /** Keys of the ports that are open, and speak no HTTP. */
+  readonly silent: readonly string[];
+}
+
+/** The page `/` of a port. */
+export interface Front extends Seen {
+  /** Status by path, of those behind it. */
+  readonly pages: Readonly<Record<string, number | null>>;
+  /** The last error in the service's log, if one of them failed. */
+  readonly error: string | undefined;
+}
+
+export const SILENT = 'speaks no HTTP';
+export const isFailure = (status: number | null): boolean => status !== null && status >= 500;
+
+/** So many containers ask at a time. */
+const AT_ONCE = 4;
+
+/** @param known what earlier drills have noted of services, and of pages */
+export async function lookWithData(
+  application: RestoredApplication,
+  known: { readonly services: Usual; readonly pages: Usual },
+): Promise<Looked> {
+  const { session, startedAt, answered, isByRunbook } = application;
+  const services = servicesToStart(session);
+  const started = isByRunbook ? await listStarted(session.swarm) : undefined;
+  const absent = services.filter(({ fullName }) => started?.has(fullName) === false);
+  const lacking = services.filter(({ fullName }) => isLacking(session.missingEntries, fullName));
+  const lacksData = (key: string): boolean => lacking.some(({ fullName }) => fullName === key.split(':')[0]);
+  const before = (key: string): Before => (lacksData(key) ? 'fails' : beforeOf(known.services, key));
+  const deadlinesBy = (usual: Usual): StartDeadlines =>
+    startDeadlines(application, (key) => (lacksData(key) ? 'fails' : canStartOf(usual, key)));
+  const looked = await look(
+    services.filter((service) => !absent.includes(service)),
+    { session, startedAt, answered, before, deadlines: deadlinesBy(known.services) },
+    {
+      withPages: true,
+      deadlines: deadlinesBy(known.pages),
+      before: (key) => (known.pages[key] === SILENT ? 'silent' : beforeOf(known.pages, key)),
+    },
+  );
+  const notStarted = absent.map((service): Seen => {
+    const thing = nameOf(service, session.stacks);
+    return {
+      key: service.fullName,
+      thing,
+      service,
+      trouble: { reason: `the runbook has not started ${thing}`, isFinal: true },
+    };
+  });
+  return { ...looked, services: [...looked.services, ...notStarted] };
+}
+
+/** Waits until running services have opened their ports, which most do after their migrations. It does not wait for one that crashes. */
+export async function awaitStartUp(application: RestoredApplication, known: Usual): Promise<void> {
+  const { session } = application;
+  const deadlines = startDeadlines(application, (key) => canStartOf(known, key));
+  await Promise.all(
+    servicesToStart(session)
+      .filter(({ fullName }) => !isLacking(session.missingEntries, fullName))
+      .map((service) =>
+        awaitSettled(service, {
+          ...application,
+          deadlines,
+          before: (key) => (key === service.fullName ? 'fails' : beforeOf(known, key)),
+        }),
+      ),
+  );
+}
+
+/** Returns undefined if the drill has no empty volumes for this, or they don't start. @param services those that are in doubt */
+export async function lookWithoutData(
+  { startEmpty }: RestoredApplication,
+  services: readonly ServiceFacts[],
+): Promise<Looked | undefined> {
+  if (!startEmpty) return undefined;
+  return step(EMPTY_SERVICES_STEP, async () => {
+    const looking = {
+      ...(await startEmpty()),
+      answered: new Set<string>(),
+      before: () => 'unknown' as const,
+      deadlines: NO_DEADLINES,
+    };
+    return look(services, looking, { ...looking, withPages: false });
+  });
+}
+
+type OfPages = Pick<Asking, 'withPages'> &
+  Pick<Looking, 'deadlines'> & { readonly before: (key: string) => Before | 'silent' };
+
+async function look(services: readonly ServiceFacts[], looking: Looking, ofPages: OfPages): Promise<Looked> {
+  const first = await Promise.all(services.map((service) => lookAtService(service, looking)));
+  const waiting = [...first];
+  const ports = new Map<SeenService, (Front | string)[]>();
+  const askNext = async (): Promise<void> => {
+    for (let one = waiting.shift(); one; one = waiting.shift())
+      ports.set(one, await askFronts(one, looking, ofPages));
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, askNext));
+  const asked = first.flatMap((one) => ports.get(one) ?? []);
+  // The first requests may have been too much for one.
+  const all = await Promise.all(
+    first.map(async (one) =>
+      (await hasEnded(one, looking.session)) ? lookAtService(one.seen[0].service, looking) : one,
+    ),
+  );
+  return {
+    services: all.flatMap(({ seen }) => seen),
+    fronts: asked.filter((one) => typeof one !== 'string'),
+    silent: asked.filter((one) => typeof one === 'string'),
+  };
+}
+
+/** @returns the key of a port that speaks no HTTP, and never did */
+async function askFronts(
+  one: SeenService,
+  { session, startedAt, deadlines: ofServices }: Looking,
+  { before, withPages, deadlines }: OfPages,
+): Promise<(Front | string)[]> {
+  const [{ key: name, thing: called, service }] = one.seen;
+  const asking = {
+    startedAt,
+    withPages,
+    before: (port: number) => before(`${name}:${port}`),
+    // A gateway may be waiting for a service that has crashed.
+    deadline: (port: number) => ofServices.of(name) && deadlines.of(`${name}:${port}`),
+  };
+  const asked = await askPages(one, asking).catch(async (error: unknown) => {
+    // A container that ends takes its network with it.
+    if (await hasEnded(one, session)) return undefined;
+    throw error;
+  });
+  if (!asked) return [];
+  const hasFailure = asked.some(({ status, pages }) => [status, ...Object.values(pages)].some(isFailure));
+  const error = hasFailure && one.container ? await readLastError(one.container) : undefined;
+  const usesDatabase =
+    hasFailure && one.container !== undefined && (await talksToDatabase(one.container, session));
+  return asked.map(({ port, status, mark, pages }) => {
+    const [key, thing] = [`${name}:${port}`, `${called}:${port}`];
+    if (status === null && before(key) !== 'works') return key;
+    for (const [path, ofPage] of Object.entries(pages))
+      if (isFailure(ofPage)) noteInFull(`${thing}${path}: status ${ofPage}`);
+    const answer =
+      status === null ? `${thing} does not answer` : `${thing} returns status ${status} for the page /`;
+    const reason = answer + quoteLastError(error);
+    const trouble =
+      status === null || isFailure(status)
+        ? { reason, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }
+        : undefined;
+    return { key, thing, service, trouble, pages, error };
+  });
+}
+
+async function talksToDatabase(client: Container, session: Session): Promise<boolean> {
+  const answers = servicesOf(session)
+    .filter(runsSql)
+    .map(async ({ fullName }) => {
+      const { running } = await readLives(session.swarm, fullName);
+      return running !== undefined && hasTalkedTo(client, running);
+    });
+  return (await Promise.all(answers)).includes(true);
+}
+
+/** Whether the container that was seen running has ended since. */
+async function hasEnded({ seen: [{ key }], container }: SeenService, { swarm }: Session): Promise<boolean> {
+  if (!container) return false;
+  const { running } = await readLives(swarm, key);
+  return running?.inspection.State.StartedAt !== container.inspection.State.StartedAt;
+}

@@ -1,0 +1,58 @@
+// Finds a node's copy of a mount, whether or not a container uses it.
+import { posix } from 'node:path';
+import { ignoreNotFound } from '../../../../lab/engine/errors.ts';
+import type { Node } from '../../../../lab/swarm/node/node.ts';
+import { isRunning, type StackContainer } from '../stack/service-containers.ts';
+
+export interface MountAddress {
+  /** The full name of a volume, or the host path. For an anonymous volume, the name that a restore gives it. */
+  readonly source: string;
+  /** The full name of the service that owns it, and its path there. */
+  readonly service: string;
+  readonly path: string;
+}
+
+export interface Location {
+  /** The volume name or host path to mount. */
+  readonly source: string;
+  readonly hostPath: string;
+}
+
+export const isSamePath = (one: string, other: string): boolean => posix.relative(one, other) === '';
+
+/** Only the container knows the name of an anonymous volume, or the directory that a runbook deployed from. */
+export function locateInContainers(
+  node: Node,
+  mount: MountAddress,
+  containers: readonly StackContainer[],
+): Location | undefined {
+  const found = containers
+    .filter((one) => one.node === node)
+    .toSorted((a, b) => Number(isRunning(b)) - Number(isRunning(a)))
+    .flatMap(({ service, inspection }) =>
+      inspection.Mounts.filter(({ Name, Source, Destination, RW }) =>
+        service.fullName === mount.service
+          ? isSamePath(Destination, mount.path)
+          : RW && service.backsUp === undefined && (Name ?? Source) === mount.source,
+      ),
+    )
+    .at(0);
+  return found && { source: found.Name ?? found.Source, hostPath: found.Source };
+}
+
+/** Creates nothing, whereas mounting a missing volume or directory would. */
+export async function locate(
+  node: Node,
+  mount: MountAddress,
+  containers: readonly StackContainer[],
+): Promise<Location | undefined> {
+  const inUse = locateInContainers(node, mount, containers);
+  const { source } = inUse ?? mount;
+  if (source.startsWith('/')) {
+    const printed = await node.exec(['sh', '-c', 'test ! -e "$0" || echo exists', source]);
+    return printed === '' ? undefined : { source, hostPath: source };
+  }
+  if (inUse) return inUse;
+  const volume = await ignoreNotFound(node.engine.volumes.inspect(source));
+  return volume && { source, hostPath: volume.Mountpoint };
+}

@@ -1,0 +1,48 @@
+// Turns checks round, for drills that show what does not come back: they are green as long as it doesn't.
+import type { Check } from '../../../model/check.ts';
+import { MUST_DIFFER } from '../../../model/must-differ.ts';
+import { nameInLedger } from '../../../model/released-words.ts';
+import { usage } from '../../../support/errors.ts';
+import { suggestNames } from '../../../support/nearest-name.ts';
+
+/**
+ * Returns the checks, of which the named ones now have to find differences: such a check passes if it finds some, and fails if all is
+ * equal. One that can't compare anything stays unproven, and the drill is inconclusive.
+ * @param names as the report has them, e.g. `['uploads: files match']`
+ * @throws DrillError `usage` for a name that no check has
+ */
+export function mustDiffer(checks: readonly Check[], names: readonly string[]): Check[] {
+  // A drill may still use the name that a check had in an earlier release.
+  const nameOf = (check: Check): string | undefined =>
+    [check.name, nameInLedger(check)].find((name) => names.includes(name));
+  const found = checks.map(nameOf);
+  for (const name of names)
+    if (!found.includes(name))
+      throw unknown(
+        name,
+        checks.map((one) => one.name),
+      );
+  return checks.map((check, index) => {
+    const name = found[index];
+    return name === undefined ? check : turnRound({ ...check, name });
+  });
+}
+
+const turnRound = (check: Check): Check => ({
+  ...check,
+  name: check.name + MUST_DIFFER.suffix,
+  kind: undefined,
+  subject: undefined,
+  required: true,
+  doesNotProve: MUST_DIFFER.doesNotProve,
+  mustDiffer: true,
+});
+
+function unknown(name: string, known: readonly string[]): Error {
+  return usage(
+    `the drill calls \`checks.mustDiffer()\` with the name "${name}", but no check has that name`,
+    known.length === 0
+      ? 'mustDiffer got an empty list of checks. Pass the checks as its first argument.'
+      : suggestNames(name, known),
+  );
+}

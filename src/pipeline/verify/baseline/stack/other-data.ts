@@ -1,0 +1,67 @@
+// Reports the volumes and bind mounts that no check compares. Unless they are disposable, the drill is inconclusive.
+import { advised } from '../../../../model/advised-text.ts';
+import { type Check, notChecked } from '../../../../model/check.ts';
+import { type DataMount, disposableLine } from './data-mounts.ts';
+
+export interface Uncompared {
+  /** Follows the name of the mount in a sentence. */
+  readonly reason: string;
+  /** What to do, other than declaring the mount empty. */
+  readonly advice?: string;
+  /** Set if it does not change the verdict. */
+  readonly isAccepted?: true;
+  /** Whether the restored mount shows that it was written to after the baseline, such as by a backup job. */
+  readonly wasFilledLater?: () => Promise<boolean>;
+}
+
+const adviceFor = (mounts: readonly DataMount[]): string =>
+  `If this data needs no backup, add ${disposableLine(...mounts)} to the options of \`${mounts[0]?.place.service.inProject ? 'composeProject' : 'stack'}()\` in the code of the drill`;
+
+const FILLED_LATER: Uncompared = {
+  reason: 'was filled after the baseline was read, and restored from its backup',
+  isAccepted: true,
+};
+
+export const otherData = (uncompared: ReadonlyMap<DataMount, Uncompared>): Check => ({
+  name: 'other data',
+  required: [...uncompared.values()].some(({ isAccepted }) => !isAccepted),
+  covers: [],
+  doesNotProve: '',
+  async observe() {
+    const all = await Promise.all(
+      [...uncompared].map(
+        async ([mount, why]) => [mount, (await why.wasFilledLater?.()) ? FILLED_LATER : why] as const,
+      ),
+    );
+    const open = all.filter(([, { isAccepted }]) => !isAccepted);
+    const accepted = all.filter(([, { isAccepted }]) => isAccepted);
+    const describe = (some: typeof all): string =>
+      some.map(([{ name }, { reason }]) => `the mount "${name}" ${reason}`).join('; ');
+    if (open.length === 0) return notChecked(`some mounts were not compared: ${describe(accepted)}`);
+    const own = new Set(open.flatMap(([, { advice }]) => advice ?? []));
+    const advice = [...own, adviceFor(open.map(([mount]) => mount))].join('. ');
+    return {
+      unproven: advised(describe(open), advice),
+      excluded: accepted.map((one) => ({ what: describe([one]), count: 1 })),
+    };
+  },
+});
+
+/** Adds the advice to a failure in which nothing was restored, as with a cache. */
+export const withDisposableHint = (mounts: readonly DataMount[], check: Check): Check => ({
+  ...check,
+  async observe() {
+    const seen = await check.observe();
+    if ('unproven' in seen || seen.data?.restored !== 0) return seen;
+    const [first] = seen.differences;
+    return first === undefined
+      ? seen
+      : {
+          ...seen,
+          detail: advised(
+            `the mount is empty after the restore (${first})`,
+            `Check that the \`backup\` function of the drill saves this mount, and that its \`restore\` function restores it. ${adviceFor(mounts)}`,
+          ),
+        };
+  },
+});

@@ -1,0 +1,40 @@
+// The inventory check for stacks and Compose projects that were deployed again instead of restored from swarm state.
+import { COMPARED_KINDS, compareInventories, withoutLost } from '../inventory.ts';
+import type { Aspect } from '../../../../model/aspect.ts';
+import type { Check } from '../../../../model/check.ts';
+import type { InventoryKind } from '../../../../lab/swarm/inventory.ts';
+import { type ObjectsByKind, OMITTED_PROPERTIES } from './rebuilt-objects.ts';
+
+/** Requires every object of the baseline to exist with the same definition. Additional objects, such as a runbook's helpers, are only listed. */
+export function rebuiltInventoryMatches(
+  before: ObjectsByKind,
+  read: () => Promise<ObjectsByKind>,
+  loses: readonly Aspect[],
+): Check {
+  const namesIn = (objects: ObjectsByKind, kind: InventoryKind): string[] => Object.keys(objects[kind] ?? {});
+  const kinds = COMPARED_KINDS.filter((kind) => namesIn(before, kind).length > 0);
+  return {
+    name: 'inventory matches',
+    required: true,
+    doesNotProve:
+      'the bytes in volumes, the values of secrets, that tasks run, or that the new nodes have the same labels and engine settings',
+    covers: withoutLost(kinds, loses),
+    async observe() {
+      const all = await read();
+      const known = kinds.map((kind) => {
+        const entries = Object.entries(all[kind] ?? {}).filter(([name]) => name in (before[kind] ?? {}));
+        return [kind, Object.fromEntries(entries)] as const;
+      });
+      const now: ObjectsByKind = Object.fromEntries(known);
+      const added = COMPARED_KINDS.map((kind) => ({
+        what: `additional ${kind}`,
+        count: namesIn(all, kind).length - namesIn(now, kind).length,
+      }));
+      const omitted = `expected to differ after a rebuild: cluster identity, join tokens, ${OMITTED_PROPERTIES}`;
+      return {
+        ...compareInventories({ objects: before }, { objects: now }, { kinds, loses }),
+        excluded: [{ what: omitted, count: 1 }, ...added],
+      };
+    },
+  };
+}

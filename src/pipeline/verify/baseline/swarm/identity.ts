@@ -1,0 +1,64 @@
+// Whether a restored swarm is the same one: its id, its root certificate and the ids of its nodes, and that no certificate is being rotated.
+import type { Check } from '../../../../model/check.ts';
+import { sha256 } from '../../../../support/sha256.ts';
+import { differencesBetween } from '../../../../lab/swarm/differences.ts';
+import type { Objects } from '../../../../lab/swarm/inventory.ts';
+import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+
+/** Returns what identifies a swarm and its nodes to each other; the root certificate as a digest. */
+export async function readIdentity(swarm: Swarm): Promise<Objects> {
+  const { ID, TLSInfo } = await (await swarm.manager()).engine.swarm.inspect();
+  const nodes = await Promise.all(
+    swarm.nodes.map(async ({ name, engine }) => [`node ${name}`, (await engine.info()).Swarm.NodeID]),
+  );
+  return {
+    cluster: ID,
+    'root certificate': sha256(TLSInfo.TrustRoot),
+    ...(Object.fromEntries(nodes) as Objects),
+  };
+}
+
+/** Compares cluster id, root certificate and node ids: what joined earlier comes back only to the same swarm. */
+export const identityMatches = (swarm: Swarm, baseline: Objects): Check => ({
+  name: 'identity matches',
+  required: true,
+  doesNotProve: 'that another machine has not the same identity: fence what is left of the old swarm',
+  covers: ['cluster identity'],
+  async observe() {
+    const now = await readIdentity(swarm);
+    return {
+      compared: Object.keys(baseline).length,
+      differences: differencesBetween('identity', baseline, now),
+    };
+  },
+});
+
+/** Returns the SHA-256 of the swarm's root certificate. */
+export const readRootCertificate = async (swarm: Swarm): Promise<string> =>
+  sha256((await (await swarm.manager()).engine.swarm.inspect()).TLSInfo.TrustRoot);
+
+/**
+ * Compares the root certificate with `expected`, and expects that it is not being rotated. A rotation ends only when every node that
+ * the swarm lists has a new certificate: with nodes that no longer exist it never ends.
+ * @param expected as `baselines.rootCertificate` returned it
+ */
+export const rootCertificateStable = (swarm: Swarm, expected: string): Check => ({
+  name: 'root certificate stable',
+  required: true,
+  doesNotProve: 'that a rotation which is started later ends',
+  covers: ['cluster identity'],
+  async observe() {
+    const { TLSInfo, RootRotationInProgress } = await (await swarm.manager()).engine.swarm.inspect();
+    return {
+      compared: 2,
+      differences: [
+        ...(sha256(TLSInfo.TrustRoot) === expected
+          ? []
+          : ['expected the same root certificate, got another one']),
+        ...(RootRotationInProgress
+          ? ['expected no rotation of the root certificate, one is in progress']
+          : []),
+      ],
+    };
+  },
+});

@@ -1,0 +1,89 @@
+// Checks of the control plane: which managers there are, and whether it survives the loss of one.
+import type { Member } from '../../../../lab/engine/api.ts';
+import type { Seconds } from '../../../../support/clock.ts';
+import { DrillError } from '../../../../support/errors.ts';
+import { editMember } from '../../../../lab/swarm/membership.ts';
+import type { Swarm } from '../../../../lab/swarm/swarm.ts';
+import type { Check } from '../../../../model/check.ts';
+
+/**
+ * Compares the number of reachable managers with `expected`, and expects exactly one leader. A lost manager that was replaced and not
+ * removed is a difference, too: it still counts for the quorum, so the swarm survives fewer losses than its reachable managers promise.
+ */
+export const managersReachable = (swarm: Swarm, expected: number): Check => ({
+  name: 'managers reachable',
+  required: true,
+  doesNotProve: 'that they stay reachable, or run on different machines',
+  covers: ['nodes'],
+  async observe() {
+    let members: readonly Member[];
+    try {
+      members = await swarm.members();
+    } catch (error) {
+      if (!(error instanceof DrillError && error.code === 'no-manager' && error.blame === 'finding'))
+        throw error;
+      const difference = `expected ${expected} reachable managers, got 0: ${error.message}`;
+      return { compared: expected + 1, differences: [difference] };
+    }
+    const managers = members.filter((member) => member.ManagerStatus);
+    const reachable = managers.filter((member) => member.ManagerStatus?.Reachability === 'reachable');
+    const differences: string[] = [];
+    if (reachable.length !== expected)
+      differences.push(
+        `expected ${expected} reachable managers, got ${reachable.length} (${reachable.map(({ Description }) => Description.Hostname).join(', ')})`,
+      );
+    const names = new Set(reachable.map(({ Description }) => Description.Hostname));
+    for (const { ID, Description, ManagerStatus } of managers)
+      if (ManagerStatus?.Reachability !== 'reachable' && names.has(Description.Hostname))
+        differences.push(
+          `${Description.Hostname}: the manager that it replaced still counts for the quorum: docker node demote ${ID}`,
+        );
+    const leaders = reachable.filter((member) => member.ManagerStatus?.Leader).length;
+    if (leaders !== 1) differences.push(`expected one leader, got ${leaders}`);
+    return { compared: expected + 1, differences };
+  },
+});
+
+/**
+ * Cuts the power of the leader, writes to raft through another manager, and starts the leader again if something comes after this.
+ * @param limit how long the election of a new leader may take, in seconds; raft's time-out for it is 10 to 20 s, and a split vote takes a
+ * second one. Default 60
+ */
+export const survivesLeaderLoss = (swarm: Swarm, limit?: Seconds): Check => ({
+  name: 'survives leader loss',
+  required: true,
+  doesNotProve: 'that two may be lost at once',
+  covers: [],
+  disrupts: true,
+  async observe({ isLast } = { isLast: false }) {
+    const leader = await swarm.leader();
+    const others = swarm.managers.filter(({ name }) => name !== leader.name);
+    const [other] = others;
+    if (!other)
+      return {
+        compared: 1,
+        differences: [`${leader.name}: is the only manager`],
+      };
+    const { NodeID } = (await other.engine.info()).Swarm;
+    const stopped = await leader.kill();
+    try {
+      // A change that changes nothing is a write to raft, too, and needs a quorum. A read would be answered from memory.
+      await editMember({ manager: async () => other }, NodeID, (spec) => spec, limit);
+      return {
+        compared: 1,
+        differences: [],
+        detail: `${leader.name} was the leader and lost its power; ${other.name} accepted a write`,
+      };
+    } catch (error) {
+      return {
+        compared: 1,
+        differences: [`without ${leader.name} no write was accepted: ${(error as Error).message}`],
+      };
+    } finally {
+      if (!isLast) {
+        swarm.replace(await stopped.start());
+        await swarm.ready();
+      }
+    }
+  },
+});

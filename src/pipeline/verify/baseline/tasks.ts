@@ -1,0 +1,37 @@
+// Whether the tasks of all services run: raft says so, and the nodes are asked.
+import { seconds } from '../../../support/clock.ts';
+import { reasonOf } from '../../../support/errors.ts';
+import { findMissingTasks } from '../../../lab/swarm/service/convergence.ts';
+import { readProgress } from '../../../lab/swarm/service/task-progress.ts';
+import type { Swarm } from '../../../lab/swarm/swarm.ts';
+import type { Check } from '../../../model/check.ts';
+
+/** Tasks of a restored swarm may still be starting when the check begins. */
+const CONVERGENCE_LIMIT = seconds(30);
+
+/**
+ * Waits 30 s for the services, or until the RTO is over for a task that is still starting. Then compares each task that should run with the containers on the nodes. `docker service ls` counts
+ * tasks in raft without asking the nodes: after a restore, its "3/3" describes the swarm of the backup. Tasks that Swarm runs only until
+ * they succeed (jobs, and services with another restart policy than `any`) must run or have succeeded.
+ */
+export const tasksRunning = (swarm: Swarm): Check => ({
+  name: 'tasks running',
+  required: true,
+  doesNotProve:
+    'that the programs in them work: the application checks do; or what a finished task did, which raft remembers without its data',
+  covers: ['tasks'],
+  async observe() {
+    const late = await swarm.waitForTasks({ limit: CONVERGENCE_LIMIT }).then(() => undefined, reasonOf);
+    const { engine } = await swarm.manager();
+    const progress = await readProgress(engine);
+    const due = progress.flatMap((one) => one.due).length;
+    const finished = progress.flatMap((one) => one.finished).length;
+    const failed = progress.flatMap((one) => one.failed).length;
+    const counted = { compared: due + finished + failed, differences: [] };
+    if (late === undefined)
+      return { ...counted, ...(finished > 0 && { detail: `${due} tasks run, ${finished} have finished` }) };
+    const missing = [...(await findMissingTasks(engine, swarm.nodes)).values()];
+    const reasons = missing.flatMap((one) => one?.reason ?? []);
+    return { ...counted, differences: reasons.length > 0 ? reasons : [late] };
+  },
+});

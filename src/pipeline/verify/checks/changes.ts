@@ -1,0 +1,179 @@
+// Compares what came back with the backups before, and with production where its backup job wrote down what there was.
+import { acceptCommand, readAccepted } from '../trends/accepted.ts';
+import type { Compared } from '../trends/compared.ts';
+import { findDeletedTogether } from '../trends/deleted-together.ts';
+import { displayName } from '../../../model/display-name.ts';
+import { kindsIn, listChanges, observeChanges, withFindings } from '../trends/judge.ts';
+import type { Production } from '../trends/production.ts';
+import { contentsFile, readContents, rememberContents, type Remembered } from '../trends/remembered.ts';
+import { totalsOf } from '../trends/totals.ts';
+import { toDrillFile } from '../../../drill/file-name.ts';
+import type { Check, Observation } from '../../../model/check.ts';
+import type { Change, Contents } from '../../../model/contents.ts';
+import { SMALLER } from '../../../model/released-words.ts';
+import { splitAtTar } from '../../../sources/archives/inside.ts';
+import { reasonOf } from '../../../support/errors.ts';
+import type { StoredTarget } from '../../locate/find-stored.ts';
+import { countedServices } from './counted-services.ts';
+import { countNights, hasMoreThanSize, isCountedAlike } from './earlier.ts';
+import { findLostBackups } from './lost-backups.ts';
+import { productionOf } from './matches-production.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
+import { readCountsOf } from './production-counts.ts';
+
+/** Returns a check for each database and volume that came back. They are made last: the dump of an earlier backup takes the place of the data. */
+export function hasAllOfBefore(restored: RestoredStacks, context: CheckContext): Check[] {
+  let compared: Promise<ReadonlyMap<string, Observation>> | undefined;
+  const names = [
+    ...restored.found.stored.map(({ target }) => target.name),
+    ...countedServices(restored).map(({ name }) => name),
+  ];
+  return names.map((name) => ({
+    kind: 'has-all',
+    subject: name,
+    name: `${name}: nothing is missing compared with earlier backups`,
+    required: true,
+    doesNotProve: 'that each row and file has the contents that it had: only their number is compared',
+    covers: [],
+    async observe() {
+      const all = await (compared ??= compareAll(restored, context));
+      return all.get(name) ?? { unproven: 'the restored data was not counted' };
+    },
+  }));
+}
+
+async function compareAll(
+  restored: RestoredStacks,
+  { drillFile, reports, spare, mayDestroy, hidesFileNames }: CheckContext,
+): Promise<ReadonlyMap<string, Observation>> {
+  const { name: drill } = toDrillFile(drillFile);
+  const file = reports && contentsFile(reports, drill);
+  const accept = (thing: string): string => acceptCommand(drill, thing, reports);
+  const known = withoutOtherTops(file === undefined ? {} : await readContents(file), restored.found.stored);
+  const accepted = await readAccepted(drillFile);
+  const { production, inManifest, problems } = await readProduction(restored);
+  const nights = (await countNights(restored, known, { accepted, production, spare, mayDestroy })).map(
+    ({ name, earlier, ...night }) => ({
+      ...night,
+      of: name,
+      before: withoutRepeats([...earlier, ...(known[name] ?? [])], night.now),
+    }),
+  );
+  const deletions = findDeletedTogether(nights, (table) => namesFiles(table, known));
+  const observations = new Map<string, Observation>();
+  const added: Record<string, readonly Contents[]> = {};
+  for (const { of, now, before, problem: unreadable, smaller = [] } of nights) {
+    const compared: Compared = {
+      of,
+      now,
+      before,
+      accepted,
+      production: production.get(of),
+      inManifest: kindsIn(inManifest.get(of)),
+      deletions: deletions.filter((one) => one.of === of),
+    };
+    const {
+      gone,
+      retained,
+      changes: ofRepository,
+    } = await findLostBackups(restored, compared, known[of] ?? []);
+    const listed = listChanges(compared);
+    const changes = [...ofRepository, ...listed];
+    const isCut = changes.some((one) => one.name === SMALLER && one.isLoss);
+    const notes = [
+      problems.get(of) ?? [],
+      isCut && !hidesFileNames ? `${displayName(SMALLER)} (${of}): ${smaller.join(', ')}` : [],
+    ].flat();
+    const observed =
+      whyUnproven(restored, compared, changes, unreadable) ??
+      observeChanges(accept, compared, changes, notes);
+    const excluded = unreadable === undefined ? [] : [{ what: unreadable, count: 1 }];
+    const data = totalsOf(compared, retained);
+    observations.set(of, {
+      ...observed,
+      ...(!('unproven' in observed) && { excluded }),
+      ...(data && { data }),
+    });
+    // What the repository has lost is not a loss of this backup.
+    const tonight = { ...withFindings(compared, listed), ...(retained && { retained }) };
+    added[of] = [...before, tonight, ...(gone ? [{ ...gone, isGone: true as const }] : [])];
+  }
+  if (file !== undefined) await rememberContents(file, added);
+  return observations;
+}
+
+/** @param unreadable why earlier backups could not be read */
+function whyUnproven(
+  { data }: RestoredStacks,
+  { of, now, before, production }: Compared,
+  changes: readonly Change[],
+  unreadable: string | undefined,
+): Observation | undefined {
+  if (production || changes.some(({ isLoss }) => isLoss)) return undefined;
+  if (unreadable !== undefined && !before.some(hasMoreThanSize))
+    return {
+      unproven: `${of} could not be compared with an older backup, because the drill could not use the older one: ${unreadable}`,
+    };
+  const isDump = (data.entries.get(of)?.kind ?? 'files') !== 'files';
+  return isDump && before.length > 0 && !before.some((one) => isCountedAlike(one, now))
+    ? {
+        unproven: 'only the size was compared: this backup and the earlier ones have no comparable counts',
+        isOpen: true,
+      }
+    : undefined;
+}
+
+/** The check `rows-find-files` runs earlier, and records each column that names files as `table.column`. */
+const namesFiles = (table: string, known: Remembered): boolean =>
+  Object.keys(known['/rows']?.at(-1)?.definitions ?? {}).some((column) => column.startsWith(`${table}.`));
+
+/** Before the drill named a folder in the tar, all files were in that folder: they can't be compared with what is in it. */
+function withoutOtherTops(known: Remembered, stored: readonly StoredTarget[]): Remembered {
+  const tops = new Map(
+    stored.map(({ target }) => [target.name, splitAtTar(target.path)?.inside.split('/')[1] ?? '']),
+  );
+  const isOther = (top = '', { amounts }: Contents): boolean =>
+    top !== '' && Object.keys(amounts.folders ?? {}).join('/') === top;
+  return Object.fromEntries(
+    Object.entries(known).map(([name, nights]) => [
+      name,
+      nights.filter((one) => !isOther(tops.get(name), one)),
+    ]),
+  );
+}
+
+/** What a drill has counted is better than what the store lists, and anything better than a size alone. */
+function withoutRepeats(all: readonly Contents[], now: Contents): Contents[] {
+  const sorted = all.toSorted((a, b) => Number(hasMoreThanSize(a)) - Number(hasMoreThanSize(b)));
+  const before = sorted.filter(({ takenAt }) => takenAt < now.takenAt);
+  const byTime = new Map(before.map((one) => [one.takenAt, one]));
+  return [...byTime.values()].sort((a, b) => (a.takenAt < b.takenAt ? -1 : 1));
+}
+
+/** Reads production's numbers from counts files and manifests, by service and volume, and what is wrong with a file of counts, by the service of its dump. */
+async function readProduction(restored: RestoredStacks) {
+  const { found, session } = restored;
+  const targets = found.stored.map(({ target }) => target);
+  const production = new Map<string, Production>();
+  const problems = new Map<string, string>();
+  for (const one of found.stored) {
+    const note = (reason: string): unknown =>
+      problems.set(one.target.name, `not compared with production: ${reason}`);
+    try {
+      const counts = await readCountsOf(one, { targets, stacks: session.stacks });
+      for (const [name, counted] of Object.entries(counts?.counted ?? {})) production.set(name, counted);
+      if (counts?.problem !== undefined) note(counts.problem);
+    } catch (error) {
+      note(reasonOf(error));
+    }
+  }
+  const inManifest = found.manifests?.usable.length
+    ? await productionOf(restored)
+    : new Map<string, Production>();
+  for (const [name, recorded] of inManifest) {
+    // Only a counts file has the number of stored programs.
+    production.set(name, { ...recorded, amounts: { ...production.get(name)?.amounts, ...recorded.amounts } });
+    problems.delete(name);
+  }
+  return { production, inManifest, problems };
+}

@@ -1,0 +1,165 @@
+// Keeps next to the drill which expectations hold without any data, until something changes that decides it. People commit the file, and other
+// machines read it: nothing in it depends on the machine that wrote it.
+import { open, writeFile } from 'node:fs/promises';
+import { posix, relative } from 'node:path';
+import { z } from 'zod';
+import { isShownAs } from '../../../drill/shown-text.ts';
+import { parseImageName } from '../../../lab/named/name.ts';
+import { besideDrill } from '../../../support/beside-drill.ts';
+import { utcNow } from '../../../support/clock.ts';
+import { readText } from '../../../support/read-text.ts';
+import { sha256 } from '../../../support/sha256.ts';
+import { hereOf, type ServiceFacts, type StackFacts } from '../../../project/compose/facts.ts';
+import { type HostFile, listFiles } from '../../deploy/host-files.ts';
+import { readCommitted } from '../../../project/mounts/clone.ts';
+import type { RestoredStacks } from './restored.ts';
+
+const Proof = z.object({
+  proof: z.literal(1),
+  /** SHA-256 of the drill and its compose files. */
+  of: z.string(),
+  /** What else decides the answers, by service: see `digestOf`. Older versions wrote none. */
+  services: z.record(z.string(), z.string()).optional(),
+  at: z.iso.datetime(),
+  /** Names of the expectations that hold without any data. */
+  holds: z.array(z.string()),
+});
+type Proof = z.infer<typeof Proof>;
+type Digests = NonNullable<Proof['services']>;
+
+const fileOf = (drillFile: string): string => besideDrill(drillFile, 'proof.json');
+
+/** Returns the expectations that held in the last run on empty volumes; undefined if that run says nothing about tonight. */
+export async function readProof(
+  restored: RestoredStacks,
+  drillFile: string,
+): Promise<readonly string[] | undefined> {
+  // There may be none, or a merge may have damaged it.
+  const known = await readText(fileOf(drillFile))
+    .then((text) => Proof.parse(JSON.parse(text)))
+    .catch(() => undefined);
+  if (known?.of !== (await digestOfFiles(restored, drillFile))) return undefined;
+  const services = await digestOfServices(restored).catch(() => undefined);
+  if (known.services !== undefined) return isSame(known.services, services) ? known.holds : undefined;
+  // It counts, and from tonight on a change of the services does, too.
+  if (services) await write(restored, drillFile, { ...known, services });
+  return known.holds;
+}
+
+/** Best effort: without the file, the next drill starts the stacks on empty volumes again. */
+export async function keepProof(
+  restored: RestoredStacks,
+  drillFile: string,
+  holds: readonly string[],
+): Promise<void> {
+  const of = await digestOfFiles(restored, drillFile);
+  const services = await digestOfServices(restored).catch(() => undefined);
+  if (services) await write(restored, drillFile, { proof: 1, of, services, at: utcNow(), holds: [...holds] });
+}
+
+/** Whether a proof lists the expectation with this name. Older versions stored other names for the same expectation. */
+export const isAmong = (name: string, holds: readonly string[]): boolean =>
+  holds.some((stored) => isShownAs(name, stored));
+
+function describeProof({ holds }: Proof, { answers }: RestoredStacks, file: string): string {
+  const test = 'note: as an extra test, your expectations were also run on empty volumes.';
+  const commit = `Commit ${relative(process.cwd(), file)}, which saves this result, so that later runs need not repeat the test`;
+  if (holds.length === 0) return `${test} All of them failed there, as they should. ${commit}`;
+  // Two expectations look the same if they differ only in redacted text.
+  const passed = answers.flatMap(({ question: { name, claim } }, index) =>
+    isAmong(name, holds) ? `  - entry ${index + 1} under \`expect\`: ${claim}` : [],
+  );
+  return [
+    `${test} The following passed without any data:`,
+    ...passed,
+    '  Such an expectation proves nothing about the backup. That is fine if it only tests that a service is up. If it should test the data, make it stricter.',
+    `  ${commit}`,
+  ].join('\n');
+}
+
+async function write(restored: RestoredStacks, drillFile: string, proof: Proof): Promise<void> {
+  const file = fileOf(drillFile);
+  await writeFile(file, `${JSON.stringify(proof, undefined, 2)}\n`).then(
+    () => console.log(describeProof(proof, restored, file)),
+    () => undefined,
+  );
+}
+
+const isSame = (before: Digests, now: Digests = {}): boolean =>
+  Object.keys(before).length === Object.keys(now).length &&
+  Object.entries(before).every(([name, digest]) => now[name] === digest);
+
+async function digestOfFiles({ session, runbook }: RestoredStacks, drillFile: string): Promise<string> {
+  const files = [
+    drillFile,
+    ...session.stacks.flatMap((stack) => stack.files.map((file) => hereOf(stack, file))),
+  ];
+  const texts = await Promise.all(files.map((file) => readText(file)));
+  return sha256(JSON.stringify(runbook ? [...texts, runbook.runbook.digest] : texts));
+}
+
+async function digestOfServices(restored: RestoredStacks): Promise<Digests> {
+  const { stacks, leftOut, ofProject } = restored.session;
+  const digests: Digests = {};
+  const mounted = (await Promise.all((ofProject ?? []).map(listFiles))).flat();
+  for (const stack of stacks)
+    for (const service of stack.services)
+      if (!leftOut.has(service.fullName))
+        digests[service.fullName] = await digestOf(service, stack, restored, mounted);
+  return digests;
+}
+
+/**
+ * Returns four digits for the image behind the tag, the values of variables, and the files and configs that the service mounts. There may be
+ * passwords among them, which a longer digest would help to guess. Secrets are left out: they decide who is let in, not what there is.
+ */
+async function digestOf(
+  { image, run, environment, labels, mounts, configs }: ServiceFacts,
+  stack: StackFacts,
+  { session, found }: RestoredStacks,
+  mounted: readonly HostFile[],
+): Promise<string> {
+  const { local } = parseImageName(image);
+  const fact = session.swarm.lab.images.find(({ reference }) => reference === local);
+  // What is built on each machine differs in its bytes.
+  const software = fact?.origin === 'debian' ? fact.source : fact?.digest;
+  const files = mounts.flatMap(({ source, target }) =>
+    mounted
+      .filter(({ path, isLink }) => !isLink && (path === source || path.startsWith(`${source}/`)))
+      .map((file) => ({ file, name: posix.join(target, posix.relative(source, file.path)) })),
+  );
+  const contents = files
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    .map(async ({ file, name }) => [name, await digestOfFile(file)]);
+  const values = stack.configs
+    .filter(({ name }) => configs.includes(name))
+    .map(async ({ name, fullName, file }) => {
+      const external = found.externals.find((one) => one.kind === 'config' && one.name === fullName);
+      return [
+        name,
+        file === undefined
+          ? sha256(external?.value ?? '')
+          : await digestOfFile({ from: hereOf(stack, file) }),
+      ];
+    });
+  const all = [local, software, run, environment, labels, await Promise.all([...contents, ...values])];
+  return sha256(JSON.stringify(all)).slice(0, 4);
+}
+
+/** In bytes. A map that a service mounts may have gigabytes. */
+const READ = 1024 * 1024;
+
+/** As the lab gets it, with line ends as on Linux: Git may check the file out with others. */
+async function digestOfFile({ from, otherIn }: Pick<HostFile, 'from' | 'otherIn'>): Promise<string> {
+  if (otherIn !== undefined) {
+    const committed = await readCommitted(otherIn, from);
+    return digestOfStart(committed.subarray(0, READ), committed.length);
+  }
+  await using file = await open(from);
+  const { size } = await file.stat();
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(Math.min(size, READ)), 0, null, 0);
+  return digestOfStart(buffer.subarray(0, bytesRead), size);
+}
+
+const digestOfStart = (start: Buffer, size: number): string =>
+  sha256(JSON.stringify([start.toString('latin1').replaceAll('\r\n', '\n'), size > READ && size]));

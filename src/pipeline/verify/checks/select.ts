@@ -1,0 +1,38 @@
+// Turns the rows of the table into the checks of one restore.
+import type { Check } from '../../../model/check.ts';
+import type { CheckContext, RestoredStacks } from './restored.ts';
+import { exemptionOf, type MakeChecks, type Runner, type Stage } from './row.ts';
+import { CHECKS } from './table.ts';
+
+interface Selection extends CheckContext {
+  readonly runner: Runner;
+  /** Default: all. */
+  readonly stages?: readonly Stage[];
+}
+
+export function selectChecks(restored: RestoredStacks, { runner, stages, ...context }: Selection): Check[] {
+  const rows = CHECKS.filter(
+    (row) => exemptionOf(row, runner) === undefined && (stages?.includes(row.stage) ?? true),
+  );
+  const made = new Map<MakeChecks, readonly Check[]>();
+  return rows.flatMap((row) => {
+    const make = ((runner === 'restore' || runner === 'job') && row.readOnly) || row.make;
+    const checks =
+      made.get(make) ?? make(restored, { ...context, isTypeScript: runner === 'typescript' }).map(requireRow);
+    made.set(make, checks);
+    const advice = runner === 'typescript' && row.inTypeScript;
+    return checks
+      .filter(({ kind }) => kind === row.kind)
+      .map((check) => ({
+        ...check,
+        ruleFiles: row.rule,
+        ...(advice && { adviceIfUnproven: `This is a TypeScript drill, so the syntax differs: ${advice}` }),
+      }));
+  });
+}
+
+/** A check without a row would never run. */
+function requireRow(check: Check): Check {
+  if (CHECKS.some(({ kind }) => kind === check.kind)) return check;
+  throw new Error(`the table of checks has no row for the kind of "${check.name}"`);
+}

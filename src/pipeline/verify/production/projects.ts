@@ -1,0 +1,74 @@
+// Finds this drill's projects among those of production.
+import type { Manifest, ServiceRecord } from './manifest/format.ts';
+import { groupBy } from '../../../support/backports/backports.ts';
+import type { Judged, Past } from '../application/findings.ts';
+import type { StackFacts } from '../../../project/compose/facts.ts';
+
+/**
+ * Returns the drill's stacks by their names in production. Compose names a project after its directory, which differs between checkouts.
+ * So a stack without a namesake matches the only other project that has the same services and images.
+ */
+export function matchProjects(
+  manifests: readonly Manifest[],
+  stacks: readonly StackFacts[],
+): ReadonlyMap<string, StackFacts> {
+  const projects = groupBy(
+    manifests.flatMap(({ services }) => services),
+    ({ project }) => project,
+  );
+  const matched = new Map(stacks.filter(({ name }) => projects.has(name)).map((one) => [one.name, one]));
+  for (const stack of stacks.filter(({ name }) => !projects.has(name))) {
+    const [only, other] = [...projects].filter(
+      ([name, services]) => !matched.has(name) && runsStack(services, stack),
+    );
+    if (only && !other) matched.set(only[0], stack);
+  }
+  return matched;
+}
+
+function runsStack(running: readonly ServiceRecord[], { services }: StackFacts): boolean {
+  const expected = services.filter(({ replicas }) => replicas > 0);
+  return (
+    expected.length > 0 &&
+    expected.every(({ name, image, inProject }) =>
+      running.some(
+        (one) =>
+          one.service === name &&
+          (inProject?.built !== undefined || withoutTag(one.image) === withoutTag(image)),
+      ),
+    )
+  );
+}
+
+const withoutTag = (image: string): string => image.replace(/[:@][^/]*$/, '');
+
+/** A project that the manifests had before, and now lack, leaves the drill inconclusive. */
+export function judgeProjects(
+  manifests: readonly Manifest[],
+  stacks: readonly StackFacts[],
+  { usual, settle }: Pick<Past, 'usual' | 'settle'>,
+): Judged {
+  const found = [...matchProjects(manifests, stacks).values()].map(({ name }) => name);
+  const findings = stacks
+    .filter(({ name }) => !found.includes(name))
+    .map(({ name }) =>
+      settle({
+        thing: name,
+        text: `the manifest has no project ${name}`,
+        advice:
+          "Write the manifest while the containers exist, and use production's project name in the drill",
+        is: Object.hasOwn(usual, name) ? 'doubt' : 'remark',
+        number: 1,
+      }),
+    );
+  const written = manifests.map(
+    ({ node, startedAt }) => `on ${node} at ${startedAt.slice(0, 16).replace('T', ' ')} UTC`,
+  );
+  return {
+    findings,
+    usual: { ...usual, ...Object.fromEntries(found.map((name) => [name, 'found'])) },
+    sound: found,
+    compared: found.length,
+    detail: found.length > 0 ? `written ${written.join(', and ')}` : 'the manifest has none of them',
+  };
+}

@@ -1,0 +1,110 @@
+// Replaces a guess from earlier backups with what this run knows: that production itself has deleted something.
+import type { Change, Contents, Numbers } from '../../../model/contents.ts';
+import type { Compared } from './compared.ts';
+import { ALL, decreases, total } from './count-files.ts';
+import { DUMP, isSentence } from './describe.ts';
+import { isPrivilege, type Production } from './production.ts';
+import { KNOWN_AFTER, stepsOf } from './series.ts';
+
+const AS_MANY = 'production has as many';
+
+/** @param changes as the comparison with earlier backups has found them */
+export function settleChanges(changes: readonly Change[], compared: Compared): Change[] {
+  const { production, before, deletions = [] } = compared;
+  return changes.map((change) => {
+    const settled = change.kind === 'definitions' ? settleDefinition(change, compared) : undefined;
+    if (settled || !change.isLoss) return settled ?? change;
+    const { kind, name, since } = change;
+    const because =
+      (production && explainByProduction(change, production, compared)) ??
+      deletions.find((one) => one.kind === kind && one.name === name && one.since === since)?.because;
+    if (because === undefined) return change;
+    return hasVanished(change, before)
+      ? { ...change, because: 'production has lost them too, although their number normally grows' }
+      : { ...change, isLoss: false, because };
+  });
+}
+
+/** Production's own definitions overrule the guess that a migration has dropped one. Returns undefined if they don't decide. */
+function settleDefinition(change: Change, { production, now }: Compared): Change | undefined {
+  if (!production?.definitions) return undefined;
+  const hash = production.definitions[change.name] ?? production.otherDefinitions?.[change.name];
+  if (change.now === null)
+    return hash === undefined
+      ? { ...change, isLoss: false, because: 'production has dropped it' }
+      : { ...change, isLoss: true, because: 'production still has it' };
+  const isSame = hash === now.definitions?.[change.name];
+  return isSame ? { ...change, isLoss: false, because: 'production has changed it' } : undefined;
+}
+
+/** Whether production has counted most of the tables or directories of the backup. A `*.counts` file may name only a few. */
+export function isCovered(production: Production | undefined, { amounts }: Contents): boolean {
+  const kind = amounts.tables ? 'tables' : amounts.folders ? 'folders' : 'objects';
+  return production !== undefined && countsMost(production, kind, Object.keys(amounts[kind] ?? {}));
+}
+
+type Kind = 'tables' | 'folders' | 'objects';
+
+const countsMost = (production: Production, kind: Kind, names: readonly string[]): boolean =>
+  names.filter((name) => isCounted(production, kind, name)).length * 2 > names.length;
+
+function isCounted({ amounts, tables }: Production, kind: Kind, name: string): boolean {
+  // Only a manifest has sizes, and it lists the whole volume.
+  if (kind === 'folders' && amounts.folders && (amounts.bytes || name === ALL)) return true;
+  return amounts[kind]?.[name] !== undefined && !tables?.[name]?.isUnknown && !tables?.[name]?.isEstimate;
+}
+
+const schemaOf = (table: string): string => table.slice(0, table.lastIndexOf('.') + 1);
+
+/** Production's count may leave out a whole database or schema, so the absence of a name only matters next to counted ones. */
+function isDropped(production: Production, kind: Kind, name: string, { amounts }: Contents): boolean {
+  if ((production.amounts[kind]?.[name] ?? amounts[kind]?.[name]) !== undefined) return false;
+  const siblings = Object.keys(amounts[kind] ?? {}).filter(
+    (other) => kind === 'folders' || schemaOf(other) === schemaOf(name),
+  );
+  return countsMost(production, kind, siblings);
+}
+
+function explainByProduction(change: Change, production: Production, { now, before }: Compared) {
+  const { kind, name } = change;
+  const then = before.findLast(({ takenAt }) => takenAt <= change.since)?.amounts ?? {};
+  const deleted = (): Numbers => decreases(then.folders, now.amounts.folders);
+  if (kind === 'tables' || kind === 'folders') {
+    if (isDropped(production, kind, name, now)) return 'production has deleted it';
+    return isCounted(production, kind, name) ? AS_MANY : undefined;
+  }
+  if (kind === 'objects') return isCounted(production, kind, name) ? AS_MANY : undefined;
+  if (!isCovered(production, now)) return undefined;
+  if (kind === 'definitions') {
+    if (change.now !== null) return isPrivilege(name) ? undefined : 'a backup does not rewrite it';
+    const table = Object.keys(then.tables ?? {}).find(
+      (one) => name.includes(`${one}_`) && isDropped(production, 'tables', one, now),
+    );
+    return table && `production has dropped ${table}`;
+  }
+  if (kind === 'owners' || kind === 'modes') {
+    const had = change.before ?? 0;
+    const isMostlyKept = (change.now ?? 0) * 2 >= had - total(deleted());
+    return isMostlyKept ? 'production has deleted or replaced files' : undefined;
+  }
+  if (kind === 'flaws' && isSentence(name)) return undefined;
+  if (production.amounts.bytes) return "the sizes are compared with production's";
+  return kind === 'bytes' && (name === DUMP || name in deleted())
+    ? "the counts are compared with production's"
+    : undefined;
+}
+
+/** Whether two thirds are gone of a table or directory that normally grows. It may be an accident, and the older backups will expire. */
+function hasVanished({ kind, name, before: had, now, since }: Change, before: readonly Contents[]): boolean {
+  if ((kind !== 'tables' && kind !== 'folders' && kind !== 'objects') || (now ?? 0) * 3 >= (had ?? 0))
+    return false;
+  const counts = before
+    .filter(({ takenAt, belowProduction }) => takenAt <= since && !belowProduction?.includes(name))
+    .flatMap(({ amounts }) => amounts[kind]?.[name] ?? []);
+  const steps = stepsOf(counts);
+  return (
+    counts.length >= KNOWN_AFTER &&
+    steps.filter((step) => step > 0).length * 3 >= steps.length &&
+    steps.every((step, index) => -step <= (counts[index] ?? 0) / 5)
+  );
+}

@@ -1,0 +1,170 @@
+// What the auditor's pages say about one drill, from its result in the signed statement.
+import { isOfKind } from '../../../model/released-words.ts';
+import { describeBasis } from '../../../drill/verdict/basis.ts';
+import { describeSource } from '../../../pipeline/report/view/drill/backup-view.ts';
+import {
+  capitalize,
+  formatInteger,
+  formatLossWindow,
+  formatObjective,
+  formatTime,
+  pluralize,
+} from '../../../pipeline/report/view/format.ts';
+import { VERDICT_SIGNS } from '../../../pipeline/report/view/verdict-view.ts';
+import type { EvidencePredicate, Procedure } from '../format/predicate.ts';
+import { buildResult } from '../statement/results.ts';
+import { abbreviate, sayMore, shorten, toList } from './lists.ts';
+import type { RunView } from './view.ts';
+
+export type StatedDrill = EvidencePredicate['results']['drills'][number] & { readonly procedure: Procedure };
+
+/** Statements of 0.2.0 and earlier have no procedure. It is derived from their reports, whose digests they have signed. */
+export const listStated = ({ predicate, run }: RunView): StatedDrill[] =>
+  predicate.results.drills.flatMap(({ procedure, ...stated }) => {
+    if (procedure) return { ...stated, procedure };
+    const report = run.drills.find(({ name }) => name === stated.drill);
+    return report ? buildResult(report, []) : [];
+  });
+
+/** Up to so many drills get a section each, and share so many rows of values. More get one row each. */
+const MOST = { sheets: 3, values: 18, rows: 30 };
+
+/** @param drills the worst first */
+export function buildDrills(drills: readonly StatedDrill[], sheetTitle = 'Drill') {
+  const hasSheets = drills.length <= MOST.sheets;
+  const mostValues = Math.floor(MOST.values / Math.max(1, drills.length));
+  return {
+    sheetTitle,
+    sheets: hasSheets ? drills.map((one) => buildSheet(one, mostValues)) : [],
+    rows: hasSheets ? [] : drills.slice(0, MOST.rows).map(buildRow),
+    moreRows: sayMore(drills.length - MOST.rows, 'drill'),
+  };
+}
+
+function buildRow({ drill, verdict, procedure, rta, rto, rpa, rpo, rpaIsLowerBound }: StatedDrill) {
+  const [source] = procedure.sources;
+  const of = (asked: number | null): string => (asked === null ? '' : ` of ${formatObjective(asked)}`);
+  return {
+    drill,
+    verdict: VERDICT_SIGNS[verdict],
+    backup: source ? `production: ${source.id ?? source.takenAt.slice(0, 10)}` : procedure.data,
+    recovery: formatTime(rta) + of(rto),
+    age: formatLossWindow(rpa, rpaIsLowerBound) + of(rpo),
+  };
+}
+
+function buildSheet(stated: StatedDrill, mostValues: number) {
+  const { drill, verdict, procedure, basis, checks } = stated;
+  const values = listValues(stated);
+  const countOf = (result: string): number => checks.filter((one) => one.result === result).length;
+  return {
+    drill,
+    verdict: VERDICT_SIGNS[verdict],
+    facts: toList({
+      Backup: describeBackups(procedure),
+      ...describeRetained(stated),
+      Data: `${procedure.data === 'production' ? 'Production data' : 'Test data (fixtures)'}${basis ? `, ${describeBasis(basis)}` : ''}`,
+      Procedure: describeSteps(procedure),
+      Checks: `${countOf('pass')} passed, ${countOf('fail')} failed, ${countOf('unproven')} not checked or not proven`,
+    }),
+    values: values.slice(0, mostValues),
+    moreValues: values.length > mostValues && pluralize(values.length - mostValues, 'more value'),
+  };
+}
+
+const describeBackups = ({ sources, kind }: Procedure): string =>
+  sources.length > 0
+    ? capitalize(abbreviate(sources.map(describeSource), 3, '; '))
+    : kind === 'stored-backup'
+      ? 'None: the drill stopped before the restore'
+      : `Made during the drill${kind === 'backup-job' ? ", by the system's own backup job" : ''}`;
+
+/** A repository may keep its databases and volumes for different times. The shortest history counts. */
+function describeRetained({ checks, procedure }: StatedDrill): Record<string, string> {
+  if (procedure.sources.length === 0) return {};
+  const [least] = checks.flatMap(({ data }) => data?.backups ?? []).sort((a, b) => a.count - b.count);
+  return {
+    'Backups kept': least
+      ? `${formatInteger(least.count)}, the oldest from ${least.oldestAt.slice(0, 10)}`
+      : 'Not counted in this run',
+  };
+}
+
+function describeSteps({ kind, scenario, runbooks, steps }: Procedure): string {
+  const start = {
+    'stored-backup': 'Restored the stored backup into an empty, isolated Docker environment',
+    'backup-job':
+      'Deployed the system with test data in an isolated Docker environment, ran its backup job, destroyed the environment, and restored the backup',
+    scenario: `Simulated a failure in an isolated Docker environment (${scenario}), and recovered from it`,
+  }[kind];
+  const by = runbooks.length > 0 ? `, following ${runbooks.join(', ')}` : '';
+  const detail =
+    steps.length > 0
+      ? ` Steps: ${abbreviate(
+          steps.map((step) => shorten(step, 60)),
+          6,
+          '; ',
+        )}.`
+      : '';
+  return `${start}${by}.${detail}`;
+}
+
+interface Value {
+  readonly what: string;
+  readonly expected: string;
+  readonly found: string;
+  readonly result: string;
+  readonly tone: string;
+}
+
+const RESULTS = {
+  pass: { result: 'met', tone: 'good' },
+  fail: { result: 'not met', tone: 'bad' },
+  unproven: { result: 'not compared', tone: 'neutral' },
+} as const;
+
+/** The objectives first, then what failed. */
+function listValues({ rta, rto, rpa, rpo, rpaIsLowerBound, checks }: StatedDrill): Value[] {
+  const objective = (
+    what: string,
+    asked: number | null,
+    measured: number | null,
+    isLowerBound = false,
+  ): Value => ({
+    what,
+    expected: asked === null ? 'no objective is set' : `at most ${formatObjective(asked)}`,
+    found: isLowerBound ? formatLossWindow(measured, true) : formatTime(measured),
+    ...RESULTS[
+      asked === null || measured === null ? 'unproven' : isLowerBound || measured > asked ? 'fail' : 'pass'
+    ],
+  });
+  const hasFailed = (subject: string | undefined): boolean =>
+    checks.some((one) => subject !== undefined && one.subject === subject && one.result === 'fail');
+  const ofChecks = checks.flatMap((check): Value[] => {
+    const { data, found, name, result, subject } = check;
+    if (data) {
+      const { expected, unit } = data;
+      return [
+        {
+          what: `${shorten(data.name, 60)}: ${unit}`,
+          expected: expected
+            ? `${formatInteger(expected.count)} (${expected.from})`
+            : 'nothing to compare with',
+          found: formatInteger(data.restored),
+          ...RESULTS[hasFailed(subject) ? 'fail' : result],
+        },
+      ];
+    }
+    const isExpectation = isOfKind(check, 'expectation');
+    // A drill that has stopped early, or is of an older release, has counted a dump only when it loaded it.
+    const isCounted = checks.some((one) => one.data && one.subject === subject);
+    if (found === undefined || (!isExpectation && isCounted)) return [];
+    const what = isExpectation ? "The owner's test" : 'Database';
+    return [{ what, expected: shorten(name, 110), found: shorten(found, 80), ...RESULTS[result] }];
+  });
+  return [
+    objective('Recovery time objective (RTO)', rto, rta),
+    objective('Recovery point objective (RPO): age of the data', rpo, rpa, rpaIsLowerBound),
+    ...ofChecks.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad')),
+  ];
+}

@@ -1,0 +1,21 @@
+// What a drill did, and with whose data, as its statement records it.
+import { OWN_CODE } from '../../../drill/events.ts';
+import { ungroup } from '../../../pipeline/report/measure/timeline.ts';
+import type { Report } from '../../../pipeline/report/schema.ts';
+import { listSources } from '../../../pipeline/report/view/drill/backup-view.ts';
+import type { Procedure } from '../format/predicate.ts';
+
+export function describeProcedure(report: Report): Procedure {
+  const { stored, job, runbooks = [], steps, failureClass } = report;
+  const sources = listSources(report);
+  return {
+    kind: job ? 'backup-job' : stored ? 'stored-backup' : 'scenario',
+    data: stored || sources.length > 0 ? 'production' : 'fixtures',
+    scenario: failureClass,
+    sources,
+    runbooks: runbooks.map(({ file }) => file),
+    steps: ungroup(steps)
+      .filter(({ phase, harness, gap, name }) => phase === 'restore' && !harness && !gap && name !== OWN_CODE)
+      .map(({ name }) => name),
+  };
+}

@@ -1,0 +1,37 @@
+// The records of restores that released versions left on a machine.
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { RestoreRecord } from '../../../../src/commands/restore/machine/record.ts';
+import { migrateRecord } from '../../../../src/commands/restore/machine/released-record.ts';
+import { released, releasedRecord } from '../../../support/released.ts';
+
+test.for(['filling', 'filling-after-set-aside', 'starting'])(
+  'opens %s, and trusts none of its results',
+  (name) => {
+    const { homes, claims, filled } = RestoreRecord.parse(migrateRecord(releasedRecord(name), 'then'));
+    expect({ homes, claims, filled }).toEqual({ homes: releasedRecord(name).homes, claims: {}, filled: {} });
+  },
+);
+
+test('keeps what each earlier run has set aside, the oldest first', () => {
+  const record = releasedRecord('filling-after-set-aside');
+  const earlier = ['first', 'second'].map((to) => ({ source: 'shop_db', to, isDone: true }));
+  const { attempts = [] } = migrateRecord({ ...record, earlier }, 'then') ?? {};
+  expect(attempts.map(({ adopted }) => adopted?.['shop_db'])).toEqual([
+    'first',
+    'second',
+    record.aside.kept[0]?.to,
+  ]);
+  expect(attempts.at(-1)?.containers).toEqual(record.aside.stopped);
+});
+
+test('refuses a record of another version', () => {
+  expect(migrateRecord({ ...releasedRecord('filling'), version: 3 }, 'then')).toBeUndefined();
+});
+
+test.for(['filling-after-set-aside', 'done'])('opens %s of e35e4509 whole', (name) => {
+  const text = readFileSync(released(`e35e4509/records/${name}.json`), 'utf8');
+  // Only the helper that holds the lock reads this field.
+  const { writer: _, ...stored } = JSON.parse(text) as Record<string, unknown>;
+  expect(RestoreRecord.parse(stored)).toMatchObject(stored);
+});

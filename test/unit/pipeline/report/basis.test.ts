@@ -1,0 +1,145 @@
+// A verdict names what the restored data was compared with.
+import { expect, test } from 'vitest';
+import type { JournalEvent } from '../../../../src/drill/events.ts';
+import { advised } from '../../../../src/model/advised-text.ts';
+import type { CheckResult } from '../../../../src/model/check.ts';
+import type { ProductionFact } from '../../../../src/model/production.ts';
+import { buildReport } from '../../../../src/pipeline/report/build.ts';
+import { renderReport } from '../../../../src/pipeline/report/html.ts';
+import { createPalette } from '../../../../src/terminal/palette.ts';
+import { formatDrill } from '../../../../src/terminal/summary.ts';
+import { recoveredSample } from '../../../support/report/samples.ts';
+import { storedSample, storedSampleWith } from '../../../support/report/stored.ts';
+
+type Part = Partial<CheckResult>;
+const NOT_CHECKED = { result: 'unproven', notChecked: true, required: false, compared: 0 } as const;
+const matches = (subject: string, more: Part = {}): Part => ({
+  kind: 'matches-production',
+  subject,
+  ...more,
+});
+const hasAll = (subject: string, production = false): Part => ({
+  kind: 'has-all',
+  subject,
+  comparison: { of: subject, production, backups: 2, last: null, changes: [] },
+});
+const asCurrent = (events: readonly JournalEvent[]) =>
+  buildReport(events.map((one) => (one.event === 'plan' ? { ...one, namesBasis: true } : one)));
+const reportOf = (checks: readonly Part[], production: Partial<ProductionFact> = {}) =>
+  asCurrent(
+    storedSample().toSpliced(
+      -3,
+      0,
+      ...checks.flatMap((one) => storedSampleWith(one).findLast(({ event }) => event === 'check') ?? []),
+      { t: 30, event: 'production', manifests: [], otherImages: [], ...production },
+    ),
+  );
+const outputsOf = (report: ReturnType<typeof reportOf>): string[] => [
+  renderReport(report),
+  formatDrill(report, createPalette(process.stdout)).join('\n'),
+];
+
+test.for<[string, Part[], string, boolean]>([
+  [
+    'not compared with production or earlier backups',
+    [{ ...hasAll('db'), ...NOT_CHECKED }],
+    'nothing',
+    false,
+  ],
+  [
+    'compared with earlier backups, not compared with production',
+    [hasAll('db'), matches('db', NOT_CHECKED), matches('manifest')],
+    'earlier-backups',
+    false,
+  ],
+  ['compared with production', [matches('db'), hasAll('db'), hasAll('uploads', true)], 'production', false],
+  [
+    'compared with production (except uploads)',
+    [matches('db'), hasAll('db'), hasAll('uploads')],
+    'production',
+    true,
+  ],
+  [
+    'compared with production',
+    [{ kind: 'runbook-works' }, hasAll('/srv/backup'), matches('manifest'), matches('uploads')],
+    'production',
+    false,
+  ],
+])('a stored backup: %s', ([sentence, checks, comparedWith, isPartial]) => {
+  const { reason, basis } = reportOf(checks);
+  expect(reason.split('checks passed; ')[1]).toBe(sentence);
+  expect(basis).toMatchObject({ comparedWith, isPartial });
+});
+
+test('a partial listing and a node without a manifest make the basis partial', () => {
+  const checks = [matches('uploads', { excluded: [{ what: 'timed out', count: 1 }] }), hasAll('uploads')];
+  const { reason, basis } = reportOf(checks, { nodesWithoutManifest: ['web-2'] });
+  expect(reason).toContain('compared with production (except part of uploads, node web-2)');
+  expect(basis?.isPartial).toBe(true);
+});
+
+test('a drill that seeds its data compares with fixtures, and an older journal keeps its sentence', () => {
+  const old = buildReport(recoveredSample());
+  expect(old).not.toHaveProperty('basis');
+  expect(old.reason).toMatch(/ acknowledged writes lost, all from after the backup began$/);
+  expect(asCurrent(recoveredSample()).reason).toMatch(
+    /from before the backup was restored; compared with fixtures$/,
+  );
+});
+
+test('a red result shows its basis, the finding and its accept command', () => {
+  const text = 'uploads lacks the directory avatars';
+  const report = reportOf([
+    matches('uploads', {
+      result: 'fail',
+      mismatched: 1,
+      differences: [text],
+      findings: [{ is: 'fault', text, accept: 'accept shop avatars' }],
+    }),
+  ]);
+  expect(report.reason).toBe(text);
+  for (const output of outputsOf(report)) {
+    expect(output).toMatch(/(?<!not )compared with production|Compared with<\/dt><dd><b>Production/);
+    expect(output).toContain('accept shop avatars');
+  }
+  expect(renderReport(report)).toContain('Does the backup have what production had?');
+  expect(renderReport(report)).not.toContain('Can the application use its data?');
+});
+
+test('another image is only a warning', () => {
+  const report = reportOf([matches('db')], {
+    manifests: [{ node: 'web-1', path: '/manifest.json.gz', recordedAt: '2026-12-20T02:30:00Z' }],
+    otherImages: [{ service: 'db', production: 'sha256:aa', lab: 'sha256:bb' }],
+  });
+  expect(report.verdict).toBe('recovered');
+  for (const output of outputsOf(report))
+    expect(output).toContain('db ran a different image in the drill than in production (bb instead of aa)');
+});
+
+test('keeps the line to add out of the terminal summary of a red drill', () => {
+  const advice = { command: 'swarm-drill manifest --output here', note: '' };
+  const report = { ...reportOf([hasAll('db')], { advice }), verdict: 'not-recovered' } as const;
+  expect(formatDrill(report, createPalette()).join('\n')).not.toContain(advice.command);
+});
+
+test('gives the line to add, unless the job already counts production', () => {
+  const advice = { command: 'swarm-drill manifest --output here', note: '' };
+  for (const output of outputsOf(reportOf([hasAll('db')], { advice })))
+    expect(output).toContain(advice.command);
+  for (const output of outputsOf(reportOf([hasAll('db', true)], { advice })))
+    expect(output).not.toContain(advice.command);
+});
+
+test('the page shows the advice of a finding below it, and not in the headline', () => {
+  const report = reportOf([
+    matches('db', {
+      result: 'fail',
+      mismatched: 2,
+      differences: [advised('a is lost', 'Save a'), 'b is lost'],
+    }),
+  ]);
+  expect(report.reason).toBe('a is lost. What to do: Save a (and 1 more problem)');
+  const page = renderReport(report);
+  expect(page).toContain('<p class="reason">A is lost (and 1 more problem).</p>');
+  expect(page).toContain('<li>a is lost<small>Save a</small></li>');
+});

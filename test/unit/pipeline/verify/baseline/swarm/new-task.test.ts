@@ -1,0 +1,42 @@
+// What a new task of a service has, in a swarm in memory.
+import { expect, test } from 'vitest';
+import { newTaskHasItsFiles } from '../../../../../../src/pipeline/verify/baseline/swarm/new-task.ts';
+import { readMountedFiles } from '../../../../../../src/pipeline/verify/baseline/mounted.ts';
+import type { Program } from '../../../../../support/in-memory-engine.ts';
+import { createInMemorySwarm } from '../../../../../support/in-memory-swarm.ts';
+
+/** Observes a service with one secret. @param before what `cat` does in the old task @param after in the new one */
+async function observe(before: Program, after = before) {
+  let cat = before;
+  const { swarm, engine } = createInMemorySwarm({ cat: (call) => cat(call) });
+  const SecretID = await engine.secrets.create({ Name: 'key', Data: '' });
+  const Secrets = [{ SecretID, SecretName: 'key', File: { Name: 'key', UID: '0', GID: '0', Mode: 0o400 } }];
+  await engine.services.create({
+    Name: 'web',
+    TaskTemplate: { ContainerSpec: { Image: 'server', Secrets } },
+  });
+  const baseline = await readMountedFiles(swarm);
+  cat = after;
+  return newTaskHasItsFiles(swarm, 'web', baseline).observe();
+}
+
+const prints =
+  (stdout: string): Program =>
+  () => ({ stdout });
+
+test('accepts a new task with the same secret, and finds one with another', async () => {
+  expect(await observe(prints('secret'))).toMatchObject({ compared: 1, differences: [] });
+  expect(await observe(prints('secret'), prints('other'))).toMatchObject({
+    differences: [expect.stringMatching(/^mounted file: \/run\/secrets\/key in web/)],
+  });
+});
+
+test('is unproven, with the reason, where the image has no program that reads files', async () => {
+  const missing: Program = () => ({
+    exitCode: 127,
+    stderr: 'exec: "cat": executable file not found in $PATH',
+  });
+  expect(await observe(missing)).toEqual({
+    unproven: expect.stringMatching(/\/run\/secrets\/key in web \(unreadable: exit code 127, exec: "cat"/),
+  });
+});

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest';
+import { runCheck } from '../../../../../src/drill/run-check.ts';
+import { NOTHING_IN_BACKUP } from '../../../../../src/model/released-words.ts';
+import { lacksNothing } from '../../../../../src/pipeline/verify/checks/lacks-nothing.ts';
+import type { RestoredStacks } from '../../../../../src/pipeline/verify/checks/restored.ts';
+
+function checkEmptyVolume(reason: string) {
+  const restored = {
+    drill: {},
+    targets: [{ kind: 'empty', name: 'cache', reason }],
+    found: { stored: [], unused: [], manifests: { usable: [], problems: [] } },
+    data: { entries: new Map() },
+    session: { stacks: [] },
+    asked: { stacks: [] },
+  } as unknown as RestoredStacks;
+  return Promise.all(lacksNothing(restored).map((check) => runCheck(check)));
+}
+
+test('leaves a volume unproven that init has declared empty', async () => {
+  const [check] = await checkEmptyVolume(NOTHING_IN_BACKUP);
+  expect(check?.result).toBe('unproven');
+  expect(check?.detail).toContain(
+    'nothing was restored to cache, because `swarm-drill init` found no data for it in the backup. You have not yet confirmed that it should be empty',
+  );
+});
+
+test('accepts an empty volume with a reason from the user', async () => {
+  expect(await checkEmptyVolume('the application rebuilds it')).toEqual([]);
+});

@@ -1,0 +1,45 @@
+// The table of checks: what `restore` may run, and what the manual says about it.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { type CheckRow, exemptionOf } from '../../../../../src/pipeline/verify/checks/row.ts';
+import { CHECKS } from '../../../../../src/pipeline/verify/checks/table.ts';
+import { ROOT } from '../../../../support/program.ts';
+
+const row: CheckRow = { kind: 'new', stage: 'data', make: () => [], rule: [] };
+const RUNNERS = ['yaml', 'job', 'typescript', 'restore'] as const;
+
+test('a new row runs everywhere', () => {
+  expect(RUNNERS.filter((runner) => exemptionOf(row, runner))).toEqual([]);
+});
+
+test('`restore` skips a row that writes, without an exemption of its own', () => {
+  const writing = { ...row, writes: 'it creates a table' };
+  expect(RUNNERS.filter((runner) => exemptionOf(writing, runner))).toEqual(['restore']);
+});
+
+test('`restore` runs nothing of the stage that may destroy data', () => {
+  const run = CHECKS.filter(
+    (one) => one.stage === 'controls' && !exemptionOf(one, 'restore') && !one.readOnly,
+  );
+  expect(run).toEqual([]);
+});
+
+test('the manual lists every exemption; `npm run docs` writes them', async () => {
+  const page = join(ROOT, 'docs/reference/checks.md');
+  const [before] = (await readFile(page, 'utf8')).split('| kind | skipped by |');
+  const names = {
+    yaml: 'drill file',
+    job: 'backup job drill',
+    typescript: 'TypeScript drill',
+    restore: '`restore`',
+  };
+  const lines = RUNNERS.flatMap((runner) =>
+    CHECKS.filter((one) => exemptionOf(one, runner)).map(
+      (one) => `| \`${one.kind}\` | ${names[runner]} | ${exemptionOf(one, runner)} |\n`,
+    ),
+  );
+  await expect(
+    `${before}| kind | skipped by | reason |\n| --- | --- | --- |\n${lines.join('')}`,
+  ).toMatchFileSnapshot(page);
+});

@@ -1,0 +1,41 @@
+// The manifests that 0.3.0 recorded, and the nodes that its drills remembered.
+import { createReadStream } from 'node:fs';
+import { expect, test } from 'vitest';
+import {
+  manifestNodesFile,
+  readManifestNodes,
+} from '../../../../../../src/pipeline/verify/trends/manifest-nodes.ts';
+import type { FileEntry } from '../../../../../../src/pipeline/verify/production/manifest/format.ts';
+import { readManifest } from '../../../../../../src/pipeline/verify/production/manifest/read.ts';
+import { openReleasedProject, released } from '../../../../../support/released.ts';
+
+const open = (path: string) => readManifest(async () => createReadStream(path), path);
+
+test('a manifest of e35e4509 opens with its files, hashes, tables and definitions', async () => {
+  await using shop = await openReleasedProject('e35e4509');
+  const manifest = await open(shop.path('backup/manifest.json.gz'));
+  const uploads = manifest.mounts.find(({ source }) => source === 'shop_uploads') ?? expect.fail();
+  const files: FileEntry[] = [];
+  for await (const batch of manifest.entries(uploads)) files.push(...batch);
+  expect(files.map(([path]) => path).sort()).toEqual(['', '1.txt', '2.txt', 'notes.db']);
+  expect(uploads.hashes).toHaveLength(2);
+  expect(manifest.sqlite).toMatchObject([{ path: 'notes.db', tables: [{ name: 'notes', rows: 2 }] }]);
+  const [server] = manifest.servers;
+  expect(server?.databases[1]?.tables).toContainEqual({ name: 'public.orders', rows: 500, deleted: 0 });
+  expect(server?.definitions).toContainEqual(
+    expect.objectContaining({ database: 'shop', label: 'view', object: 'public.recent' }),
+  );
+});
+
+test('an estimate of e35e4509 stays one', async () => {
+  const { servers } = await open(released('e35e4509/estimated-manifest.json.gz'));
+  expect(servers[0]?.databases[1]?.tables).toContainEqual(
+    expect.objectContaining({ name: 'public.sessions', rows: 1, estimated: expect.any(String) }),
+  );
+});
+
+test('the nodes that had a manifest for e35e4509 are still expected', async () => {
+  await using shop = await openReleasedProject('e35e4509');
+  const file = manifestNodesFile(shop.path('reports'), 'shop');
+  expect(await readManifestNodes(file)).toMatchObject({ nodes: ['new'] });
+});

@@ -1,0 +1,182 @@
+// What a drill says about a backup, from the numbers of this one, of those before, and of production.
+import { describe, expect, test } from 'vitest';
+import type { Compared } from '../../../../../src/pipeline/verify/trends/compared.ts';
+import { parseCounts } from '../../../../../src/pipeline/verify/trends/counts-file.ts';
+import { acceptCommand } from '../../../../../src/pipeline/verify/trends/accepted.ts';
+import { listChanges, observeChanges } from '../../../../../src/pipeline/verify/trends/judge.ts';
+import type { Accepted, Contents } from '../../../../../src/model/contents.ts';
+
+const night = (day: number, tables: Record<string, number>, more: Partial<Contents> = {}): Contents => ({
+  takenAt: `2026-12-${String(day).padStart(2, '0')}T02:00:00.000Z`,
+  backup: `snapshot ${day}`,
+  release: 'abc',
+  amounts: { tables },
+  flaws: {},
+  ...more,
+});
+const nights = Array.from({ length: 10 }, (_, index) =>
+  night(index + 1, { orders: 20_000 + index, items: 59_850 }),
+);
+
+function judge(now: Contents, more: Partial<Compared> = {}) {
+  const compared: Compared = { of: 'db', now, before: nights, accepted: [], production: undefined, ...more };
+  return observeChanges((name) => acceptCommand('shop', name), compared, listChanges(compared));
+}
+
+test('a loss names the table, both numbers, both dates, and the command that accepts it', () => {
+  const observed = judge(night(11, { orders: 20_010, items: 0 }));
+  expect(observed).toMatchObject({
+    differences: ['table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10'],
+    comparison: { backups: 10, last: nights.at(-1)?.takenAt, production: false },
+  });
+  expect('comparison' in observed && observed.comparison?.changes).toEqual([
+    {
+      text: 'table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10',
+      isLoss: true,
+      accept: expect.stringMatching(/ accept shop db\/items --because "<reason>"$/) as string,
+    },
+    { text: 'table orders (db): 20,010 rows on 2026-12-11, up from 20,009 on 2026-12-10', isLoss: false },
+  ]);
+});
+
+test('without an earlier backup there is nothing to compare with', () => {
+  expect(judge(night(11, { orders: 1 }), { before: [] })).toEqual({
+    unproven:
+      'the drill has no row or file counts from earlier backups of this data, so there is nothing to compare with yet',
+    isOpen: true,
+  });
+});
+
+test('what is wrong by itself needs no earlier backup, and somebody may accept it', () => {
+  const name = 'sequence orders_id_seq is behind orders.id';
+  const now = night(11, { orders: 1 }, { flaws: { [name]: 1 } });
+  expect(judge(now, { before: [] })).toMatchObject({ differences: [`${name} (db)`] });
+  const accepted: Accepted = {
+    of: 'db',
+    kind: 'flaws',
+    name,
+    before: 0,
+    now: 1,
+    takenAt: now.takenAt,
+    because: 'ids come from elsewhere',
+    by: 'Ada',
+    at: now.takenAt,
+  };
+  expect(judge(now, { accepted: [accepted], before: [] })).toHaveProperty('unproven');
+});
+
+describe('with the counts of production', () => {
+  const counts = (text: string) =>
+    parseCounts(text, { file: 'shop.dump.counts', service: 'db', volumes: ['uploads'] }).counted;
+
+  test('a volume that the drill does not restore is no table', () => {
+    expect(counts('931 pgdata/base\n3 pgdata\n7 /srv/app/cache\n12 public.orders\n')).toEqual({
+      db: { amounts: { tables: { orders: 12 } }, flaws: {} },
+    });
+  });
+
+  test('what the backup leaves out on purpose is accepted once', () => {
+    const production = counts('20010 orders\n59850 items\n4000 sessions\n')['db'];
+    const now = night(11, { orders: 20_010, items: 59_850, sessions: 0 });
+    const before = nights.map((one) =>
+      night(Number(one.takenAt.slice(8, 10)), { ...one.amounts.tables, sessions: 3900 }),
+    );
+    const [loss] = listChanges({ of: 'db', now, before, accepted: [], production });
+    expect(loss).toMatchObject({ name: 'sessions', before: 4000, now: 0, ofProduction: true });
+    const accepted = [
+      {
+        ...(loss as unknown as Accepted),
+        of: 'db',
+        takenAt: now.takenAt,
+        because: 'not dumped',
+        by: 'Ada',
+        at: now.takenAt,
+      },
+    ];
+    const later = night(12, { orders: 20_020, items: 59_850, sessions: 0 });
+    const compare = (text: string) =>
+      listChanges({
+        of: 'db',
+        now: later,
+        before: [...before, now],
+        accepted,
+        production: counts(text)['db'],
+      });
+    expect(compare('20020 orders\n59850 items\n9000 sessions\n')).toEqual([]);
+    expect(compare('30020 orders\n59850 items\n9000 sessions\n')).toMatchObject([{ name: 'orders' }]);
+  });
+
+  test('a row that is missing there, too, is no loss', () => {
+    const now = night(11, { orders: 20_010, items: 100 });
+    expect(judge(now)).toMatchObject({ differences: [expect.stringContaining('items')] });
+    const production = counts('20010 public.orders\n100 public.items\n')['db'];
+    expect(judge(now, { production })).toMatchObject({ differences: [], comparison: { production: true } });
+  });
+
+  test('a table that production had and the backup lacks is one, on the first night', () => {
+    const production = counts('20010 public.orders\n59850 public.items\n')['db'];
+    expect(judge(night(11, { orders: 20_010, items: 0 }), { before: [], production })).toMatchObject({
+      differences: ['table items (db): 0 rows, production had 59,850'],
+    });
+  });
+
+  test('are read as psql, mariadb, find and Windows write them, and a line that is none is named', () => {
+    expect(
+      counts('  451 uploads/2026\r\n\r\n      3 uploads\r\n12\torder items\r\n7 sales.orders\r\n'),
+    ).toEqual({
+      uploads: { amounts: { folders: { 2026: 451, '.': 3 } }, flaws: {} },
+      db: { amounts: { tables: { 'order items': 12, 'sales.orders': 7 } }, flaws: {} },
+    });
+    expect(() => counts('\n')).toThrow('shop.dump.counts is empty');
+    expect(() => counts('12 orders\nERROR: no such table\n')).toThrow('shop.dump.counts, line 2');
+  });
+});
+
+test('a backup that nobody has counted is not taken for an empty one, and a new table is called new', () => {
+  const sized: Contents = { ...night(10, {}), amounts: { bytes: { '/dump': 100 } } };
+  const texts = (before: readonly Contents[]): string[] => {
+    const observed = judge(night(11, { orders: 5 }), { before });
+    return 'comparison' in observed ? (observed.comparison?.changes.map(({ text }) => text) ?? []) : [];
+  };
+  expect(texts([sized])).toEqual([]);
+  expect(texts([night(10, {}, { flaws: { 'invalid indexes': 0 } })])).toEqual([
+    'table orders (db): 5 rows on 2026-12-11, up from none on 2026-12-10',
+  ]);
+});
+
+test('an accepted change says why it was accepted', () => {
+  const now = night(11, { orders: 20_010, items: 0 });
+  const accepted: Accepted = {
+    of: 'db',
+    kind: 'tables',
+    name: 'items',
+    before: 59_850,
+    now: 0,
+    takenAt: now.takenAt,
+    because: 'moved to the archive',
+    by: 'Ada',
+    at: now.takenAt,
+  };
+  const observed = judge(now, { accepted: [accepted] });
+  expect(observed).toMatchObject({ differences: [] });
+  expect('comparison' in observed && observed.comparison?.changes[0]?.text).toBe(
+    'table items (db): 0 rows on 2026-12-11, down from 59,850 on 2026-12-10 (accepted: moved to the archive)',
+  );
+});
+
+test.for([
+  [62, 9, true],
+  [62, 31, undefined],
+  [6, 1, undefined],
+] as const)('from %i rows to %i in the second night is no loss, and halved: %s', ([had, has, isHalved]) => {
+  const observed = judge(night(2, { orders: has }), { before: [night(1, { orders: had })] });
+  const [change] = ('comparison' in observed && observed.comparison?.changes) || [];
+  expect([change?.isLoss, change?.isHalved]).toEqual([false, isHalved]);
+});
+
+test('counts only what could have been lost', () => {
+  const now = night(11, { orders: 20_010, items: 59_850, added: 5 });
+  expect(judge(now)).toMatchObject({ compared: 2, differences: [] });
+  const ofFiles = night(10, {}, { amounts: { folders: { base: 900 } } });
+  expect(judge(now, { before: [ofFiles] })).toMatchObject({ isOpen: true });
+});
