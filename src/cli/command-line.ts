@@ -9,12 +9,23 @@ import { timeoutScale } from '../support/timeout-scale.ts';
 /** By name. Only the module of the command that is used is loaded: a monitor that calls `status` must not wait for what runs drills. */
 export type Commands = Readonly<Record<string, () => Promise<Command>>>;
 
+/** A command's line in the help of the program. */
+interface Listing {
+  /** What follows its name, e.g. `[options] <drill>`. */
+  readonly usage?: string;
+  readonly description: string;
+}
+
+/** By name. A command without a listing is loaded to be listed. */
+export type Listings = Readonly<Record<string, Listing>>;
+
 interface ProgramParts {
   readonly description: string;
   /** Printed after the usage, if the command or a top-level option is unknown. */
   readonly afterUsage?: string;
   readonly examples?: string;
   readonly commands: Commands;
+  readonly listings?: Listings;
   /** Changes help and usage errors before they are printed. */
   readonly reword?: (text: string) => string;
   /** Is called after an error was printed, unless it was only a request for help. */
@@ -26,7 +37,7 @@ export async function runCommandLine(args: readonly string[], parts: ProgramPart
   // A reader that is gone must not end a run before its cleanup: Ctrl-C also ends the `tee` that the output goes through.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   try {
-    const program = await createProgram(args[0] ?? '', parts);
+    const program = await createProgram(args, parts);
     await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     const exitCode = reportError(error);
@@ -40,14 +51,9 @@ export async function runCommandLine(args: readonly string[], parts: ProgramPart
   process.exit();
 }
 
-/** @param used the command that is loaded; any other text but `--version` loads all of them, to list them */
-async function createProgram(
-  used: string,
-  { description, examples = '', commands, afterUsage, reword = (text) => text }: ProgramParts,
-): Promise<Command> {
-  const load = Object.hasOwn(commands, used) ? commands[used] : undefined;
-  const needed = load ? [load] : used === '--version' ? [] : Object.values(commands);
-  const loaded = await Promise.all(needed.map((command) => command()));
+async function createProgram(args: readonly string[], parts: ProgramParts): Promise<Command> {
+  const { description, examples = '', afterUsage, reword = (text: string): string => text } = parts;
+  const loaded = await loadCommands(args, parts);
   const root = new Command('swarm-drill')
     .description(description)
     .version(readVersion())
@@ -66,6 +72,29 @@ async function createProgram(
   configure(root);
   if (afterUsage !== undefined) root.showHelpAfterError(`${usageHint(root)}\n${afterUsage}`);
   return root;
+}
+
+/** Returns the command that `args` begin with. Without one it returns all, to list them, and loads those that are named, as in `help run`. */
+async function loadCommands(
+  args: readonly string[],
+  { commands, listings = {} }: ProgramParts,
+): Promise<Command[]> {
+  const [first = ''] = args;
+  if (first === '--version') return [];
+  const used = Object.hasOwn(commands, first) ? commands[first] : undefined;
+  if (used) return [await used()];
+  return Promise.all(
+    Object.entries(commands).map(async ([name, load]) => {
+      const listing = listings[name];
+      return listing && !args.includes(name) ? onlyListed(name, listing) : load();
+    }),
+  );
+}
+
+/** Returns a command that can only be listed. `[options]` is printed like an optional argument, so it is declared as one. */
+function onlyListed(name: string, listing: Listing): Command {
+  const command = new Command(name).description(listing.description);
+  return listing.usage === undefined ? command : command.arguments(listing.usage);
 }
 
 /** Makes a command and its subcommands throw usage errors, with a hint about what is valid. */

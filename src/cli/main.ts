@@ -1,6 +1,7 @@
 // The program: its commands, and what becomes of a run that could not start.
 import { isClone } from '../support/project.ts';
 import { type Commands, runCommandLine } from './command-line.ts';
+import { LISTINGS } from './listings.ts';
 import { tolerateDrillFiles } from '../runner/jobs/unhandled.ts';
 import { hideCryptoWarning } from '../support/quiet-node.ts';
 
@@ -55,6 +56,7 @@ await runCommandLine(process.argv.slice(2), {
     'Restore drills for Docker Compose and Swarm: tests whether a project or stack can be restored from its backup, and measures how long that takes.',
   examples,
   commands: COMMANDS,
+  listings: LISTINGS,
   async onError([command, ...args], error, exitCode) {
     if (command !== 'run') return;
     const { reportUnstarted } = await import('../records/nights/unstarted.ts');

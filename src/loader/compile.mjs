@@ -1,7 +1,13 @@
 // Makes JavaScript for Node.js 20 of a TypeScript file. Every line stays where it is, so a stack names the right one without a source map.
 // The text of a function is also the same in a clone and in a package, on each version of Node.js: evidence knows a check by it.
-import { transformSync } from '@swc/wasm-typescript';
+import { createRequire } from 'node:module';
 import { lowerUsing } from './lower-using.mjs';
+
+/**
+ * For an `import`, Node.js would read its megabytes of text twice more, to find the format and the exports.
+ * @type {typeof import('@swc/wasm-typescript')}
+ */
+const { transformSync } = createRequire(import.meta.url)('@swc/wasm-typescript');
 
 /**
  * Replaces types with spaces, with the library and the rules of Node.js's own type stripping, and `using` with `try`.

@@ -1,15 +1,15 @@
 // Which drills of a run can start. One with a mistake in its files is inconclusive, with the reason, and stops no other.
-import { relative } from 'node:path';
 import type { BackupPlan, Drill } from '../drill/plan.ts';
 import { isNamed } from '../lab/image/images.ts';
 import type { MissingImage } from '../lab/lab.ts';
 import { requireImages } from '../lab/named/missing.ts';
-import { describeError, DrillError, hintOf, reasonOf, usage } from '../support/errors.ts';
+import { describeError, hintOf, reasonOf, usage } from '../support/errors.ts';
 import { checkStores, storesOfDrill } from '../drill-kinds/scenario/declared-stores.ts';
 import { recordNotStarted } from './jobs/post-mortem.ts';
 import type { Print } from './evidence.ts';
 import { requireStartable } from './select/drill-files.ts';
 import type { RunSettings } from './jobs/settings.ts';
+import { findMistyped } from './types/type-check.ts';
 
 /** @throws DrillError `usage` if none can start, or `--at` was asked of a drill without a stored backup */
 export async function findReady(drills: readonly Drill[], run: RunSettings, print: Print): Promise<Drill[]> {
@@ -66,20 +66,6 @@ export async function withoutMistyped(
   print: Print,
 ): Promise<Drill[]> {
   return without(drills, findMistyped(drills, error), run, print);
-}
-
-/**
- * @param error of the check of types, with a line for each mistake: one in a file that several drills may import is a mistake of each
- * @returns it for each drill that has such a mistake
- */
-export function findMistyped(drills: readonly Drill[], error: unknown): (Error | undefined)[] {
-  if (!(error instanceof DrillError)) throw error;
-  const files = (error.output ?? error.message).split('\n').map((line) => line.split(':')[0]);
-  const nameOf = ({ file }: Drill): string => relative(process.cwd(), file);
-  const isShared = files.some((file) => !drills.some((drill) => nameOf(drill) === file));
-  const isWrong = (drill: Drill): boolean =>
-    drill.file.endsWith('.ts') && (isShared || files.includes(nameOf(drill)));
-  return drills.map((drill) => (isWrong(drill) ? error : undefined));
 }
 
 async function without(

@@ -1,5 +1,6 @@
 // Checks for `validate`, without a lab, whether a drill's images are available.
 import { DrillError, reasonOf } from '../../support/errors.ts';
+import { once } from '../../support/once.ts';
 import { runProgram } from '../../support/program/command.ts';
 import { howToGet } from '../image/availability.ts';
 import { platformOf } from '../image/platform.ts';
@@ -72,8 +73,7 @@ async function askEngine(name: ImageName, source: ImageSource): Promise<Reply> {
 
 async function askRegistry(name: ImageName): Promise<Reply> {
   // Runs install it when they need it.
-  const skopeo = await runProgram('skopeo', ['--version']).catch(() => undefined);
-  if (skopeo === undefined && !isOffline())
+  if (!isOffline() && !(await hasSkopeo()))
     return { isThere: true, detail: 'will be looked up when the drill starts' };
   try {
     return { isThere: true, detail: `its registry has it, ${(await readDigest(name)).slice(0, 19)}` };
@@ -83,6 +83,13 @@ async function askRegistry(name: ImageName): Promise<Reply> {
     return replacedAfter(name, pullFailure(error)) ?? { isThere: false, detail: reason, fix: HOW_TO_GET };
   }
 }
+
+const hasSkopeo = once(() =>
+  runProgram('skopeo', ['--version']).then(
+    () => true,
+    () => false,
+  ),
+);
 
 function replacedAfter(...failed: Parameters<typeof standInAfter>): Reply | undefined {
   const standIn = standInAfter(...failed);

@@ -1,7 +1,8 @@
 // Checks the types of drills before they run: Node.js runs TypeScript without a look at its types. What passed is not checked again
 // until a file changes, and a check runs while the lab opens.
-import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { statSync } from 'node:fs';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
 import type { Drill } from '../../drill/plan.ts';
 import { keyOf } from '../../lab/image/cache.mjs';
 import { cacheDirectory } from '../../support/cache-directory.mjs';
@@ -42,6 +43,20 @@ export function startTypeCheck(
   };
 }
 
+/**
+ * @param error of the check of types, with a line for each mistake: one in a file that several drills may import is a mistake of each
+ * @returns it for each drill that has such a mistake
+ */
+export function findMistyped(drills: readonly Drill[], error: unknown): (Error | undefined)[] {
+  if (!(error instanceof DrillError)) throw error;
+  const files = (error.output ?? error.message).split('\n').map((line) => line.split(':')[0]);
+  const nameOf = ({ file }: Drill): string => relative(process.cwd(), file);
+  const isShared = files.some((file) => !drills.some((drill) => nameOf(drill) === file));
+  const isWrong = (drill: Drill): boolean =>
+    drill.file.endsWith('.ts') && (isShared || files.includes(nameOf(drill)));
+  return drills.map((drill) => (isWrong(drill) ? error : undefined));
+}
+
 async function checkTypes(files: readonly string[], cancelSignal: AbortSignal): Promise<void> {
   const marker = join(cacheDirectory(), 'types', keyOf(PACKAGE, PROJECT, files));
   if (await isUnchanged(marker)) return;
@@ -49,7 +64,7 @@ async function checkTypes(files: readonly string[], cancelSignal: AbortSignal): 
   const output = await runProgram(process.execPath, [WORKER, ...files], { cancelSignal });
   const checked = JSON.parse(output) as CheckedTypes;
   if (checked.errors.length > 0) throw wrongTypes(checked.errors);
-  const changes = await changesOf(checked.files);
+  const changes = changesOf(checked.files);
   if (Object.values(changes).some((changed) => changed > began)) return;
   // Where the cache can't be written, the next run checks again.
   await mkdir(dirname(marker), { recursive: true })
@@ -70,11 +85,20 @@ function wrongTypes(errors: readonly string[]): DrillError {
 async function isUnchanged(marker: string): Promise<boolean> {
   const passed = await readFile(marker, 'utf8').catch(() => '{}');
   const files = Object.keys(JSON.parse(passed) as object);
-  return files.length > 0 && JSON.stringify(await changesOf(files)) === passed;
+  return files.length > 0 && JSON.stringify(changesOf(files)) === passed;
 }
 
-/** Returns when each file was last changed or moved, in milliseconds of the clock; 0 for a file that does not exist. */
-async function changesOf(files: readonly string[]): Promise<Readonly<Record<string, number>>> {
-  const changes = files.map(async (file) => [file, (await stat(file).catch(() => undefined))?.ctimeMs ?? 0]);
-  return Object.fromEntries(await Promise.all(changes)) as Record<string, number>;
+const changesOf = (files: readonly string[]): Readonly<Record<string, number>> =>
+  Object.fromEntries(files.map((file) => [file, changeOf(file)]));
+
+/**
+ * Returns when a file was last changed or moved, in milliseconds of the clock; 0 for a file that does not exist. It is synchronous because
+ * there are over a thousand files, and a promise for each costs more than the question.
+ */
+function changeOf(file: string): number {
+  try {
+    return statSync(file).ctimeMs;
+  } catch {
+    return 0;
+  }
 }
