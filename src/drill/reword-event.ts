@@ -1,4 +1,5 @@
 // Gives the sentences of a journal the names of the user's files. What identifies a thing for later runs stays as it is.
+import { mapStrings, type Reason, rewordReason } from '../model/finding.ts';
 
 /** The fields that people read. */
 const SENTENCES =
@@ -12,6 +13,8 @@ export function rewordEvent<T extends { readonly event: string }>(
 ): T {
   const visit = (value: unknown, field: string): unknown => {
     if (typeof value === 'string') return SENTENCES.test(field) ? reword(value) : value;
+    if (field === 'reasons') return (value as Reason[]).map((one) => rewordReason(one, reword));
+    if (field === 'message') return mapStrings(value, reword);
     if (typeof value !== 'object' || value === null || KEPT.test(field)) return value;
     if (Array.isArray(value)) return value.map((one) => visit(one, field));
     return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, visit(one, name)]));

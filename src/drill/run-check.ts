@@ -1,5 +1,4 @@
 // Runs one check and turns what it saw into a result. An exception never becomes a pass, and neither does comparing nothing.
-import { advised } from '../model/advised-text.ts';
 import {
   type Check,
   CHECK_STEP,
@@ -8,6 +7,8 @@ import {
   summariseDifferences,
 } from '../model/check.ts';
 import { DataFact } from '../model/data.ts';
+import type { Finding } from '../model/finding.ts';
+import { adviseOnDoubts, notChecked, observed, unproven } from '../model/observation.ts';
 import { monotonic } from '../support/clock.ts';
 import { reasonOf } from '../support/errors.ts';
 import { currentSignal, step } from '../support/trace.ts';
@@ -19,7 +20,8 @@ import { describeAssertion, isAssertionFailure } from './verdict/assertion.ts';
 import { blameFor, wasTooSlow } from './verdict/blame.ts';
 import { reasonWithPlace } from './verdict/own-code.ts';
 import { describeUnasked, isUnasked, askOwn } from '../support/own-question.ts';
-import { withScaleHint } from '../support/timeout-scale.ts';
+import { publishReasons } from './publish-reasons.ts';
+import { found } from './wording.ts';
 
 const SHOWN_DIFFERENCES = 50;
 
@@ -41,10 +43,11 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
   currentSignal().throwIfAborted();
   const { name, kind, subject, claim, doesNotProve } = check;
   const required = check.required && !('isOpen' in observation && observation.isOpen && !check.mustDiffer);
-  const result = resultOf(observation);
+  const seen = withoutEmptyPass(observation);
+  const result = resultOf(seen);
   // A drill's own check may have a `data` of another shape.
   const { data } = DataFact.safeParse(observation.data);
-  return {
+  const judged: CheckResult = {
     name,
     ...(ruleOf(check) && {
       kind,
@@ -63,16 +66,12 @@ export async function runCheck(check: Check, isLast = false, ask = observe): Pro
     ...(Array.isArray(observation.findings) &&
       observation.findings.length > 0 && { findings: observation.findings }),
   };
+  const reasoned = check.mustDiffer && result.result === 'pass' ? allEqual(result.compared) : seen;
+  return { ...judged, ...publishReasons(reasoned, judged, judged.subject) };
 }
 
-export function withAdvice({ adviceIfUnproven: advice }: Check, seen: Observation): Observation {
-  if (advice === undefined || !('unproven' in seen) || seen.isOpen) return seen;
-  // Views show the doubts of a check in place of its detail.
-  const findings = seen.findings?.map((one) =>
-    one.is === 'doubt' ? { ...one, text: advised(one.text, advice) } : one,
-  );
-  return { ...seen, unproven: advised(seen.unproven, advice), ...(findings && { findings }) };
-}
+export const withAdvice = ({ adviceIfUnproven: advice }: Check, seen: Observation): Observation =>
+  advice === undefined ? seen : adviseOnDoubts(seen, advice);
 
 /** @throws any other error. In a built-in check, a failed assertion is a bug in a library. */
 function failOnAssertion(check: Check, error: unknown): Observation {
@@ -82,13 +81,26 @@ function failOnAssertion(check: Check, error: unknown): Observation {
 
 /** What can't be read because the restore is at fault, such as a damaged table, did not come back. */
 function observationOf(error: unknown, { mustDiffer = false }: Check): Observation {
-  if (isUnasked(error)) return { unproven: describeUnasked(error) };
-  const reason = reasonOf(error);
+  if (isUnasked(error)) return unproven(found('check-could-not-ask', { error: describeUnasked(error) }));
   // Not where a failure is what the drill wants: it would pass for any reason.
   if (blameFor(error, 'verify') === 'finding' && !mustDiffer)
-    return { compared: 1, differences: [reason], detail: reason };
-  const unproven = `the check itself failed: ${reasonWithPlace(error)}`;
-  return { unproven: wasTooSlow(error) ? advised(unproven, withScaleHint()) : unproven };
+    return failedBy(found('check-could-not-read', { error: reasonOf(error) }));
+  return unproven(found('check-crashed', { error: reasonWithPlace(error), isTimeout: wasTooSlow(error) }));
+}
+
+const failedBy = (fault: Finding): Observation =>
+  observed({ compared: 1, differences: [fault], detail: fault });
+
+const allEqual = (compared: number): Observation => failedBy(found('equal-but-must-differ', { compared }));
+
+/** Nothing compared is never a pass. */
+function withoutEmptyPass(seen: Observation): Observation {
+  if ('unproven' in seen || seen.compared > 0 || seen.differences.length > 0 || seen.mismatched) return seen;
+  const open = notChecked(found('nothing-to-compare'));
+  return {
+    ...open,
+    reasons: [...(open.reasons ?? []), ...(Array.isArray(seen.reasons) ? seen.reasons : [])],
+  };
 }
 
 function aspectsOf(
@@ -126,8 +138,6 @@ function resultOf(observation: Observation): Outcome {
       result: 'fail',
       detail: detail ?? summariseDifferences(counts),
     };
-  if (compared === 0)
-    return { ...counts, result: 'unproven', notChecked: true, detail: 'there was nothing to compare' };
   return { ...counts, result: 'pass', detail: detail ?? `${compared} compared, all equal` };
 }
 
@@ -136,7 +146,7 @@ function turnRound(outcome: Outcome): Outcome {
   const { result, compared, mismatched, differences } = outcome;
   if (result === 'unproven') return outcome;
   if (result === 'pass') {
-    const detail = `${compared} compared, all equal, and they have to differ`;
+    const { text: detail } = found('equal-but-must-differ', { compared });
     return { result: 'fail', compared, mismatched: 1, detail, differences: [detail] };
   }
   const first = differences[0] === undefined ? '' : `; first: ${differences[0]}`;

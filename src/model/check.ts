@@ -4,6 +4,7 @@ import type { Aspect } from './aspect.ts';
 import { Comparison } from './contents.ts';
 import { DataFact } from './data.ts';
 import { count, duration, type Fact } from './fact.ts';
+import { Message, Reason } from './finding.ts';
 import type { ObjectKind } from './object-kind.ts';
 
 /** What was seen of one aspect: how many things have it, and how many of them came back changed. */
@@ -51,6 +52,10 @@ export type Observation =
       /** A row for the report's table of restored data. */
       readonly data?: DataFact;
       readonly findings?: readonly FindingFact[];
+      /** @internal Its findings as data. */
+      readonly reasons?: readonly Reason[];
+      /** @internal The parts of `detail`. */
+      readonly message?: Message;
     }
   /** Nothing could be observed here, and why. */
   | {
@@ -60,6 +65,10 @@ export type Observation =
       readonly excluded?: readonly Exclusion[];
       readonly data?: DataFact;
       readonly findings?: readonly FindingFact[];
+      /** @internal Its findings as data. */
+      readonly reasons?: readonly Reason[];
+      /** @internal The parts of `unproven`. */
+      readonly message?: Message;
     };
 
 /** For an automatic check that does not apply to this application. */
@@ -132,6 +141,11 @@ export const CheckResult = z.object({
   comparison: Comparison.optional().describe('with production and earlier backups'),
   data: DataFact.optional().describe('how much of a database or volume was restored'),
   findings: z.array(FindingFact).optional().describe('of a check of the restored application'),
+  reasons: z
+    .array(Reason)
+    .optional()
+    .describe('what the texts of a built-in check say, as data; absent in reports of older versions'),
+  message: Message.optional().describe('the parts of `detail`, if it has a cause or advice'),
   seconds: duration,
 });
 export type CheckResult = Fact<typeof CheckResult>;

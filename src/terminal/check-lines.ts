@@ -1,6 +1,7 @@
 // The lists of the terminal summary: failures with their remedies, unproven checks, warnings, and checks that did not apply.
 import { HASHED_VALUE } from '../drill/shown-text.ts';
-import { advised, linesOfAdvice, splitAdvice, splitCause } from '../model/advised-text.ts';
+import { detailOf } from '../model/check-messages.ts';
+import { adviceOf } from '../model/finding.ts';
 import { type CheckResult, labelCheck, summariseDifferences } from '../model/check.ts';
 import {
   isNotApplicable,
@@ -10,10 +11,13 @@ import {
 } from '../pipeline/report/check-status.ts';
 import type { Report } from '../pipeline/report/schema.ts';
 import {
+  detailAfter,
   isNamedByUser,
   listDoubts,
   listFaults,
+  listRemarks,
   type Problem,
+  problemOf,
   reportsDataLoss,
 } from '../pipeline/report/view/drill/problems.ts';
 import { listDoubtRemedies, listRemedies } from '../pipeline/report/view/remedies.ts';
@@ -49,12 +53,14 @@ export function formatChecks(report: Report, { red, yellow, dim }: Palette): str
     ...(isBlocked
       ? formatOmitted(optional, listed.length > 0)
       : formatList(`${yellow('unproven')}, but not required for the verdict`, formatUnproven(optional))),
-    ...formatList(yellow('warnings'), formatItems(listWarnings(report).map((text) => ({ text })))),
+    ...formatList(yellow('warnings'), formatItems(listWarnings(report))),
     ...formatList(
       dim('not checked'),
       isBlocked
         ? []
-        : checks.filter(isNotApplicable).map((check) => formatItem(describeNamed(check, checks))),
+        : checks
+            .filter(isNotApplicable)
+            .map((check) => formatItem(leadOf(check) + check.detail + formatPosition(check, checks))),
     ),
   ];
 }
@@ -88,8 +94,11 @@ const formatFailures = (report: Report): string[] =>
   listRemedies(report).flatMap(({ checks, advice, isConsequence }) => {
     const all = checks
       .flatMap((check) => listFailure(check, report))
-      .map((item) => (isConsequence ? { ...item, text: splitAdvice(item.text).text } : item));
-    return formatItems([...new Map(all.map((item) => [item.text, item])).values()], advice);
+      .map((item) => (isConsequence ? { ...item, advice: undefined } : item));
+    return formatItems(
+      [...new Map(all.map((item) => [`${item.text} ${adviceOf(item)}`, item])).values()],
+      advice,
+    );
   });
 
 const formatDoubts = (report: Report): string[] =>
@@ -103,20 +112,19 @@ const formatDoubts = (report: Report): string[] =>
  * @param usual the advice for items that have none of their own
  */
 function formatItems(items: readonly Item[], usual?: string): string[] {
-  const split = items.map((item) => ({ ...item, advice: usual, ...splitAdvice(item.text) }));
-  return [...groupBy(split, ({ advice }) => advice)]
+  return [...groupBy(items, (item) => adviceOf(item) ?? usual)]
     .toSorted(([a], [b]) => Number(a === undefined) - Number(b === undefined))
     .flatMap(([advice, own]) => [
       ...own.flatMap(({ text, details = [] }) => [formatItem(text), ...details.map((one) => `      ${one}`)]),
-      ...(advice === undefined ? [] : [formatAdvice(advice, own.length)]),
+      ...(advice === undefined ? [] : [formatAdvice(own[0]?.advice ?? [advice], own.length)]),
       ...formatCommands([...new Set(own.flatMap(({ accept }) => accept ?? []))]),
     ]);
 }
 
-function formatAdvice(advice: string, items: number): string {
+function formatAdvice(lines: readonly string[], items: number): string {
   const scope = items > 1 ? `(for the ${items} problems just above) ` : '';
-  const sentences = asReachedHere(advice).replace(/(?<![.}])$/, '.');
-  return `      what to do: ${scope}${linesOfAdvice(sentences).join('\n        ')}`;
+  const sentences = lines.flatMap((line) => asReachedHere(line).split('\n')).join('\n        ');
+  return `      what to do: ${scope}${sentences.replace(/(?<![.}])$/, '.')}`;
 }
 
 const formatCommands = (commands: readonly string[]): string[] =>
@@ -128,7 +136,7 @@ function listFailure(check: CheckResult, report: Report): Item[] {
   const faults = listFaults(check, report);
   if (faults.length === 0) return [describeDifferences(check, report.checks)];
   // The difference of a test suite includes its output. The detail has only the last line of it.
-  if (check.kind === 'own-tests') return [{ text: check.detail }];
+  if (check.kind === 'own-tests') return [detailAfter('', check)];
   const label = reportsDataLoss(check) ? 'data loss: ' : '';
   const position = formatPosition(check, report.checks);
   return limitProblems(faults.map((fault) => ({ ...fault, text: `${label}${fault.text}${position}` })));
@@ -140,11 +148,11 @@ function describeDifferences(check: CheckResult, all: readonly CheckResult[]): I
   const shown = check.differences.filter((text) => !text.includes('\n')).slice(0, MOST_DIFFERENCES);
   if (shown.length < 2 || detail !== summariseDifferences(check)) {
     const others = shown.filter((text) => !detail.includes(text));
-    return { text: describeNamed(check, all), details: others.map((text) => `another difference: ${text}`) };
+    return { ...describeNamed(check, all), details: others.map((text) => `another difference: ${text}`) };
   }
   const total = `${mismatched} differences${mismatched > shown.length ? `; the first ${shown.length} are` : ''}:`;
   return {
-    text: describeNamed({ ...check, detail: total }, all),
+    ...describeNamed({ ...check, detail: total }, all),
     details: shown.map((text) => `  ${shortenChecksums(text)}`),
   };
 }
@@ -159,12 +167,12 @@ function limitProblems(problems: readonly Problem[]): Problem[] {
 
 /** The name of an expectation, the log of a service and a cause are too much for one line. */
 function listUnproven(check: CheckResult, all: readonly CheckResult[]): Item {
-  if (check.kind !== 'expectation' || check.notChecked) return { text: describeUnproven(check, all) };
-  const { text: finding, advice } = splitAdvice(check.detail);
-  const { text, cause } = splitCause(finding);
+  if (check.kind !== 'expectation' || check.notChecked) return describeUnproven(check, all);
+  const { text, cause, advice } = detailOf(check);
   const heading = `the drill cannot judge this expectation${formatPosition(check, all)}: "${check.claim ?? check.name}"`;
   return {
-    text: advice === undefined ? heading : advised(heading, advice),
+    text: heading,
+    advice,
     details: [
       `what happened: ${shortenChecksums(text)}`,
       ...(cause === undefined ? [] : [`possible cause: ${cause}`]),
@@ -172,15 +180,20 @@ function listUnproven(check: CheckResult, all: readonly CheckResult[]): Item {
   };
 }
 
-const describeUnproven = (check: CheckResult, all: readonly CheckResult[]): string =>
+const describeUnproven = (check: CheckResult, all: readonly CheckResult[]): Problem =>
   isNamedByUser(check)
     ? describeNamed(check, all)
-    : `${check.notChecked ? 'not checked (required): ' : ''}${check.detail}`;
+    : detailAfter(check.notChecked ? 'not checked (required): ' : '', check);
 
-function describeNamed(check: CheckResult, all: readonly CheckResult[]): string {
+function describeNamed(check: CheckResult, all: readonly CheckResult[]): Problem {
+  const problem = detailAfter(leadOf(check), check);
+  return { ...problem, text: problem.text + formatPosition(check, all) };
+}
+
+function leadOf(check: CheckResult): string {
   // A name such as "files match" would otherwise read as the result.
   const result = { fail: ' failed', unproven: ' is unproven', pass: '', 'not checked': '' }[statusOf(check)];
-  return `${labelCheck(check)}${result}: ${check.detail}${formatPosition(check, all)}`;
+  return `${labelCheck(check)}${result}: `;
 }
 
 /** Expectations are checked in the order of the drill file. The position identifies one whose name is partly hidden. */
@@ -192,10 +205,12 @@ function formatPosition(check: CheckResult, all: readonly CheckResult[]): string
 }
 
 /** A green summary lists all changes. Any other has only the losses, so it warns of a table or directory that has halved. */
-const listWarnings = ({ checks, verdict }: Report): string[] =>
-  checks.flatMap(({ findings = [], comparison }) =>
+const listWarnings = ({ checks, verdict }: Report): Problem[] =>
+  checks.flatMap((check) =>
     [
-      ...findings.filter(({ is }) => is === 'remark'),
-      ...(comparison?.changes ?? []).filter(({ isHalved }) => isHalved && verdict !== 'recovered'),
-    ].map(({ text }) => text),
+      ...listRemarks(check),
+      ...(check.comparison?.changes ?? [])
+        .filter(({ isHalved }) => isHalved && verdict !== 'recovered')
+        .map(({ text }) => problemOf(check, text)),
+    ].map(({ text, advice }) => ({ text, advice })),
   );

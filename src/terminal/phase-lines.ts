@@ -1,6 +1,7 @@
 // The progress of a drill without `--verbose`: a line for each phase when it ends, and for each check or step that fails.
 import type { JournalEvent, Phase } from '../drill/events.ts';
-import { splitAdvice } from '../model/advised-text.ts';
+import { detailOf } from '../model/check-messages.ts';
+import { statementOf } from '../model/finding.ts';
 import { labelCheck } from '../model/check.ts';
 import { RUNBOOK_CONTINUED, type RunbookFact } from '../model/runbook.ts';
 import { isRequiredButUnproven } from '../pipeline/report/check-status.ts';
@@ -57,7 +58,7 @@ export function createPhaseLines({ green, red, yellow }: Palette): (event: Journ
     }
     if (event.event === 'check' && event.check.result === 'fail')
       // The advice follows in the summary, with the commands that it refers to.
-      return fail(`${labelCheck(event.check)} failed: ${splitAdvice(event.check.detail).text}`);
+      return fail(`${labelCheck(event.check)} failed: ${statementOf(detailOf(event.check))}`);
     if (event.event === 'check' && isRequiredButUnproven(event.check) && current?.result === 'ok')
       current.result = 'unproven';
     if (event.event !== 'phase' && event.event !== 'end') return [];

@@ -1,6 +1,6 @@
 // The summary on the terminal: verdict, objectives and measurements, failed checks, and where the report is.
 import { join, relative } from 'node:path';
-import { splitAdvice } from '../model/advised-text.ts';
+import { detailOf } from '../model/check-messages.ts';
 import type { CheckResult } from '../model/check.ts';
 import { countStatus, isRequiredButUnproven } from '../pipeline/report/check-status.ts';
 import { describeGain } from '../pipeline/report/concurrency.ts';
@@ -89,7 +89,7 @@ export function formatDrill(report: Report, colours: Palette, audience: Audience
 /** Whether only unproven checks stand in the way, and each is listed with its advice. */
 const areUnprovenAdvised = (report: Report): boolean =>
   isDecidedByUnproven(report) &&
-  listBlocking(report).every((check) => listDoubts(check).length > 0 || splitAdvice(check.detail).advice);
+  listBlocking(report).every((check) => listDoubts(check).length > 0 || detailOf(check).advice);
 
 const listBlocking = ({ checks }: Report): CheckResult[] => checks.filter(isRequiredButUnproven);
 

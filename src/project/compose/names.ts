@@ -1,5 +1,6 @@
 // Messages with the names of the compose files: `db`, not `shop_db`.
-import type { Check, Observation } from '../../model/check.ts';
+import type { Check } from '../../model/check.ts';
+import { rewordObservation } from '../../model/observation.ts';
 import type { StackFacts } from './facts.ts';
 
 /** What something of a stack is called in its compose file, and in the swarm. */
@@ -35,15 +36,5 @@ export function asWritten(text: string, stacks: readonly StackFacts[]): string {
 
 export const inWordsOf = (stacks: readonly StackFacts[], check: Check): Check => ({
   ...check,
-  async observe(): Promise<Observation> {
-    const write = (text: string): string => asWritten(text, stacks);
-    const seen = await check.observe();
-    if ('unproven' in seen) return { ...seen, unproven: write(seen.unproven) };
-    const { differences, detail } = seen;
-    return {
-      ...seen,
-      differences: differences.map(write),
-      ...(detail !== undefined && { detail: write(detail) }),
-    };
-  },
+  observe: async () => rewordObservation(await check.observe(), (text) => asWritten(text, stacks)),
 });

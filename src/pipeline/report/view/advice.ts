@@ -1,6 +1,7 @@
 // What to do about the result of a drill, for its page and the terminal.
 import { isDecidedByCleanup, listObjectives } from '../../../drill/verdict/verdict.ts';
-import { splitAdvice } from '../../../model/advised-text.ts';
+import { detailOf } from '../../../model/check-messages.ts';
+import { adviceOf, statementOf } from '../../../model/finding.ts';
 import type { CheckResult } from '../../../model/check.ts';
 import type { CheckKind } from '../../../model/check-kinds.ts';
 import { identifyCheck, isOfKind } from '../../../model/released-words.ts';
@@ -99,7 +100,8 @@ function adviseOnGreen({ checks, stored }: Report): string {
   for (const check of open) {
     const { kind } = identifyCheck(check);
     const gap = kind && LEFT_OPEN[kind];
-    const { text, advice } = splitAdvice(check.detail);
+    const detail = detailOf(check);
+    const [text, advice] = [statementOf(detail), adviceOf(detail)];
     if (gap !== undefined) return `No check has failed, but ${gap}${text}${advice ? `. ${advice}` : ''}`;
   }
   const first = adviseOnRemarks(checks.filter((one) => one.findings && !isOfKind(one, 'matches-production')));

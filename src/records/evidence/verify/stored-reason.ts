@@ -1,6 +1,7 @@
 // The ledger is signed, so it keeps each reason in the words of the release that wrote it. `verify` prints it in today's words.
 import { displayName } from '../../../model/display-name.ts';
-import { splitAdvice } from '../../../model/advised-text.ts';
+import { statementOf } from '../../../model/finding.ts';
+import { readStoredText } from '../../../model/stored-text.ts';
 import { count } from '../../../support/count.ts';
 
 const REWORDINGS: readonly (readonly [stored: RegExp, shown: string])[] = [
@@ -23,7 +24,7 @@ export function describeStoredReason(stored: string): string[] {
   const [, first = stored, more] = /^(.*) \(and (\d+) more(?: problems?)?\)$/s.exec(stored) ?? [];
   const reason = REWORDINGS.reduce(
     (text, [pattern, shown]) => text.replace(pattern, shown),
-    displayName(splitAdvice(first).text),
+    displayName(statementOf(readStoredText(first))),
   );
   return [
     `reason: ${reason}`,

@@ -1,5 +1,6 @@
 // What the checks of the restored application have found, for the page and the terminal.
-import { splitAdvice } from '../../../../model/advised-text.ts';
+import { messageOf } from '../../../../model/check-messages.ts';
+import { statementOf } from '../../../../model/finding.ts';
 import { isOfKind } from '../../../../model/released-words.ts';
 import type { Report } from '../../schema.ts';
 import { capitalize } from '../format.ts';
@@ -22,7 +23,7 @@ export const listFindings = (checks: readonly CheckResult[]) =>
         ...one,
         ...SIGNS[one.is],
         // The list of warnings has the advice.
-        text: one.is === 'remark' ? splitAdvice(one.text).text : one.text,
+        text: one.is === 'remark' ? statementOf(messageOf(source, one.text)) : one.text,
         check: source.name,
         source,
       })),

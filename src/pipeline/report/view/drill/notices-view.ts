@@ -1,13 +1,13 @@
 // What needs the reader's attention: failures, warnings, and what was not checked, each with the next command if there is one.
 import { describeShare } from '../../../../drill/describe-part.ts';
 import { describeUntested } from '../../../../support/engine-version.ts';
-import { splitAdvice } from '../../../../model/advised-text.ts';
+import { adviceOf } from '../../../../model/finding.ts';
 import type { CheckResult } from '../../../../model/check.ts';
 import { isOfKind } from '../../../../model/released-words.ts';
 import { isNotApplicable, isOfLab, isUnresolved } from '../../check-status.ts';
 import type { Report } from '../../schema.ts';
 import { isAboutProduction } from './findings-view.ts';
-import { isNamedByUser, listDoubts, listFaults, type Problem } from './problems.ts';
+import { detailAfter, isNamedByUser, listDoubts, listFaults, listRemarks, type Problem } from './problems.ts';
 import { buildProduction } from './production-view.ts';
 import { refusalsOf } from './restore-view.ts';
 
@@ -17,8 +17,9 @@ export interface Notice {
   readonly next?: string | undefined;
 }
 
-function toNotice({ text: whole, accept }: Problem): Notice {
-  const { text, advice } = splitAdvice(whole);
+function toNotice(problem: Problem): Notice {
+  const { text, accept } = problem;
+  const advice = adviceOf(problem);
   if (accept === undefined) return { text, next: advice };
   return { text, next: advice ? `${advice}: \`${accept}\`` : `If that is intended, run \`${accept}\`` };
 }
@@ -31,9 +32,7 @@ export function listFailures(report: Report): Notice[] {
     .sort((a, b) => rankOf(a) - rankOf(b))
     .flatMap((check) => {
       const faults = listFaults(check, report);
-      return faults.length > 0
-        ? faults.map(toNotice)
-        : [toNotice({ text: `${check.name}: ${check.detail}` })];
+      return faults.length > 0 ? faults.map(toNotice) : [toNotice(detailAfter(`${check.name}: `, check))];
     });
 }
 
@@ -49,11 +48,12 @@ function noticesOf(check: CheckResult): Notice[] {
   const doubts = listDoubts(check);
   if (doubts.length > 0) return doubts.map(toNotice);
   const isWarning = findings.some(({ is, text }) => is === 'remark' && text === detail);
-  return [toNotice({ text: `${asQuestion(check)}: ${isWarning ? 'see the warning' : detail}` })];
+  const lead = `${asQuestion(check)}: `;
+  return [toNotice(isWarning ? { text: `${lead}see the warning` } : detailAfter(lead, check))];
 }
 
-const remarksOf = ({ findings = [] }: CheckResult): Notice[] =>
-  findings.filter(({ is }) => is === 'remark').map(({ text }) => toNotice({ text }));
+const remarksOf = (check: CheckResult): Notice[] =>
+  listRemarks(check).map(({ text, advice }) => toNotice({ text, advice }));
 
 /** The required checks that keep the drill from a verdict. */
 export const listUnproven = ({ checks }: Report): Notice[] =>

@@ -1,14 +1,30 @@
 // What a failed or unproven check has found, one problem at a time, for the page and the terminal.
 import { splitReason } from '../../../../drill/verdict/verdict.ts';
-import { splitAdvice } from '../../../../model/advised-text.ts';
-import type { CheckResult } from '../../../../model/check.ts';
+import { messageOf } from '../../../../model/check-messages.ts';
+import { type Message, statementOf } from '../../../../model/finding.ts';
+import { readStoredText } from '../../../../model/stored-text.ts';
+import type { CheckResult, FindingFact } from '../../../../model/check.ts';
 import { CHECK_RULES } from '../../../../model/check-kinds.ts';
 import type { Report } from '../../schema.ts';
 
 export interface Problem {
+  /** With its cause. */
   readonly text: string;
+  readonly advice?: Message['advice'];
   /** The command that accepts it. */
   readonly accept?: string | undefined;
+}
+
+/** @param whole the detail of the check, or the text of one of its differences or findings */
+export function problemOf(check: CheckResult, whole: string): Problem {
+  const message = messageOf(check, whole);
+  return { text: statementOf(message), advice: message.advice };
+}
+
+/** Returns the detail of the check as a problem. @param lead stands in front of it */
+export function detailAfter(lead: string, check: CheckResult): Problem {
+  const problem = problemOf(check, check.detail);
+  return { ...problem, text: lead + problem.text };
 }
 
 /** Whether the drill tests a user's stored backup or backup job. */
@@ -24,7 +40,10 @@ export function listFaults(check: CheckResult, report: Report): Problem[] {
   // A TypeScript drill runs these checks too, when it restores a stored backup.
   const isOfBackup = !isNamedByUser(check) && !Object.hasOwn(CHECK_RULES, check.kind ?? '');
   if (!testsOwnBackup(report) && !isOfBackup && acceptable.length === 0) return [];
-  return differences.map((text) => ({ text, accept: acceptable.find((one) => one.text === text)?.accept }));
+  return differences.map((text) => ({
+    ...problemOf(check, text),
+    accept: acceptable.find((one) => one.text === text)?.accept,
+  }));
 }
 
 /**
@@ -36,12 +55,18 @@ export function briefReason(
   formatMore = (more: string): string => ` (and ${more})`,
 ): string {
   const { first, more } = splitReason(reason);
-  return `${splitAdvice(first).text}${more === undefined ? '' : formatMore(more)}`;
+  return `${statementOf(readStoredText(first))}${more === undefined ? '' : formatMore(more)}`;
 }
 
 /** Returns the problems that an unproven check saw, but could not attribute to the backup. */
-export const listDoubts = ({ findings = [] }: CheckResult): Problem[] =>
-  findings.filter(({ is }) => is === 'doubt');
+export const listDoubts = (check: CheckResult): Problem[] => listProblems(check, 'doubt');
+
+export const listRemarks = (check: CheckResult): Problem[] => listProblems(check, 'remark');
+
+const listProblems = (check: CheckResult, weight: FindingFact['is']): Problem[] =>
+  (check.findings ?? []).flatMap(({ is, text, accept }) =>
+    is === weight ? { ...problemOf(check, text), accept } : [],
+  );
 
 /** Whether the failures of this check are data that earlier backups or production had. A first backup has nothing to compare with. */
 export function reportsDataLoss(check: CheckResult): boolean {

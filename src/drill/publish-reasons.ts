@@ -1,0 +1,23 @@
+// Selects the findings of an observation that its result may have. A drill's own check may wrap a built-in one, and change or hide its texts.
+import type { CheckResult, Observation } from '../model/check.ts';
+import { Message, mapStrings, Reason, redactParams, wholeOf } from '../model/finding.ts';
+
+type Published = Pick<CheckResult, 'reasons' | 'message'>;
+
+/** Returns the findings whose text the result shows, and the parts of its detail. */
+export function publishReasons(seen: Observation, result: CheckResult, subject?: string): Published {
+  const { detail, differences, findings, excluded, comparison } = result;
+  const shown: string[] = [];
+  mapStrings([detail, differences, findings, excluded, comparison], (text) => (shown.push(text), text));
+  const isShown = (text: string): boolean => shown.some((one) => one.includes(text));
+  // A drill's own check may have these properties in another shape.
+  const reasons = (Array.isArray(seen.reasons) ? (seen.reasons as readonly Reason[]) : [])
+    .filter((one) => Reason.safeParse(one).success && isShown(one.text))
+    .filter(({ is }) => is !== 'fault' || result.result === 'fail')
+    .map((one) => ({ ...(subject !== undefined && { subject }), ...redactParams(one) }));
+  const { data: message } = Message.safeParse(seen.message);
+  return {
+    ...(reasons.length > 0 && { reasons }),
+    ...(message && (message.advice ?? message.cause) && wholeOf(message) === detail && { message }),
+  };
+}

@@ -1,0 +1,15 @@
+// The sentences of the findings that the run of a check adds, whatever the check is.
+import { defineFindings } from '../model/finding.ts';
+import { withScaleHint } from '../support/timeout-scale.ts';
+
+export const found = defineFindings({
+  'check-could-not-read': ({ error }: { error: string }) => error,
+  'check-could-not-ask': ({ error }: { error: string }) => error,
+  'check-crashed': ({ error, isTimeout }: { error: string; isTimeout: boolean }) => ({
+    text: `the check itself failed: ${error}`,
+    advice: isTimeout ? withScaleHint() : undefined,
+  }),
+  'nothing-to-compare': () => 'there was nothing to compare',
+  'equal-but-must-differ': ({ compared }: { compared: number }) =>
+    `${compared} compared, all equal, and they have to differ`,
+});
