@@ -47,4 +47,5 @@ export type { Aspect } from './model/aspect.ts';
 export type { AspectSeen, Check, Observation } from './model/check.ts';
 export type { Aftermath, ProofRow, Reversible } from './model/disaster.ts';
 export type { Method } from './model/method.ts';
-export type { Application, Plan, Rehearsal as Drill, Restored, Seeded, Size, Subject } from './drill/plan.ts';
+export type { Application, Plan, Rehearsal as Drill, Restored, Seeded, Size } from './drill/plan.ts';
+export type { Subject } from './drill/conditions.ts';

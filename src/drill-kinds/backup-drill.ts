@@ -1,7 +1,8 @@
 // A drill of a user's own backup, as a plan for the runner: what happens, in this order, and which file does it.
 import { dirname } from 'node:path';
 import { callingFile, declare } from '../drill/drill.ts';
-import type { BackupPlan, Conditions, Drill } from '../drill/plan.ts';
+import type { BackupPlan } from '../drill/stored-plan.ts';
+import type { Drill } from '../drill/plan.ts';
 import { STORED_BACKUP } from '../drill/failure-class.ts';
 import type { Tag } from '../drill/tags.ts';
 import { DrillError, usage } from '../support/errors.ts';
@@ -80,6 +81,7 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
   const { drill, base } = read;
   const restorer = restorerOf(read);
   const plan: BackupPlan<FoundBackup, RestoredStacks> = {
+    kind: 'stored-backup',
     ...describeConditions(read),
     ...describePlan(read),
     scope: scopeOf(written),
@@ -142,14 +144,18 @@ export async function declareBackupDrill(file: string, written: BackupDrill): Pr
       selectChecks(restored, { runner: 'yaml', stages: ['controls'], drillFile: file, reports, spare }),
     coverage: ({ restored, results }) => coverageOfStack(restored, results),
   };
-  const declared = declare(drill.title ?? titleOf(read), file, plan as unknown as BackupPlan);
+  const declared = declare(drill.title ?? titleOf(read), file, plan);
   readOfDrills.set(declared, read);
   return declared;
 }
 
 /** A backup that lacks the compose files is a result, as is one that lacks a dump. */
 function declareLost(file: string, written: BackupDrill, lost: DrillError): Drill {
-  const plan: Conditions & Pick<BackupPlan, 'find' | 'listBackups'> = {
+  const fail = (): never => {
+    throw lost;
+  };
+  const plan: BackupPlan = {
+    kind: 'stored-backup',
     failure: STORED_BACKUP,
     topology: { managers: 1, workers: 0 },
     objectives: objectivesOf(written),
@@ -160,9 +166,18 @@ function declareLost(file: string, written: BackupDrill, lost: DrillError): Dril
     check: async () => [{ subject: 'compose files', state: 'missing', detail: lost.message, fix: lost.hint }],
     listBackups: async () => [],
     find: () => Promise.reject(lost),
+    // The drill ends with `find`.
+    prepare: fail,
+    restore: fail,
+    expecting: fail,
+    differences: fail,
+    answers: fail,
+    verify: fail,
+    controls: fail,
+    coverage: fail,
   };
   const title = written.title ?? 'does the last backup have the compose files?';
-  const declared = declare(title, file, plan as BackupPlan);
+  const declared = declare(title, file, plan);
   readOfDrills.set(declared, lost);
   return declared;
 }

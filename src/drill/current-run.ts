@@ -39,6 +39,8 @@ export function requireRun(caller: string): CurrentRun {
 export function hasStoredData(): boolean {
   const run = currentRun();
   return (
-    run !== undefined && !showsFixtures() && ('find' in run.drill.plan || run.journal.storedBackupsRead > 0)
+    run !== undefined &&
+    !showsFixtures() &&
+    (run.drill.plan.kind === 'stored-backup' || run.journal.storedBackupsRead > 0)
   );
 }

@@ -5,15 +5,8 @@ import { EXPECTED_VERSION, isEngineVersion } from '../support/engine-version.ts'
 import { usage } from '../support/errors.ts';
 import { callingFiles } from '../support/backports/backports.ts';
 import type { Backups } from './backups.ts';
-import {
-  type Conditions,
-  type Drill,
-  engineVersionsOf,
-  type Plan,
-  type Rehearsal,
-  type Restored,
-  type Seeded,
-} from './plan.ts';
+import { type Conditions, engineVersionsOf } from './conditions.ts';
+import type { AnyPlan, Drill, Plan, Rehearsal, Restored, Seeded } from './plan.ts';
 import { TAGS } from './tags.ts';
 import { onlyWorkloadOf } from './workload-defaults.ts';
 
@@ -36,12 +29,15 @@ export function drill<W extends Seeded, B, K extends Backups, S, R extends Resto
   requirePhases(nameOf(file, plan.variant), plan);
   const workload = onlyWorkloadOf(file);
   const { topology = workload?.topology, images = workload?.images } = plan;
+  const conditions: Partial<Conditions> = workload
+    ? { ...plan, ...(topology && { topology }), images }
+    : plan;
   // The five types are the author's; the runner passes each function what the one before it returned.
-  return declare(title, file, (workload ? { ...plan, topology, images } : plan) as unknown as Plan);
+  return declare(title, file, conditions as Plan);
 }
 
 /** Names the drill after its file, and registers it. @throws DrillError `usage` */
-export function declare<P extends Conditions>(title: string, file: string, plan: P): Drill<P> {
+export function declare<P extends AnyPlan>(title: string, file: string, plan: P): Drill<P> {
   const name = nameOf(file, plan.variant);
   validate(name, plan);
   const drill: Drill<P> = { name, title, file, plan };

@@ -4,20 +4,21 @@ import type { Check, CheckResult } from '../model/check.ts';
 import type { Scope } from '../support/scope.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import type { CoverageRow } from './coverage.ts';
-import type { Conditions } from './plan.ts';
+import type { Conditions } from './conditions.ts';
 
 /** S is the seeded stack, B its backup with the baseline, R the restored stack. */
 export interface JobPlan<S = unknown, B = unknown, R = unknown> extends Conditions {
+  readonly kind: 'backup-job';
   /** Deploys the stacks and loads the fixtures. */
-  readonly deploy: (swarm: Swarm, scope: Scope) => Promise<S>;
+  deploy(swarm: Swarm, scope: Scope): Promise<S>;
   /** Writes a marker into every volume and database. */
-  readonly write: (seeded: S, id: string) => Promise<void>;
+  write(seeded: S, id: string): Promise<void>;
   /** Runs the job between two readings of the baseline. @param marker the last one that the backup must contain */
-  readonly runJob: (seeded: S, marker: string) => Promise<B>;
+  runJob(seeded: S, marker: string): Promise<B>;
   /** Restores the backup on new nodes, and reads the restored data before the application starts. */
-  readonly restore: (swarm: Swarm, backup: B, recorder: RestoreRecorder) => Promise<R>;
+  restore(swarm: Swarm, backup: B, recorder: RestoreRecorder): Promise<R>;
   /** Resolves when the application answers, or will not. */
-  readonly awaitAnswer: (restored: R) => Promise<Answered>;
+  awaitAnswer(restored: R): Promise<Answered>;
 }
 
 export interface RestoreRecorder {
@@ -33,5 +34,3 @@ export interface Answered {
   readonly surviving: (ids: readonly string[], results: readonly CheckResult[]) => readonly string[];
   readonly coverage: (results: readonly CheckResult[]) => readonly CoverageRow[];
 }
-
-export const isJobPlan = (plan: Conditions): plan is JobPlan => 'runJob' in plan;

@@ -22,8 +22,8 @@ import {
 import { separate, type Separated } from './backups.ts';
 import { coverageOf } from './coverage.ts';
 import { JOURNAL_VERSION, type Phase, recordObjectives } from './events.ts';
-import { isJobPlan } from './job-plan.ts';
-import { engineVersionsOf, type Plan, type Restored, type Seeded } from './plan.ts';
+import { engineVersionsOf } from './conditions.ts';
+import type { Plan, Restored, Seeded } from './plan.ts';
 import { readRecordedText } from './shown-text.ts';
 import { readChecks } from './read-checks.ts';
 import { effectiveRto } from './rto.ts';
@@ -100,8 +100,8 @@ export async function recordPlan(run: Pick<RunContext, 'drill' | 'options' | 'jo
     size: options.size,
     rerunCommand: options.rerunCommand,
     tags: plan.tags ?? DEFAULT_TAGS,
-    ...('find' in plan && { stored: true as const }),
-    ...(isJobPlan(plan) && { job: true as const }),
+    ...(plan.kind === 'stored-backup' && { stored: true as const }),
+    ...(plan.kind === 'backup-job' && { job: true as const }),
     ...(plan.isRestorable && { restoreCommand: restoreCommandOf(drill.name, options.at) }),
     ...(plan.inParts && { inParts: plan.inParts }),
     ...(plan.isProject && { isProject: true }),

@@ -11,7 +11,6 @@ import { AsyncDisposableStack } from '../support/backports/backports.ts';
 import { explainFailure, wasTooSlow } from './verdict/blame.ts';
 import { withCurrentRun } from './current-run.ts';
 import { runJobPhases } from './job-phases.ts';
-import { isJobPlan, type JobPlan } from './job-plan.ts';
 import { Journal } from './journal.ts';
 import { Parts } from './parts.ts';
 import {
@@ -27,7 +26,7 @@ import {
   seedAndRecordBaseline,
   verifyRestore,
 } from './phases.ts';
-import type { BackupPlan, Drill, Plan } from './plan.ts';
+import type { AnyPlan, Drill, Plan } from './plan.ts';
 import { effectiveRto } from './rto.ts';
 import type { RunContext, RunOptions, Runtime } from './runtime.ts';
 import { openSpare } from './spare.ts';
@@ -101,12 +100,14 @@ async function leaveWhenStopped(signal: AbortSignal): Promise<never> {
   throw signal.reason;
 }
 
-const restoresStored = (run: RunContext): run is RunContext<BackupPlan> => 'find' in run.drill.plan;
-const testsJob = (run: RunContext): run is RunContext<JobPlan> => isJobPlan(run.drill.plan);
+const hasKind = <Kind extends AnyPlan['kind']>(
+  run: RunContext,
+  kind: Kind,
+): run is RunContext<Extract<AnyPlan, { readonly kind: Kind }>> => run.drill.plan.kind === kind;
 
 async function runParts(run: RunContext, parts: Parts): Promise<void> {
-  if (restoresStored(run)) await runStoredPhases(run, parts);
-  else if (testsJob(run)) await runJobPhases(run, parts);
+  if (hasKind(run, 'stored-backup')) await runStoredPhases(run, parts);
+  else if (hasKind(run, 'backup-job')) await runJobPhases(run, parts);
   else await runPhases(run as RunContext<Plan>, parts);
   // Node.js tells of a rejection that nobody handled when everything else has been done.
   await setImmediate();

@@ -12,7 +12,8 @@ import type { Topology } from '../lab/swarm/name-nodes.ts';
 import type { Vault } from '../lab/vault/vault.ts';
 import type { Environment, Phase, ShardFact } from './events.ts';
 import type { Journal } from './journal.ts';
-import type { Conditions, Drill, Objectives, Plan, Size } from './plan.ts';
+import type { Objectives } from './conditions.ts';
+import type { AnyPlan, Drill, Plan, Size } from './plan.ts';
 import type { WritingTimes } from './writes/continuous-writes.ts';
 import type { StoredChecks } from './stored-checks.ts';
 
@@ -103,7 +104,7 @@ export interface UnhandledErrors {
 }
 
 /** What every phase of one run shares. */
-export interface RunContext<P extends Conditions = Conditions> {
+export interface RunContext<P extends AnyPlan = AnyPlan> {
   readonly drill: Drill<P>;
   readonly runtime: Runtime;
   readonly options: RunOptions;

@@ -5,7 +5,6 @@ import { DrillError, reworded } from '../support/errors.ts';
 import { sha256 } from '../support/sha256.ts';
 import { salvageYaml, yamlLine } from '../support/yaml.ts';
 import { isSecret, redactPasswords } from '../support/redaction/passwords.ts';
-import { isJobPlan } from './job-plan.ts';
 import type { Drill } from './plan.ts';
 
 /**
@@ -93,7 +92,11 @@ export function withoutTyped(error: unknown, text: string, kind: keyof typeof SH
  */
 export async function readRecordedText({ file, plan }: Pick<Drill, 'file' | 'plan'>): Promise<string> {
   const text = await readFile(file, 'utf8');
-  return recordedText(file, text, 'find' in plan || (isJobPlan(plan) && hasSecret(text)));
+  return recordedText(
+    file,
+    text,
+    plan.kind === 'stored-backup' || (plan.kind === 'backup-job' && hasSecret(text)),
+  );
 }
 
 /** The source of a backup job drill shows its checks, unless a field or a command may contain a password. */

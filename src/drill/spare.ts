@@ -3,7 +3,6 @@ import { once } from '../support/once.ts';
 import type { Scope } from '../support/scope.ts';
 import { step, withoutFacts } from '../support/trace.ts';
 import type { Site } from '../lab/swarm/site.ts';
-import type { BackupPlan } from './plan.ts';
 import type { RunContext } from './runtime.ts';
 import { startNodes } from './start-nodes.ts';
 
@@ -15,10 +14,12 @@ export function openSpare(
   { runtime, options, drill }: RunContext,
   scope: Scope,
 ): (found: unknown) => Promise<unknown> {
-  const plan = drill.plan as BackupPlan;
+  const { plan } = drill;
   const { engineVersion = options.engineVersion } = plan;
   let site: Site | undefined;
   const open = async (found: unknown): Promise<unknown> => {
+    if (plan.kind !== 'stored-backup')
+      throw new Error(`drill ${drill.name} has no stored backup for a spare swarm`);
     // An attempt that failed has left its nodes.
     await site?.clear();
     site ??= await runtime.openSite(spareOf(drill.name), scope, engineVersion, { isSpare: true });

@@ -3,7 +3,7 @@ import { step } from '../support/trace.ts';
 import type { Site } from '../lab/swarm/site.ts';
 import type { Swarm } from '../lab/swarm/swarm.ts';
 import { enterPhase } from './phases.ts';
-import type { Conditions } from './plan.ts';
+import type { Conditions } from './conditions.ts';
 import type { RunContext, Runtime } from './runtime.ts';
 
 /** A runbook may use a swarm, whatever its compose files are. */

@@ -4,7 +4,7 @@ import { utcNow } from '../support/clock.ts';
 import { step } from '../support/trace.ts';
 import type { Parts } from './parts.ts';
 import { enterPhase, runChecks } from './phases.ts';
-import type { BackupPlan } from './plan.ts';
+import type { BackupPlan } from './stored-plan.ts';
 import type { RunContext } from './runtime.ts';
 import { noteServiceLogs } from './service-logs.ts';
 import { provisionNodes, recordTopology } from './start-nodes.ts';

@@ -8,7 +8,6 @@ import { harmlessLog } from '../support/redaction/sentence.ts';
 import type { Scope } from '../support/scope.ts';
 import { step } from '../support/trace.ts';
 import { findKnownCauses } from './known-causes.ts';
-import { isJobPlan } from './job-plan.ts';
 import type { RunContext } from './runtime.ts';
 
 /** The name of its log: no node is called so. */
@@ -73,7 +72,7 @@ export async function collectLogs(run: RunContext): Promise<void> {
     ...((await site?.logs()) ?? []),
     ...(engineLog === undefined ? [] : [{ name: LAB_ENGINE, text: engineLog }]),
   ];
-  const isOfUser = 'find' in run.drill.plan || isJobPlan(run.drill.plan);
+  const isOfUser = run.drill.plan.kind === 'stored-backup' || run.drill.plan.kind === 'backup-job';
   const origin = Date.now() - journal.now() * 1000;
   const toDrillTime = (utc: number): number => Number(((utc - origin) / 1000).toFixed(3));
   for (const { name, text } of logs) {

@@ -1,5 +1,5 @@
 // Lets a drill take its topology and images from the stack that its file reads.
-import type { Conditions } from './plan.ts';
+import type { Conditions } from './conditions.ts';
 
 type Defaults = Pick<Conditions, 'topology' | 'images'>;
 

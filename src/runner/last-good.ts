@@ -3,8 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { contentsFile, readContents, type Remembered } from '../pipeline/verify/trends/remembered.ts';
 import { describeNewer } from '../pipeline/verify/trends/describe.ts';
-import { isJobPlan } from '../drill/job-plan.ts';
-import type { BackupPlan, StoredBackup } from '../drill/plan.ts';
+import type { BackupPlan, StoredBackup } from '../drill/stored-plan.ts';
 import type { Contents } from '../model/contents.ts';
 import { isOfKind, nameInLedger, type StoredCheck } from '../model/released-words.ts';
 import type { Report } from '../pipeline/report/schema.ts';
@@ -29,12 +28,12 @@ export async function findLastGood(selection: Selection, request: RunRequest): P
       `--last-good needs exactly one drill, but ${selection.drills.length} are selected`,
       'Pass one drill, e.g. `swarm-drill run shop --last-good`.',
     );
-  if (!('find' in drill.plan))
+  const { plan } = drill;
+  if (plan.kind !== 'stored-backup')
     throw usage(
-      `--last-good cannot be used with the drill ${drill.name}, because this drill ${isJobPlan(drill.plan) ? 'makes its own backup' : 'has its own restore steps in TypeScript'}`,
+      `--last-good cannot be used with the drill ${drill.name}, because this drill ${plan.kind === 'backup-job' ? 'makes its own backup' : 'has its own restore steps in TypeScript'}`,
       'Pass a *.drill.yml drill that restores your existing backups. To create one, run `swarm-drill init`.',
     );
-  const plan = drill.plan as unknown as BackupPlan;
   const reports = resolve(request.reports);
   const file = contentsFile(reports, drill.name);
   let newest: readonly StoredBackup[] | undefined;

@@ -1,5 +1,5 @@
 // Which drills of a run can start. One with a mistake in its files is inconclusive, with the reason, and stops no other.
-import type { BackupPlan, Drill } from '../drill/plan.ts';
+import type { Drill } from '../drill/plan.ts';
 import { isNamed } from '../lab/image/images.ts';
 import type { MissingImage } from '../lab/lab.ts';
 import { requireImages } from '../lab/named/missing.ts';
@@ -15,7 +15,7 @@ import { findMistyped } from './types/type-check.ts';
 export async function findReady(drills: readonly Drill[], run: RunSettings, print: Print): Promise<Drill[]> {
   const { at } = run;
   const hasStored = ({ plan, file }: Drill): boolean =>
-    'listBackups' in plan || storesOfDrill(file).length > 0;
+    plan.kind === 'stored-backup' || storesOfDrill(file).length > 0;
   const other = drills.find((drill) => at !== undefined && !drill.mistake && !hasStored(drill));
   if (other)
     throw usage(
@@ -30,8 +30,7 @@ export async function findReady(drills: readonly Drill[], run: RunSettings, prin
           if (isNotice) print(`${name}: ${subject}: ${detail}`);
         await checkStores(file);
         // Without a backup of that time or name, nothing has to start for it.
-        if (at !== undefined && 'listBackups' in plan)
-          await (plan as unknown as BackupPlan).listBackups({ at });
+        if (at !== undefined && plan.kind === 'stored-backup') await plan.listBackups({ at });
         return undefined;
       } catch (error) {
         return error as Error;

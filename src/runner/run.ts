@@ -84,7 +84,7 @@ export async function runDrills(selection: Selection, request: RunRequest): Prom
 
 /** Only for drill files of stored backups. */
 async function accountFor(drills: readonly Drill[], directory: string): Promise<string[]> {
-  const stored = drills.filter(({ plan, file }) => 'listBackups' in plan && !/\.ts$/i.test(file));
+  const stored = drills.filter(({ plan, file }) => plan.kind === 'stored-backup' && !/\.ts$/i.test(file));
   return stored.length === 0 ? [] : (await import('./accounting.ts')).recordAccounting(stored, directory);
 }
 
@@ -123,7 +123,8 @@ export async function runInLabs(
     ? startAhead({ isForStored: true })
     : undefined;
   let drills = await findReady(selected, run, print);
-  using ahead = early ?? startAhead({ isForStored: drills.some(({ plan }) => 'listBackups' in plan) });
+  using ahead =
+    early ?? startAhead({ isForStored: drills.some(({ plan }) => plan.kind === 'stored-backup') });
   request.onReady?.();
   const preparing = showPreparing(print);
   await using opened = await openLabs(run.engines ?? [], {

@@ -1,5 +1,6 @@
 // Which engine versions a run needs, and what to say about those that it does not use or can't have.
-import { type Drill, engineVersionsOf } from '../drill/plan.ts';
+import type { Drill } from '../drill/plan.ts';
+import { engineVersionsOf } from '../drill/conditions.ts';
 import { describeUntested, isTested } from '../support/engine-version.ts';
 import type { LabFacts, EngineVersion } from '../lab/lab.ts';
 

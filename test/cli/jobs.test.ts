@@ -70,7 +70,7 @@ async function drill(name: string, before = ''): Promise<Drill> {
     name,
     title: name,
     file,
-    plan: { topology: { managers: 1, workers: 0 }, objectives: {} },
+    plan: { kind: 'unloaded', topology: { managers: 1, workers: 0 }, objectives: {} },
   };
 }
 

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import type { BackupPlan } from '../../src/drill/plan.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { imageReference } from '../../src/lab/image/images.ts';
 import { declareBackupDrill } from '../../src/drill-kinds/backup-drill.ts';
 import { servicesOf } from '../../src/pipeline/deploy/session.ts';
@@ -47,7 +47,7 @@ beforeAll(async () => {
       rto: '2m',
     }),
   );
-  const plan = drill.plan as unknown as BackupPlan<unknown, RestoredStacks>;
+  const plan = drill.plan as BackupPlan<unknown, RestoredStacks>;
   const site = await Site.open({ lab: inject('lab'), run: `own-stacks-${process.pid}`, drill: 'own', scope });
   const found = await plan.find({ at: undefined });
   const swarm = await Swarm.start(site, plan.topology);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import type { BackupPlan } from '../../src/drill/plan.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile, readOf } from '../../src/drill-kinds/backup-drill.ts';
 import { hereOf, type StackFacts } from '../../src/project/compose/facts.ts';
 import { askForBackup } from '../../src/sources/asked.ts';
@@ -150,7 +150,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
       /needs \/opt\/shop\/web\.env/,
     ],
   ] as const)('are a finding where the backup lacks %s', async ([, files, reason]) => {
-    const plan = (await load(files)).plan as unknown as BackupPlan;
+    const plan = (await load(files)).plan as BackupPlan;
     await expect(plan.find({ at: undefined })).rejects.toMatchObject({
       blame: 'finding',
       message: expect.stringMatching(reason),
@@ -301,7 +301,7 @@ describe('compose files in the backup', needs('root', 'GNU tar'), () => {
     const files = {
       'compose.yml': { services: { web: { ...web, volumes: [...web.volumes, './data/out/etc:/e'] } } },
     };
-    const plan = (await load(files)).plan as unknown as BackupPlan;
+    const plan = (await load(files)).plan as BackupPlan;
     await expect(plan.find({ at: undefined })).rejects.toThrow(
       'the symlink /opt/shop/data/out in the backup',
     );

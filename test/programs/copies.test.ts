@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { BackupPlan } from '../../src/drill/plan.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { filesSurvive } from '../../src/pipeline/verify/checks/files-survive.ts';
 import type { FoundBackup } from '../../src/drill-kinds/stored-backup/restorer.ts';

@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
-import type { BackupPlan } from '../../src/drill/plan.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { initDrill } from '../../src/commands/init/init.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { dumpOfShop } from '../own-backup/support/dump.ts';

@@ -9,7 +9,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { SQLITE } from '../../src/databases/sqlite/sqlite.ts';
-import type { BackupPlan } from '../../src/drill/plan.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { compareListing, LIST } from '../../src/pipeline/restore/files.ts';
 import { unpackCommand } from '../../src/pipeline/restore/unpack.ts';
@@ -45,7 +45,7 @@ async function validate(fields: object, services: object = { notes }): Promise<s
   const usual = { stack: { diary: '../notes.yml' }, from: { directory: '../bk' }, rpo: '26h' };
   await write('drills/own.drill.yml', stringify({ ...usual, ...fields }));
   try {
-    const plan = (await loadDrillFile(at('drills/own.drill.yml'))).plan as unknown as BackupPlan;
+    const plan = (await loadDrillFile(at('drills/own.drill.yml'))).plan as BackupPlan;
     return ((await plan.check?.()) ?? [])
       .map(
         ({ state, subject, detail, fix = '' }) => `${state} ${plan.inOwnWords?.(subject)}: ${detail} ${fix}`,

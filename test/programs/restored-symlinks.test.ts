@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import type { BackupPlan } from '../../src/drill/plan.ts';
+import type { BackupPlan } from '../../src/drill/stored-plan.ts';
 import { loadDrillFile } from '../../src/drill-kinds/backup-drill.ts';
 import { describeError } from '../../src/support/errors.ts';
 import { needs } from '../support/needs.ts';

@@ -2,7 +2,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Application, Objectives, Plan, Restored } from '../../src/drill/plan.ts';
+import type { Application, Plan, Restored } from '../../src/drill/plan.ts';
+import type { Objectives } from '../../src/drill/conditions.ts';
 import { runDrill } from '../../src/drill/run.ts';
 import type { Runtime, UnhandledErrors } from '../../src/drill/runtime.ts';
 import type { Report } from '../../src/pipeline/report/schema.ts';

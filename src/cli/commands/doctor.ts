@@ -1,6 +1,6 @@
 // swarm-drill doctor: checks what this machine can run, and how to fix problems.
 import { Command } from 'commander';
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import type { DoctorRow } from '../../lab/doctor/row.ts';
 import { DrillError } from '../../support/errors.ts';
 import { asReachedHere } from '../../support/project.ts';

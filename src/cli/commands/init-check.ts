@@ -1,6 +1,6 @@
 // `init` checks the drills that it has written, as `validate` does. Only images are left to that command: it asks registries for them.
 import { toDrillFile } from '../../drill/file-name.ts';
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import { loadDrills } from '../../runner/select/drill-files.ts';
 import { DrillError } from '../../support/errors.ts';
 import { UNFILLED } from '../../project/drill-file/placeholders.ts';

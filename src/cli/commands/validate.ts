@@ -1,6 +1,7 @@
 // swarm-drill validate: looks at what drills of stored backups need, in seconds and without a lab.
 import { Command } from 'commander';
-import type { CheckedNeed, Drill, Plan } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
+import type { Drill, Plan } from '../../drill/plan.ts';
 import { readLastResults } from '../../records/history/drill-history.ts';
 import type { Occurrence } from '../../records/history/past-run.ts';
 import type { RestoreForecast } from '../../model/restore-forecast.ts';

@@ -4,7 +4,6 @@ import { readOf } from '../../drill-kinds/backup-drill.ts';
 import { selectDrills } from '../../runner/select/drill-files.ts';
 import { usage } from '../../support/errors.ts';
 import { quoteNames } from '../../support/quote-names.ts';
-import { isJobPlan } from '../../drill/job-plan.ts';
 
 export interface Selection {
   readonly all?: true;
@@ -34,7 +33,7 @@ export async function selectToRestore(
       `${names.length > 1 ? 'at least one of the drill files' : 'the drill file'} ${quoteNames(names)} declares several drills`,
       `Pass the full name of the drill to restore. The drills are called ${quoteNames(drills.map(({ name }) => name))}.`,
     );
-  const job = drills.find(({ plan }) => isJobPlan(plan));
+  const job = drills.find(({ plan }) => plan.kind === 'backup-job');
   if (!all && job)
     throw usage(
       `the drill "${job.name}" ${TESTS_JOB}`,
@@ -59,7 +58,7 @@ export async function selectToRestore(
 const TESTS_JOB = 'tests a backup job with fixtures, and its backup exists only inside the lab';
 
 function whySkipped(drill: Drill): string {
-  if (isJobPlan(drill.plan)) return TESTS_JOB;
+  if (drill.plan.kind === 'backup-job') return TESTS_JOB;
   const read = readOf(drill);
   if (!read) return 'restores with custom code, which runs only in a lab';
   return read.runbook

@@ -1,7 +1,8 @@
 // A drill of the team's own backup job, as a plan for the runner: what happens, in this order, and which file does it.
 import { declare } from '../../drill/drill.ts';
 import type { JobPlan } from '../../drill/job-plan.ts';
-import type { CheckedNeed, Drill } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
+import type { Drill } from '../../drill/plan.ts';
 import { describeConditions } from '../stored-backup/conditions.ts';
 import { describeExternalValues, readExternalValues } from '../../pipeline/deploy/externals.ts';
 import { orchestratorOf } from '../../pipeline/deploy/orchestrator.ts';
@@ -42,6 +43,7 @@ export async function declareJobDrill(
   const conditions = describeConditions(read);
   let copy = NOWHERE;
   const plan: JobPlan<Seeded, TakenBackup, RestoredJob> = {
+    kind: 'backup-job',
     ...conditions,
     failure: 'loss of every node after the backup job',
     images: [...new Set([...job.images, ...conditions.images, ...orchestratorOf(read).images])],

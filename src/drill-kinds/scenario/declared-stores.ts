@@ -1,7 +1,7 @@
 // Which stores drills in TypeScript name with `storedBackup`, so that a run can look at them before anything starts, and which of the backups
 // in them the run asks for. A drill runs in a process of its own.
 import { DRILL_SUFFIX } from '../../drill/file-name.ts';
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 
 interface DeclaredStore {

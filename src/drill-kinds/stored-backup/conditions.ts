@@ -1,5 +1,5 @@
 // What the runner has to know of a drill file before it starts: nodes, images, objectives and tags.
-import type { Conditions } from '../../drill/plan.ts';
+import type { Conditions } from '../../drill/conditions.ts';
 import { DEFAULT_TAGS, type Tag } from '../../drill/tags.ts';
 import { managerWith } from '../../lab/image/recipes.ts';
 import { ownWordsOf } from '../../project/compose/own-words.ts';

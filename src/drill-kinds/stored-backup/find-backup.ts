@@ -1,7 +1,7 @@
 // What a drill finds before any node starts: the newest backup, what else the restore needs, and what nothing brings back.
 import { partsFile } from '../../pipeline/verify/trends/parts/memory.ts';
 import { toDrillFile } from '../../drill/file-name.ts';
-import type { StoredBackup } from '../../drill/plan.ts';
+import type { StoredBackup } from '../../drill/stored-plan.ts';
 import { readExternalValues, type ReadValue } from '../../pipeline/deploy/externals.ts';
 import { requireHeaders } from '../../pipeline/verify/expect/header-values.ts';
 import { canProve, findOrigins, type Origins } from '../../pipeline/locate/origins/find-origins.ts';

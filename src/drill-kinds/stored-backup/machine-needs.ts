@@ -1,7 +1,7 @@
 // What a drill of a stored backup needs of the machine that it is started on, told from its fields: `ci init` writes jobs that have it.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { MachineNeeds } from '../../drill/plan.ts';
+import type { MachineNeeds } from '../../drill/conditions.ts';
 import { findStoreNeeds } from '../../sources/needs.ts';
 import { storeKindOf, type StoreSource } from '../../sources/kinds.ts';
 import { resolvePath } from '../../sources/tool.ts';

@@ -1,6 +1,6 @@
 // Checks what a drill of a stored backup needs, before anything starts: compose files, values, the store, the disk.
 import { basename, relative } from 'node:path';
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { parseImageName } from '../../lab/named/name.ts';
 import { NEWEST_FILE } from '../../sources/age.ts';

@@ -1,5 +1,5 @@
 // Who brings the data back: swarm-drill itself, or the user's own runbook. What differs between these two kinds of drills is here.
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import { effectiveRto, recoveryLimit } from '../../drill/rto.ts';
 import type { ProofRow } from '../../model/disaster.ts';
 import type { StackFacts } from '../../project/compose/facts.ts';

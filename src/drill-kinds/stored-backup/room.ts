@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import { isEmbedded, namedEngine } from '../../lab/engine/contexts.ts';
 import type { NamedImage } from '../../lab/lab.ts';
 import { cacheDirectory } from '../../support/cache-directory.mjs';

@@ -1,5 +1,5 @@
 // What decides how much a drill of a stored backup can find, as its plan records it. It is the same in each checkout.
-import type { Conditions } from '../../drill/plan.ts';
+import type { Conditions } from '../../drill/conditions.ts';
 import { shown } from '../../drill/shown-text.ts';
 import { redactPasswords } from '../../support/redaction/passwords.ts';
 import { sha256 } from '../../support/sha256.ts';

@@ -1,6 +1,6 @@
 // Whether a store can be opened and read, before a drill starts.
 import { dirname } from 'node:path';
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import { openStore } from '../../sources/open.ts';
 import type { StoreSource } from '../../sources/kinds.ts';
 import { DrillError, hintOf, reasonOf } from '../../support/errors.ts';

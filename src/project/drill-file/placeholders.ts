@@ -1,5 +1,5 @@
 // The placeholders that `init` leaves in a drill file. One in `expect` or `copies` stops nothing: that line is ignored until it is filled in.
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import { readText } from '../../support/read-text.ts';
 import { readYaml } from '../../support/yaml.ts';
 import { fieldsOf, listOf } from '../compose/raw.ts';

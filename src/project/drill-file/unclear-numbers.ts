@@ -1,5 +1,5 @@
 // `equals: 1.10` is a number to YAML, and may be a version to its author.
-import type { CheckedNeed } from '../../drill/plan.ts';
+import type { CheckedNeed } from '../../drill/conditions.ts';
 import { readText } from '../../support/read-text.ts';
 import type { BackupDrill } from './definition.ts';
 

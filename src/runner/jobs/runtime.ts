@@ -5,7 +5,7 @@ import type { Engine } from '../../lab/engine/engine.ts';
 import { vaultContentsEncrypted } from '../../pipeline/verify/baseline/vault/encryption.ts';
 import { vaultIsolatedFromSwarm } from '../../pipeline/verify/baseline/vault/isolation.ts';
 import { destroyAllNodes } from '../../pipeline/destroy/nodes/destroy.ts';
-import type { Conditions } from '../../drill/plan.ts';
+import type { Conditions } from '../../drill/conditions.ts';
 import type { Runtime } from '../../drill/runtime.ts';
 import { nameOfLab } from '../../lab/embedded-homes.ts';
 import { connect, reasonGone } from '../../lab/engine/connect.ts';

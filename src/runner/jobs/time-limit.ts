@@ -1,5 +1,5 @@
 // How long a drill may run: one that hangs would keep its place, and the run, forever.
-import type { Conditions } from '../../drill/plan.ts';
+import type { Conditions } from '../../drill/conditions.ts';
 import type { Cause } from '../../drill/verdict/unstarted.ts';
 import { formatSeconds, minutes, seconds, type Seconds } from '../../support/clock.ts';
 import type { DrillProcess } from './drill-process.ts';

@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { DRILL_SUFFIX, type DrillFile, listDrillFiles, toDrillFile } from '../../drill/file-name.ts';
 import { declaredDrills } from '../../drill/drill.ts';
-import type { Drill } from '../../drill/plan.ts';
+import type { Drill, UnloadedPlan } from '../../drill/plan.ts';
 import type { Tag } from '../../drill/tags.ts';
 import { describeError, DrillError, hintOf, reasonOf, reworded, usage } from '../../support/errors.ts';
 import { nearestName } from '../../support/nearest-name.ts';
@@ -81,7 +81,12 @@ async function tryToLoad(file: DrillFile): Promise<Drill[]> {
     return await loadDrills(file);
   } catch (mistake) {
     const tags = await readTagsOf(file);
-    const plan = { topology: { managers: 0, workers: 0 }, objectives: {}, ...(tags && { tags }) };
+    const plan: UnloadedPlan = {
+      kind: 'unloaded',
+      topology: { managers: 0, workers: 0 },
+      objectives: {},
+      ...(tags && { tags }),
+    };
     const isUnfinished = mistake instanceof DrillError && mistake.code === 'unfinished';
     const title = isUnfinished ? 'unfinished' : 'invalid drill file';
     return [{ ...file, title, plan, mistake: mistake as Error }];

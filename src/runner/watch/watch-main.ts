@@ -1,6 +1,6 @@
 // The process of a watched drill, started by watch.ts. It keeps the lab, and runs the drill again from where a saved change begins to matter.
 import type { Part } from '../../drill/parts.ts';
-import type { Conditions } from '../../drill/plan.ts';
+import type { Conditions } from '../../drill/conditions.ts';
 import { WatchedDrill } from '../../drill/watched.ts';
 import { writeDrillReport } from '../../pipeline/report/write.ts';
 import { describeError, DrillError } from '../../support/errors.ts';

@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import ts from 'typescript';
-import { isJobPlan } from '../../drill/job-plan.ts';
 import type { Drill } from '../../drill/plan.ts';
 import { type Part, PARTS } from '../../drill/parts.ts';
 import { sha256 } from '../../support/sha256.ts';
@@ -53,7 +52,7 @@ export async function readSources({ file, plan }: Drill, files: readonly string[
   );
   const recovery = sha256(JSON.stringify([fields.recovery, runbook]));
   // With a backup job, `from` and `restore` also decide where it writes, and what the baseline covers.
-  const lab = sha256(JSON.stringify([fields.lab, others, isJobPlan(plan) && recovery]));
+  const lab = sha256(JSON.stringify([fields.lab, others, plan.kind === 'backup-job' && recovery]));
   return { ...fields, lab, recovery };
 }
 

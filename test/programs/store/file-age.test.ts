@@ -3,7 +3,7 @@ import { lutimes, mkdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import type { BackupPlan } from '../../../src/drill/plan.ts';
+import type { BackupPlan } from '../../../src/drill/stored-plan.ts';
 import { loadDrillFile } from '../../../src/drill-kinds/backup-drill.ts';
 import type { FilesTarget } from '../../../src/project/drill-file/targets.ts';
 import { findRunbookTargets } from '../../../src/pipeline/restore/runbook/runbook-targets.ts';
@@ -245,7 +245,7 @@ describe('a directory copy without a date', () => {
       0,
       stringify({ stack: { shop: 'shop.yml' }, from: DIRECTORY, rpo: '26h', restore }),
     );
-    const plan = (await loadDrillFile(local('shop.drill.yml'))).plan as unknown as BackupPlan;
+    const plan = (await loadDrillFile(local('shop.drill.yml'))).plan as BackupPlan;
     expect((await plan.listBackups({ at: undefined })).map(({ takenAt }) => new Date(takenAt))).toEqual([
       ago(0),
       ago(0),

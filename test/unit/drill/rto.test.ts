@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { currentRun } from '../../../src/drill/current-run.ts';
-import type { Objectives, Plan } from '../../../src/drill/plan.ts';
+import type { Objectives } from '../../../src/drill/conditions.ts';
+import type { Plan } from '../../../src/drill/plan.ts';
 import { effectiveRto, patientLimit, recoveryDeadline, recoveryLimit } from '../../../src/drill/rto.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { monotonic, seconds } from '../../../src/support/clock.ts';

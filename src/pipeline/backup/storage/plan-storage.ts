@@ -1,6 +1,6 @@
 // Plans where a backup job writes inside the lab. Jobs prune, so the code that reads backups only ever gets a copy's address.
 import { join } from 'node:path';
-import type { MachineNeeds } from '../../../drill/plan.ts';
+import type { MachineNeeds } from '../../../drill/conditions.ts';
 import { asCollected, type Collected, type Ownership } from '../../../sources/collected.ts';
 import { usage } from '../../../support/errors.ts';
 import { readStacks } from '../../deploy/session.ts';

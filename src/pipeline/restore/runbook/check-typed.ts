@@ -1,5 +1,5 @@
 // Says before anything starts what a runbook leaves to people, and its drill does not have.
-import type { CheckedNeed } from '../../../drill/plan.ts';
+import type { CheckedNeed } from '../../../drill/conditions.ts';
 import { yamlLine } from '../../../support/yaml.ts';
 import type { PlannedRunbook } from './plan.ts';
 import { findPlaceholders, findRestoreSections } from './typed.ts';

@@ -1,6 +1,6 @@
 // Finds what a runbook names although the new swarm may not have it: addresses, nodes and hosts of production, files and secrets.
 import { posix } from 'node:path';
-import type { CheckedNeed } from '../../../drill/plan.ts';
+import type { CheckedNeed } from '../../../drill/conditions.ts';
 import { shownPath } from '../../../support/redaction/path.ts';
 import { hostOf, parseAddress } from '../../../project/drill-file/address.ts';
 import { isWithin } from '../../../project/mounts/project.ts';

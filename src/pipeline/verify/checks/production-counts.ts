@@ -1,7 +1,7 @@
 // What the backup job has counted in production, for the entries of a drill; and what `validate` says about it.
 import { posix } from 'node:path';
 import { COUNTS, type Counts, readCounts } from '../trends/counts-file.ts';
-import type { CheckedNeed } from '../../../drill/plan.ts';
+import type { CheckedNeed } from '../../../drill/conditions.ts';
 import { count } from '../../../support/count.ts';
 import { hintOf, reasonOf } from '../../../support/errors.ts';
 import type { StackFacts } from '../../../project/compose/facts.ts';

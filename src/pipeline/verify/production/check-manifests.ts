@@ -1,5 +1,5 @@
 // What `validate` says about production's manifest: what a drill will compare, or how to add one.
-import type { CheckedNeed } from '../../../drill/plan.ts';
+import type { CheckedNeed } from '../../../drill/conditions.ts';
 import { describeAdvice } from '../../../model/production.ts';
 import { formatDate } from '../../../sources/age.ts';
 import { count } from '../../../support/count.ts';

@@ -1,7 +1,8 @@
 // What the jobs that `ci init` writes need so that the drills can read their backups: programs, and files that no checkout has.
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { Drill, MachineNeeds } from '../../../drill/plan.ts';
+import type { Drill } from '../../../drill/plan.ts';
+import type { MachineNeeds } from '../../../drill/conditions.ts';
 import { findNotIgnored } from '../../../support/not-ignored.ts';
 import { pathInShell } from '../../../support/program/shell.ts';
 import type { CiKind } from './kinds.ts';

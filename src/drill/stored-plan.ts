@@ -1,0 +1,66 @@
+// The plan of a drill that restores a stored backup. The runner passes each function what the one before it returned.
+import type { ArtifactFact } from '../model/artifact.ts';
+import type { Check, CheckResult } from '../model/check.ts';
+import type { ProofRow } from '../model/disaster.ts';
+import type { CoverageRow } from './coverage.ts';
+import type { Swarm } from '../lab/swarm/swarm.ts';
+import type { Conditions } from './conditions.ts';
+
+/** The backup of one database or volume. */
+export interface StoredBackup {
+  /** The service or volume. */
+  readonly of: string;
+  /** UTC. */
+  readonly takenAt: string;
+  /** For messages: `snapshot 1a2b3c4d`. */
+  readonly name: string;
+}
+
+/** A drill of a backup that is stored already: nothing is seeded, backed up or destroyed. F is what `find` returns, R `restore`. */
+export interface BackupPlan<F = unknown, R = unknown> extends Conditions {
+  readonly kind: 'stored-backup';
+  /**
+   * Finds in the store what will be restored, before any node starts.
+   * @param context.at an older backup than the newest: a day, a moment, or a name in the store
+   * @param context.reports as for `controls`
+   */
+  find(context: { readonly at: string | undefined; readonly reports?: string | undefined }): Promise<F>;
+  /** Lists what `find` would return: when and where each part was backed up. */
+  listBackups(context: { readonly at: string | undefined }): Promise<readonly StoredBackup[]>;
+  /** Prepares the empty swarm, and returns proof that it has nothing of what will be restored. The recovery clock starts after it. */
+  prepare(context: { readonly swarm: Swarm; readonly found: F }): Promise<readonly ProofRow[]>;
+  /** Restores from the store. Each thing that was read is recorded with `onArtifact`. */
+  restore(context: {
+    readonly swarm: Swarm;
+    readonly found: F;
+    readonly onArtifact: (artifact: ArtifactFact) => void;
+  }): Promise<R>;
+  /** Returns the same, with the expectations of this plan, which have not been asked yet: a watched drill keeps what an earlier plan restored. */
+  expecting(context: { readonly restored: R }): R;
+  /** Returns what is not as in the user's own files, one sentence each. */
+  differences(context: { readonly restored: R }): readonly string[];
+  /** Resolves when the restored workload answers, or will not: what it answered is the business of `verify`. */
+  answers(context: {
+    readonly restored: R;
+    readonly reports?: string | undefined;
+  }): Promise<{ readonly answered: boolean }>;
+  /** @param context.reports as for `controls` */
+  verify(context: { readonly restored: R; readonly reports?: string | undefined }): readonly Check[];
+  /** Records what the report shows and no check judges. The services have started by then, and still have their data. */
+  recordFacts?(context: { readonly restored: R }): Promise<void>;
+  /**
+   * Checks that are made last, since they may destroy what was restored.
+   * @param context.reports the directory of all runs, which remembers what earlier backups had; undefined: nothing is kept
+   * @param context.spare returns the same on another swarm, which they may destroy in its place
+   */
+  controls(context: {
+    readonly restored: R;
+    readonly reports: string | undefined;
+    readonly spare?: (() => Promise<R>) | undefined;
+  }): readonly Check[];
+  /** Lists what was restored, with the checks that looked at it. */
+  coverage(context: {
+    readonly restored: R;
+    readonly results: readonly CheckResult[];
+  }): readonly CoverageRow[];
+}
