@@ -42,10 +42,10 @@ function describeSources() {
   return lines.join('\n');
 }
 
-/** Leaves out what editors and Python put beside a source. @param {string} folder relative to the clone @returns {string[]} */
+/** Leaves out the overviews, and what editors and Python put beside a source. @param {string} folder relative to the clone @returns {string[]} */
 const listFiles = (folder) =>
   readdirSync(ROOT + folder, { withFileTypes: true }).flatMap((entry) => {
-    if (/^[._#]|~$/.test(entry.name)) return [];
+    if (/^[._#]|~$|^README\.md$/.test(entry.name)) return [];
     return entry.isDirectory() ? listFiles(`${folder}/${entry.name}`) : `${folder}/${entry.name}`;
   });
 
