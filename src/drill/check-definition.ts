@@ -33,12 +33,16 @@ function hashRule(paths: readonly string[]): string {
   return hash;
 }
 
-/** @param paths of sources, and of folders with a slash at their end @param compiled where they are compiled */
+/**
+ * A folder stands for its own files, without its wording.
+ * @param paths of sources, and of folders with a slash at their end
+ * @param compiled where they are compiled
+ */
 export function hashFiles(paths: readonly string[], compiled: string): string {
   const files = paths.flatMap((path) =>
     path.endsWith('/')
       ? readdirSync(join(compiled, path))
-          .filter((name) => /\.(?:js|py)$/.test(name))
+          .filter((name) => /\.(?:js|py|sh)$/.test(name) && name !== 'wording.js')
           .sort()
           .map((name) => path + name)
       : path.replace(/\.ts$/, '.js'),

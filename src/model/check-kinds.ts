@@ -1,21 +1,76 @@
 // The kinds of checks. Code tells checks apart by kind and subject: the name is for people, and may be reworded.
 
+const ofDatabases = (...paths: string[]): string[] => paths.map((path) => `databases/${path}`);
+
+/** The files of `src/` with the SQL that reads databases. A check that judges what it reads has them in its rule. */
+export const DATABASE_RULES = {
+  /** Numbers of rows, hashes of definitions, and flaws. */
+  counts: ofDatabases(
+    'postgres/counted.ts',
+    'postgres/definitions.ts',
+    'postgres/flaws.ts',
+    'mariadb/counted.ts',
+    'mariadb/catalog.ts',
+    'mariadb/definitions.ts',
+    'mariadb/lost-characters.ts',
+    'postgres/sql-server.ts',
+    'mariadb/sql-server.ts',
+    'mariadb/missing-calls.ts',
+    'sqlite/load-sqlite.py',
+    'sqlite/count-copy.ts',
+  ),
+  /** The commands that count a data store. */
+  storeCounts: ofDatabases(
+    'store-client.ts',
+    'untried/untried.ts',
+    'couchdb/couchdb.ts',
+    'etcd/etcd.ts',
+    'influxdb/influxdb.ts',
+    'minio/minio.ts',
+    'mongodb/mongodb.ts',
+    'openldap/openldap.ts',
+    'rabbitmq/rabbitmq.ts',
+    'valkey/valkey.ts',
+  ),
+  /** All rows and objects, for a TypeScript drill's baseline. */
+  contents: ofDatabases('common/contents.ts', 'postgres/compare/', 'mariadb/objects.ts'),
+  /** A digest of each row and object, for a backup job's baseline. */
+  digests: ofDatabases(
+    'common/digests.ts',
+    'postgres/digests.ts',
+    'postgres/definitions.ts',
+    'mariadb/digests.ts',
+    'mariadb/catalog.ts',
+    'mariadb/definitions.ts',
+    'sqlite/sqlite-digests.py',
+    'valkey/read-keys.ts',
+  ),
+  /** Values of columns. */
+  values: ofDatabases(
+    'common/row-source.ts',
+    'postgres/row-source.ts',
+    'mariadb/row-source.ts',
+    'sqlite/row-source.ts',
+    'sqlite/sqlite-rows.py',
+  ),
+  /** A user's own query. */
+  queries: ofDatabases('postgres/query.ts', 'mariadb/query-value.ts'),
+  /** Who can sign in. */
+  logins: ofDatabases('postgres/roles.ts', 'postgres/passwords.ts', 'mariadb/password-hash.ts'),
+};
+
 /**
  * The kinds that compare with a drill's own baseline or vault, each with the files and folders of `src/` that have its rule. After a change
  * to them, `npm run controls` has to test it again. Checks of a stored backup are in `pipeline/verify/checks/table.ts`.
  */
 export const CHECK_RULES = {
-  'rows-match': ['pipeline/verify/baseline/stack/stack-database.ts', 'databases/common/contents.ts'],
-  'schema-matches': [
-    'pipeline/verify/baseline/stack/stack-database.ts',
-    'databases/postgres/compare/plain-names.ts',
-    'databases/common/contents.ts',
-  ],
+  'rows-match': ['pipeline/verify/baseline/stack/stack-database.ts', ...DATABASE_RULES.contents],
+  'schema-matches': ['pipeline/verify/baseline/stack/stack-database.ts', ...DATABASE_RULES.contents],
   'grants-match': [
     'pipeline/verify/baseline/stack/passwords.ts',
+    ...DATABASE_RULES.logins,
     'pipeline/verify/baseline/stack/stack-database.ts',
-    'databases/postgres/compare/plain-names.ts',
-    'databases/common/contents.ts',
+    ...DATABASE_RULES.contents,
   ],
   'files-match': ['pipeline/verify/baseline/files/'],
   'vault-isolated': ['pipeline/verify/baseline/vault/isolation.ts'],

@@ -1,13 +1,16 @@
 // The hash of a check changes with the rule that judges, and with nothing else.
+import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { hashDefinition, hashFiles } from '../../../src/drill/check-definition.ts';
 import { runCheck } from '../../../src/drill/run-check.ts';
-import { CHECK_RULES } from '../../../src/model/check-kinds.ts';
+import { CHECK_RULES, DATABASE_RULES } from '../../../src/model/check-kinds.ts';
 import type { Check } from '../../../src/model/check.ts';
 import { CHECKS } from '../../../src/pipeline/verify/checks/table.ts';
+import { globSync } from '../../../src/support/backports/backports.ts';
+import { ROOT } from '../../support/program.ts';
 
 const check: Check = {
   name: 'a',
@@ -48,6 +51,50 @@ test('a changed limit in the rule changes the hash, and a comment or a moved imp
   );
   expect(await hashWith('const MOST = 4;')).not.toBe(first);
   expect(await hashWith('const MOST = 3;', 'LEAST = 6')).not.toBe(first);
+});
+
+test('the wording in a folder of the rule does not change the hash', async () => {
+  const compiled = await mkdtemp(join(tmpdir(), 'swarm-drill-rule-'));
+  onTestFinished(() => rm(compiled, { recursive: true }));
+  await mkdir(join(compiled, 'rule/wording'), { recursive: true });
+  await writeFile(join(compiled, 'rule/judge.js'), 'const MOST = 3;');
+  const first = hashFiles(['rule/'], compiled);
+  for (const file of ['wording.js', 'wording/files.js'])
+    await writeFile(join(compiled, 'rule', file), "'gone'");
+  expect(hashFiles(['rule/'], compiled)).toBe(first);
+});
+
+const RULE_FILES = [
+  ...CHECKS.flatMap(({ rule }) => rule),
+  ...Object.values(CHECK_RULES).flat(),
+  ...Object.values(DATABASE_RULES).flat(),
+];
+
+test('no rule names a wording', () => {
+  expect(RULE_FILES.filter((path) => path.includes('wording'))).toEqual([]);
+});
+
+/** Their SQL decides no check. */
+const NOT_OF_CHECKS = [
+  // They load a dump, or connect.
+  /\/load\/|\/server\.ts$|dump-in-tar|run-statements/,
+  // They count in production, for the manifest.
+  /-live\.ts$|live-count/,
+  // Backup methods use them.
+  /source-warnings|database-definition|dump-contents|snapshot|wal-position/,
+];
+
+test('the SQL that reads a database for a check is in a rule', () => {
+  const source = join(ROOT, 'src');
+  const withSql = globSync('databases/**/*.{ts,py}', { cwd: source }).filter((file) =>
+    /\bSELECT\b/.test(readFileSync(join(source, file), 'utf8')),
+  );
+  const isInRule = (file: string): boolean =>
+    RULE_FILES.some((path) => [file, `${dirname(file)}/`].includes(path));
+  expect(withSql.length).toBeGreaterThan(20);
+  expect(withSql.filter((file) => !isInRule(file) && !NOT_OF_CHECKS.some((one) => one.test(file)))).toEqual(
+    [],
+  );
 });
 
 test('a drill’s own check may have a property `kind`', async () => {

@@ -1,5 +1,6 @@
 // The one list of the checks of a restored backup. A drill file, a TypeScript drill and `swarm-drill restore` all run every row, in this
 // order, unless the row gives a reason for an exemption.
+import { DATABASE_RULES } from '../../../model/check-kinds.ts';
 import { dataCanBeUsed, noDatabaseIsNew, servicesWork } from './application.ts';
 import { hasAllOfBefore } from './changes.ts';
 import { checksOfAnswers, checksOfRestore } from './checks.ts';
@@ -53,6 +54,8 @@ export const CHECKS: readonly CheckRow[] = [
       'pipeline/verify/production/',
       'pipeline/verify/trends/production.ts',
       'pipeline/verify/trends/tolerance.ts',
+      ...DATABASE_RULES.counts,
+      ...DATABASE_RULES.storeCounts,
     ],
     except: { job: HAS_BASELINE },
   },
@@ -84,7 +87,7 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'dump-loaded',
     stage: 'arrival',
     make: checksOfRestore,
-    rule: ['pipeline/verify/checks/checks.ts'],
+    rule: ['pipeline/verify/checks/checks.ts', ...DATABASE_RULES.counts],
   },
   {
     kind: 'dump-without-warning',
@@ -115,7 +118,11 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'rows-find-files',
     stage: 'data',
     make: dataCanBeUsed,
-    rule: ['pipeline/verify/application/findings.ts', 'pipeline/verify/application/rows/'],
+    rule: [
+      'pipeline/verify/application/findings.ts',
+      'pipeline/verify/application/rows/',
+      ...DATABASE_RULES.values,
+    ],
     except: { job: HAS_BASELINE },
   },
   {
@@ -135,6 +142,7 @@ export const CHECKS: readonly CheckRow[] = [
       'pipeline/verify/expect/question.ts',
       'pipeline/verify/expect/questions.ts',
       'pipeline/verify/expect/http.ts',
+      ...DATABASE_RULES.queries,
     ],
     except: { typescript: HAS_VERIFY },
   },
@@ -175,7 +183,7 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'database-has-rows',
     stage: 'data',
     make: databasesHaveRows,
-    rule: ['pipeline/verify/checks/copied-databases.ts'],
+    rule: ['pipeline/verify/checks/copied-databases.ts', ...DATABASE_RULES.counts],
     except: { job: HAS_BASELINE },
   },
   {
@@ -189,7 +197,7 @@ export const CHECKS: readonly CheckRow[] = [
     kind: 'store-has-data',
     stage: 'data',
     make: storesHaveData,
-    rule: ['pipeline/verify/checks/counted-stores.ts'],
+    rule: ['pipeline/verify/checks/counted-stores.ts', ...DATABASE_RULES.storeCounts],
     except: { job: HAS_BASELINE },
   },
   {
@@ -253,6 +261,7 @@ export const CHECKS: readonly CheckRow[] = [
       'pipeline/verify/application/findings.ts',
       'pipeline/verify/application/new-databases.ts',
       'databases/list-tables.ts',
+      ...DATABASE_RULES.values,
     ],
     inTypeScript: '`database` is an option of `dump()`',
     except: { job: HAS_BASELINE },
@@ -340,6 +349,8 @@ export const CHECKS: readonly CheckRow[] = [
       'pipeline/verify/trends/deleted-together.ts',
       'pipeline/verify/trends/retention.ts',
       'pipeline/verify/checks/lost-backups.ts',
+      ...DATABASE_RULES.counts,
+      ...DATABASE_RULES.storeCounts,
     ],
     writes: 'the check loads an earlier dump, and updates the history of the drill',
     except: { job: HAS_BASELINE },

@@ -1,6 +1,7 @@
 // The checks of a backup job drill: one for each database, and one for each mount on each node. They need no lab.
 import { isCountable, runsSql } from '../../../../databases/recognise.ts';
 import { advised } from '../../../../model/advised-text.ts';
+import { DATABASE_RULES } from '../../../../model/check-kinds.ts';
 import { type Check, notChecked } from '../../../../model/check.ts';
 import { DrillError, reasonOf } from '../../../../support/errors.ts';
 import type { Group } from './compare.ts';
@@ -52,7 +53,7 @@ export function survivingMarkers({ copies, servers }: Snapshot, ids: readonly st
   return ids.filter((id) => marked.every(({ markers }) => markers.some(({ name }) => name === id)));
 }
 
-const RULE_FILES = ['pipeline/verify/baseline/job/'];
+const RULE_FILES = ['pipeline/verify/baseline/job/', ...DATABASE_RULES.digests];
 
 const rowsCheck = (subject: string, observeRows: Check['observe']): Check => ({
   kind: 'baseline-rows',
