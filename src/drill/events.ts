@@ -125,6 +125,7 @@ export const AttachmentFact = z.object({
 export const FailureFact = z.object({
   phase: z.enum(PHASES),
   blame: z.enum(['finding', 'harness']),
+  code: z.string().optional().describe('of the error; stays when the reason is reworded'),
   reason: z.string(),
   detail: z.string(),
   /** What to do about it. */

@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { engineStopped, explainBreakdown } from '../support/breakdown.ts';
 import { seconds, utcNow, monotonic } from '../support/clock.ts';
-import { describeError, hintOf, reasonOf } from '../support/errors.ts';
+import { describeError, DrillError, hintOf, reasonOf } from '../support/errors.ts';
 import { Scope } from '../support/scope.ts';
 import { withTrace, withSignal } from '../support/trace.ts';
 import { AsyncDisposableStack } from '../support/backports/backports.ts';
@@ -184,6 +184,7 @@ async function recordFailure(run: RunContext, error: unknown): Promise<void> {
     event: 'failed',
     phase,
     ...failure,
+    ...(told instanceof DrillError && { code: told.code }),
     ...(isStopped && { blame: 'harness' }),
     detail: describeError(error),
     ...(hint !== undefined && { hint }),

@@ -2,14 +2,19 @@
 // gets as JSON; docs/notification.schema.json is generated from it.
 import { z } from 'zod';
 import { VERDICTS, type Verdict } from '../../../drill/verdict/verdict.ts';
+import { Reason } from '../../../model/finding.ts';
 import { listNotChecked } from '../../../pipeline/report/check-status.ts';
 import { WORST_FIRST } from '../../../pipeline/report/failures.ts';
-import type { Run } from '../../../pipeline/report/schema.ts';
+import type { Report, Run } from '../../../pipeline/report/schema.ts';
 import { pluralize } from '../../../pipeline/report/view/format.ts';
 import { utcNow } from '../../../support/clock.ts';
 
 const seconds = z.number().min(0).nullable().describe('seconds; null if not measured, or if there is none');
 const Verdicts = z.enum(VERDICTS);
+
+const Coded = Reason.pick({ code: true, subject: true, is: true }).extend({
+  check: z.string().optional().describe('absent for an error that ended the drill'),
+});
 
 export const DrillLine = z.object({
   name: z.string(),
@@ -29,6 +34,10 @@ export const DrillLine = z.object({
     .array(z.object({ check: z.string(), reason: z.string() }))
     .optional()
     .describe('checks that had nothing to compare; absent if none'),
+  codes: z
+    .array(Coded)
+    .optional()
+    .describe('of the error that ended the drill, and of what its checks found; absent if none'),
 });
 export type DrillLine = z.infer<typeof DrillLine>;
 
@@ -92,7 +101,7 @@ export function endMessage(
   previous: ReadonlyMap<string, Verdict>,
 ): Message {
   const drills = run.drills
-    .map(({ name, verdict, reason, actual, objectives, checks }) =>
+    .map(({ name, verdict, reason, actual, objectives, checks, failure }) =>
       DrillLine.parse({
         name,
         verdict,
@@ -101,6 +110,7 @@ export function endMessage(
         ...actual,
         ...objectives,
         ...(checks.some(({ notChecked }) => notChecked) && { notChecked: listNotChecked(checks) }),
+        ...listCodes({ checks, failure }),
       }),
     )
     .sort((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict));
@@ -112,6 +122,19 @@ export function endMessage(
     changed: drills.some(({ verdict, previous }) => verdict !== previous),
     drills,
   };
+}
+
+/** Lists each code once for each check and subject. */
+function listCodes({ checks, failure }: Pick<Report, 'checks' | 'failure'>): Pick<DrillLine, 'codes'> {
+  const all: z.infer<typeof Coded>[] = checks.flatMap(({ name, reasons = [] }) =>
+    reasons.flatMap(({ code, subject, is }) =>
+      is === 'not-checked' ? [] : { code, ...(subject !== undefined && { subject }), is, check: name },
+    ),
+  );
+  if (failure?.code !== undefined)
+    all.unshift({ code: failure.code, is: failure.blame === 'finding' ? 'fault' : 'doubt' });
+  const codes = [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
+  return codes.length === 0 ? {} : { codes };
 }
 
 const MOST_NAMES = 3;
