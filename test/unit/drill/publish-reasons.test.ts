@@ -83,7 +83,12 @@ test('rewords the subject and the parameters with the text, and never the code',
 
 test('gives the page and the webhook each code, and that of an error', async () => {
   const check = await runCheck(
-    checkOf(observed({ compared: 9, differences: [lost, { ...lost, text: 'more' }] })),
+    checkOf(
+      observed({
+        compared: 9,
+        differences: [lost, found('files-lost', { subject: 'shop_uploads', files: ['a'] })],
+      }),
+    ),
   );
   const events = recoveredSample();
   const t = events.at(-1)?.t ?? 0;
