@@ -71,19 +71,19 @@ const COMPUTING = { ...QUICK, workers: 3 } as const;
 export const PROJECTS: Readonly<Record<string, Project>> = {
   // One built-in drill, where the machine has an engine or can start one.
   'one-drill': { when: 'quick', files: ['one-drill/*'], workers: QUICK_WORKERS },
-  // Work with git, restic, OpenSSL, a mail server and others, without an engine.
-  programs: { ...QUICK, files: ['programs/**/*'] },
   // The program as a process, without an engine.
   cli: { ...QUICK, files: ['cli/**/*'] },
-  // Backups of a shop that can't bring it back, as their store shows.
-  'own-backup': { ...COMPUTING, files: ['own-backup/in-store/**/*'] },
   // How Docker's settings are read. Testcontainers reads them once in a process.
   clients: { ...COMPUTING, files: ['clients/*'], sharesModules: false },
   // Functions, without an engine; `test/unit/` mirrors `src/`.
   // Their engines and registries are in memory.
   unit: { ...COMPUTING, files: ['unit/**/*'], env: { ...QUICK.env, SWARM_DRILL_OFFLINE: '' } },
 
-  // The files of `programs` and `cli` that would make `npm test` too long.
+  // Work with git, restic, OpenSSL, a mail server and others, without an engine.
+  programs: { ...QUICK, when: 'change', files: ['programs/**/*'] },
+  // Backups of a shop that can't bring it back, as their store shows.
+  'own-backup': { ...COMPUTING, when: 'change', files: ['own-backup/in-store/**/*'] },
+  // The files of `cli` that would make `npm test` too long.
   slow: { ...COMPUTING, when: 'change', files: SLOW },
   // What users stored and wrote with each release opens with this version.
   released: { ...COMPUTING, when: 'change', files: ['released/*'] },
