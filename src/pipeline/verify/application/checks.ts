@@ -1,11 +1,13 @@
 // The checks that a restored application can live with its data. They need no line in the drill, and know no application by name.
 import type { TablesByDatabase } from '../../../databases/list-tables.ts';
+import { found as foundByRun } from '../../../drill/wording.ts';
 import type { Check, Observation } from '../../../model/check.ts';
+import { notChecked, unproven } from '../../../model/observation.ts';
 import { DrillError, reasonOf } from '../../../support/errors.ts';
 import { once } from '../../../support/once.ts';
 import { currentSignal, reportFact, step } from '../../../support/trace.ts';
 import type { RestoredApplication } from './application.ts';
-import { excusing, type Judged, NO_FILES, type Past, readPast, type Remembering } from './findings.ts';
+import { excusing, type Judged, notCheckedFor, type Past, readPast, type Remembering } from './findings.ts';
 import { judgeFolders, thingOf } from './folders-in-use.ts';
 import { checkFiles } from './judge-files.ts';
 import { checkDatabases } from './new-databases.ts';
@@ -14,6 +16,15 @@ import { judgeAnswers, judgeServices } from './services/judge-services.ts';
 import { awaitStartUp, lookWithData, lookWithoutData } from './services/look.ts';
 import type { Seen } from './services/seen.ts';
 import { surveyFolders } from './survey.ts';
+import {
+  APPLICATION_ANSWERS,
+  FILES_WHOLE,
+  FOLDERS_IN_USE,
+  found,
+  NO_NEW_DATABASE,
+  ROWS_FIND_FILES,
+  SERVICES_RUN,
+} from './wording/checks.ts';
 
 /** The checks of rows and files, which only read. The first of them starts all three, side by side. */
 export function checksOfData(application: RestoredApplication, memory: Remembering): Check[] {
@@ -52,26 +63,22 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
   });
   const files: Check = {
     kind: 'files-whole',
-    name: 'files have a valid format',
+    ...FILES_WHOLE,
     required: true,
-    doesNotProve: 'that each file has the contents that it had, or anything about those that were not read',
     covers: [],
     observe: async () => (await all()).files,
   };
   const rows: Check = {
     kind: 'rows-find-files',
-    name: 'files referenced in the database exist',
+    ...ROWS_FIND_FILES,
     required: true,
-    doesNotProve:
-      'that a column has its files if fewer than five of them were restored, or if it does not have their names',
     covers: [],
     observe: async () => (await all()).rows,
   };
   const folders: Check = {
     kind: 'folders-in-use',
-    name: 'recent files are in the backup',
+    ...FOLDERS_IN_USE,
     required: true,
-    doesNotProve: 'that a directory is still in use, unless it used to get new files daily',
     covers: [],
     async observe() {
       const { surveyed, folders: observation } = await all();
@@ -86,12 +93,9 @@ export function checksOfData(application: RestoredApplication, memory: Rememberi
 
 /** If the summary lists restored files, "no files" needs a reason. */
 async function explainNoFiles(judged: Judged, { findSkipped }: RestoredApplication): Promise<Judged> {
-  if (judged.detail !== NO_FILES) return judged;
-  const reasons = ((await findSkipped?.()) ?? []).map(
-    ({ name, service }) =>
-      `"${name}" was skipped, because the database service "${service}" mounts it, so the drill treats it as the storage of that database`,
-  );
-  return { ...judged, detail: [NO_FILES, ...reasons].join('; ') };
+  if (judged.whyNotChecked?.[0]?.code !== 'no-application-files') return judged;
+  const skipped = ((await findSkipped?.()) ?? []).map(({ name, service }) => ({ volume: name, service }));
+  return { ...judged, ...notCheckedFor([found('no-application-files', { skipped })]) };
 }
 
 /** Returns the folders that have all of production's files. That excuses absent files, but not broken ones: only a sample is hashed. */
@@ -109,9 +113,8 @@ export const checkOfDatabases = (
   memory: Remembering,
 ): Check => ({
   kind: 'no-new-database',
-  name: 'the application sets up no new database',
+  ...NO_NEW_DATABASE,
   required: true,
-  doesNotProve: 'that it reads the restored database, or that it creates none later',
   covers: [],
   observe: once(async () => {
     const [past, ofServices] = await Promise.all([
@@ -128,13 +131,13 @@ export const checkOfDatabases = (
 function notMade(error: unknown): Observation {
   currentSignal().throwIfAborted();
   if (!(error instanceof DrillError) || error.blame !== 'finding') return failedItself(error);
-  const text = `the check could not run: ${reasonOf(error)}`;
-  return { unproven: text, isOpen: true, findings: [{ text, is: 'remark' }] };
+  const reason = found('check-could-not-run', { error: reasonOf(error) });
+  return notChecked(reason, { findings: [{ ...reason, is: 'remark' }] });
 }
 
 function failedItself(error: unknown): Observation {
   currentSignal().throwIfAborted();
-  return { unproven: `the check itself failed: ${reasonOf(error)}` };
+  return unproven(foundByRun('check-crashed', { error: reasonOf(error), isTimeout: false }));
 }
 
 const onceAsStep = <T>(name: string, work: () => Promise<T>): (() => Promise<T>) =>
@@ -159,17 +162,15 @@ export function checksOfServices(application: RestoredApplication, memory: Remem
   );
   const run: Check = {
     kind: 'services-run',
-    name: 'services run',
+    ...SERVICES_RUN,
     required: true,
-    doesNotProve: 'that the services work correctly: use `expect` to test that',
     covers: ['services', 'tasks'],
     observe: async () => (await all()).services,
   };
   const answer: Check = {
     kind: 'application-answers',
-    name: 'the application answers HTTP requests',
+    ...APPLICATION_ANSWERS,
     required: true,
-    doesNotProve: 'that the pages show the data, or anything behind a sign-in: use `expect` to test that',
     covers: [],
     observe: async () => (await all()).answers,
   };

@@ -1,18 +1,29 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
-import { advised, joinAdvised } from '../../../model/advised-text.ts';
 import { acceptCommand, readAccepted } from '../trends/accepted.ts';
 import { contentsFile, readContents, rememberContents } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Exclusion, FindingFact, Observation } from '../../../model/check.ts';
 import type { Accepted, Contents } from '../../../model/contents.ts';
+import {
+  type Advice,
+  type Finding as Coded,
+  joinMessages,
+  statementOf,
+  toMessage,
+  wholeOf,
+} from '../../../model/finding.ts';
+import { type Listed, notChecked, observed, unproven } from '../../../model/observation.ts';
 import { utcNow } from '../../../support/clock.ts';
+import { asInProduction } from './excuse.ts';
+import { describeAccepted } from './wording/checks.ts';
 
-export interface Finding {
+/** The comparison with production's manifest has findings without a code. Reports have only their text. */
+export interface Finding extends Partial<Omit<Coded, 'text' | 'advice'>> {
   /** What `accept` calls it: `attachment.uuid`, `web:80`. */
   readonly thing: string;
   readonly text: string;
   /** What to do, if the usual advice of its check does not fit. */
-  readonly advice?: string | undefined;
+  readonly advice?: Advice | undefined;
   readonly is: FindingFact['is'];
   /** How much is wrong. */
   readonly number: number;
@@ -20,19 +31,16 @@ export interface Finding {
   readonly coveredBy?: number;
 }
 
+type Worded = Pick<Finding, keyof Coded>;
+
 /** For absent files or rows, if the restore matches production's manifest. */
-export const excuse = (text: string): FindingFact => ({
-  text: `${text} (the same in production, according to its manifest)`,
-  is: 'remark',
-});
+export const excuse = (text: string): FindingFact => ({ text: asInProduction({ text }).text, is: 'remark' });
 
 /** Returns a `Past` that also turns the findings into remarks that production shares. */
 export const excusing = (past: Past, isShared: (finding: Finding) => boolean): Past => ({
   ...past,
   settle: (finding) =>
-    finding.is !== 'remark' && isShared(finding)
-      ? { ...finding, ...excuse(finding.text) }
-      : past.settle(finding),
+    finding.is !== 'remark' && isShared(finding) ? asInProduction(finding) : past.settle(finding),
 });
 
 /** Where the drills of one file keep what they know. */
@@ -55,8 +63,18 @@ export interface Judged {
   readonly compared: number;
   /** What was seen, for a check that passes, or that had nothing to compare. */
   readonly detail: string;
+  /** `detail` as data, if nothing was compared. */
+  readonly whyNotChecked?: readonly Worded[];
   readonly excluded?: readonly Exclusion[];
 }
+
+export type Detail = Pick<Judged, 'detail' | 'whyNotChecked'>;
+
+/** Returns the detail of a check that has compared nothing. */
+export const notCheckedFor = (reasons: readonly Worded[]): Detail => ({
+  detail: wholeOf(joinMessages(reasons.map(toCoded))),
+  whyNotChecked: reasons,
+});
 
 /** What earlier drills know about the subject of one check. */
 export interface Past {
@@ -78,19 +96,27 @@ export async function readPast(subject: string, { drillFile, reports, isAside }:
   return {
     usual: nights.at(-1)?.definitions ?? {},
     settle(finding) {
-      const { thing, text, is, number, coveredBy = number } = finding;
+      const { thing, is, number, coveredBy = number } = finding;
       const consent = accepted.findLast(({ name, now }) => name === thing && coveredBy <= (now ?? 0));
-      return consent && is !== 'remark'
-        ? { ...finding, is: 'remark', text: `${text} (accepted: ${consent.because})`, advice: undefined }
-        : finding;
+      return consent && is !== 'remark' ? asAccepted(finding, consent) : finding;
     },
     async conclude(judged) {
       if (file !== undefined && isAside !== true)
         await rememberContents(file, { [subject]: [toNight(judged)] });
-      return observe(judged, (thing) => acceptCommand(drill, thing, reports));
+      const seen = observe(judged, (thing) => acceptCommand(drill, thing, reports));
+      return { ...seen, reasons: (seen.reasons ?? []).filter(({ code }) => code !== NO_CODE) };
     },
   };
 }
+
+const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({
+  ...finding,
+  is: 'remark',
+  params: { ...finding.params, acceptedBecause: because },
+  text: describeAccepted(statementOf(toMessage(finding)), because),
+  cause: undefined,
+  advice: undefined,
+});
 
 const isOver = ({ name, takenAt }: Accepted, nights: readonly Contents[]): boolean =>
   nights.some((night) => night.takenAt > takenAt && night.flaws[name] === 0);
@@ -112,25 +138,29 @@ const MOST = 50;
 const WORST_FIRST = { fault: 0, doubt: 1, remark: 2 };
 
 function observe(judged: Judged, accept: (thing: string) => string): Observation {
-  const { compared, detail, excluded = [] } = judged;
+  const { compared, detail, whyNotChecked = [], excluded = [] } = judged;
   const findings = judged.findings
     .toSorted((a, b) => WORST_FIRST[a.is] - WORST_FIRST[b.is])
     .slice(0, MOST)
-    .map(({ thing, text, advice, is }) => ({
-      text: advice === undefined ? text : advised(text, advice),
+    .map(({ thing, is, ...one }): Listed => ({
+      ...toCoded(one),
       is,
       ...(is !== 'remark' && { accept: accept(thing) }),
     }));
-  const textsOf = (kind: Finding['is']): string[] =>
-    findings.flatMap(({ text, is }) => (is === kind ? text : []));
-  const [faults, doubts] = [textsOf('fault'), textsOf('doubt')];
-  if (faults[0] !== undefined)
-    return { compared, differences: faults, detail: faults[0], excluded, findings };
-  if (doubts.length > 0) return { unproven: joinAdvised(doubts), findings };
-  return compared === 0
-    ? { unproven: detail, isOpen: true, findings }
-    : { compared, differences: [], detail, excluded, findings };
+  const faults = findings.filter(({ is }) => is === 'fault');
+  const doubts = findings.filter(({ is }) => is === 'doubt');
+  if (faults[0]) return observed({ compared, differences: faults, detail: faults[0], excluded, findings });
+  if (doubts.length > 0) return unproven(doubts, { findings });
+  if (compared > 0) return observed({ compared, differences: [], detail, excluded, findings });
+  const [reason = toCoded({ text: detail }), ...others] = whyNotChecked.map(toCoded);
+  return notChecked(reason, { detail: joinMessages([reason, ...others]), findings });
 }
 
-/** Why a check of the application's files does not apply. */
-export const NO_FILES = 'there are no application files to check';
+const NO_CODE = '';
+
+const toCoded = ({ code = NO_CODE, subject, params = {}, ...sentence }: Worded): Coded => ({
+  code,
+  subject,
+  params,
+  ...toMessage(sentence),
+});

@@ -1,8 +1,9 @@
 // Whether the job copies the folders that the application writes to: it may go on copying one that nobody uses any longer.
 import { DAY } from '../../../sources/age.ts';
-import { count } from '../../../support/count.ts';
-import { type Finding, type Judged, NO_FILES, type Past } from './findings.ts';
+import { type Detail, type Finding, type Judged, notCheckedFor, type Past } from './findings.ts';
 import type { SurveyedFolder } from './survey.ts';
+import { NO_FILES } from './wording/checks.ts';
+import { describeNewest, found } from './wording/folders.ts';
 
 /** A folder got files every day if it did on so many of its last four or two weeks: offices have weekends. */
 const BUSY = [
@@ -24,16 +25,15 @@ export function judgeFolders(folders: readonly SurveyedFolder[], past: Pick<Past
     usual: {},
     sound: folders.flatMap((one, index) => (quiet[index] ? [] : thingOf(one))),
     compared,
-    detail: folders.length === 0 ? NO_FILES : describeNewest(newest, compared),
+    ...(folders.length === 0 ? notCheckedFor([NO_FILES]) : detailOf(newest, compared)),
   };
 }
 
-function describeNewest(newest: number, compared: number): string {
-  if (!Number.isFinite(newest))
-    return 'this check needs the original modification times of the files, which the restore did not keep';
+function detailOf(newest: number, compared: number): Detail {
+  if (!Number.isFinite(newest)) return notCheckedFor([found('file-times-not-kept')]);
   return compared === 0
-    ? 'this check applies only to directories that get new files almost every day, and the drill found no such directory in this backup'
-    : `the newest restored file is from ${formatDay(newest)}`;
+    ? notCheckedFor([found('no-directory-with-daily-files')])
+    : { detail: describeNewest(formatDay(newest)) };
 }
 
 export const thingOf = ({ name }: Pick<SurveyedFolder, 'name'>): string => `no new files in ${name}`;
@@ -71,8 +71,15 @@ function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Find
   for (const { name, last, active, of } of periods) {
     const quiet = Math.floor(Number(folder.copiedAt) / DAY) - last;
     if (quiet < QUIET_DAYS) continue;
-    const text = `the directory ${name} has had no new files for ${quiet} days. Until ${formatDay(last * DAY)}, it got new files on ${active} of ${of} days. The backup job might be copying a directory that is no longer used`;
-    return { thing: thingOf(folder), text, is: 'doubt', number: 1 };
+    const finding = found('directory-gets-no-new-files', {
+      subject: folder.name,
+      directory: name,
+      quietDays: quiet,
+      lastDay: formatDay(last * DAY),
+      activeDays: active,
+      periodDays: of,
+    });
+    return { ...finding, thing: thingOf(folder), is: 'doubt', number: 1 };
   }
   return undefined;
 }
@@ -81,7 +88,11 @@ function findQuiet(folder: SurveyedFolder, periods: readonly BusyPeriod[]): Find
 function nameEmpty({ name, empty }: SurveyedFolder): Finding[] {
   const tops = empty.filter((path) => path !== '.' && !path.includes('/'));
   if (tops.length === 0) return [];
-  const more = tops.length > NAMED ? ` and ${tops.length - NAMED} more` : '';
-  const text = `${name} has ${count(tops.length, 'empty folder')} at the top level: ${tops.slice(0, NAMED).join(', ')}${more}`;
-  return [{ thing: name, text, is: 'remark', number: tops.length }];
+  const directories = tops.slice(0, NAMED);
+  const finding = found('top-directories-empty', {
+    subject: name,
+    directories,
+    more: tops.length - directories.length,
+  });
+  return [{ ...finding, thing: name, is: 'remark', number: tops.length }];
 }

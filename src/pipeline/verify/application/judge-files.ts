@@ -1,10 +1,9 @@
 // Decides whether broken files are a finding. Every real library has a few broken pictures; no application can spare a repository or a database.
-import { count } from '../../../support/count.ts';
+import type { Finding as Coded } from '../../../model/finding.ts';
+import { singularOf } from '../../../support/count.ts';
 import { noteInFull } from '../../../support/redaction/in-full.ts';
-import { formatShare, formatSize } from '../../../support/size.ts';
 import { asWallTime, type RestoredApplication } from './application.ts';
-import { type Finding, type Judged, NO_FILES, type Past } from './findings.ts';
-import { describeShare } from './describe-share.ts';
+import { type Finding, type Judged, notCheckedFor, type Past } from './findings.ts';
 import { type FileKind, type FormatsRead, type KindRead, readFormats } from './formats/read-formats.ts';
 import {
   findUnreadableKinds,
@@ -13,6 +12,15 @@ import {
   readBaseline,
   type SampledFolder,
 } from './lost-formats.ts';
+import { NO_FILES } from './wording/checks.ts';
+import {
+  type Damaged,
+  describeLostFile,
+  describeRead,
+  found,
+  IN_ROTATION,
+  OF_UNKNOWN_FORMAT,
+} from './wording/files.ts';
 
 /** Of the restore's time. */
 const SHARE_OF_TIME = 0.1;
@@ -29,7 +37,7 @@ export async function checkFiles(application: RestoredApplication, past: Past): 
       const read = await readFormats(volume, { seconds, turn, tracked, writtenSince, except });
       for (const { path, reason } of read.examples) noteInFull(`${name}/${path}: ${reason}`);
       for (const { path } of Object.values(read.tracked).filter(hasLostFormat))
-        noteInFull(`${name}/${path}: its format is no longer recognised`);
+        noteInFull(describeLostFile(`${name}/${path}`));
       return { name, read, isPart: listed !== undefined };
     }),
   );
@@ -60,7 +68,6 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
   const [all, read] = [sum((one) => one.all), sum((one) => one.read)];
   const bytes = (key: 'all' | 'read'): number =>
     folders.reduce((total, one) => total + one.read.bytes[key], 0);
-  const share = `read ${read.toLocaleString('en')} of ${all.toLocaleString('en')} files, with ${formatShare(bytes('read') / bytes('all'))} of ${formatSize(bytes('all'))}`;
   const unrecognised = folders.reduce((total, one) => total + one.read.unrecognised, 0);
   const formats = folders.map((folder) => judgeLostFormats(folder, past));
   const findings = [...kinds, ...formats].flatMap(({ finding }) => finding ?? []);
@@ -71,6 +78,7 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     (total, { finding }) => total + (finding?.is === 'fault' ? finding.number : 0),
     0,
   );
+  const reason = unreadable[0] ?? whyNothingRead({ all, read, unrecognised });
   return {
     findings: [...findings, ...unreadable, ...folders.flatMap(listWarnings)].sort(
       (a, b) => b.number - a.number,
@@ -86,10 +94,12 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
     ].map(({ thing }) => thing),
     // A good stylesheet must not earn a pass for a volume of unreadable pictures.
     compared: unreadable.length > 0 ? 0 : read - unrecognised + Math.min(lost, unrecognised),
-    detail: unreadable[0]?.text ?? describeRead({ all, read, unrecognised }, share),
+    ...(reason
+      ? notCheckedFor([reason])
+      : { detail: describeRead({ all, read }, { all: bytes('all'), read: bytes('read') }, unrecognised) }),
     excluded: [
-      { what: 'files that other drills check in rotation', count: all - read },
-      { what: 'files of unknown format', count: Math.max(0, unrecognised - lost) },
+      { what: IN_ROTATION, count: all - read },
+      { what: OF_UNKNOWN_FORMAT, count: Math.max(0, unrecognised - lost) },
     ],
   };
 }
@@ -97,30 +107,21 @@ export function judgeFiles(folders: readonly FolderRead[], past: Omit<Past, 'con
 /** Complaints of a checker that show no loss of data. */
 const listWarnings = ({ name, read: { blocks, staleIndexes } }: FolderRead): Finding[] =>
   [
+    { ...found('files-may-be-chunks', { subject: name, files: blocks }), number: blocks },
     {
-      number: blocks,
-      text: `${name} has ${count(blocks, 'file')} that may look truncated, but the application probably splits large files into chunks. If it does, nothing is wrong`,
-    },
-    {
+      ...found('sqlite-full-text-index-stale', { subject: name, databases: staleIndexes }),
       number: staleIndexes,
-      text: `${name} has ${count(staleIndexes, 'SQLite database')} with a full-text index that differs from its table: rebuild the index if searches miss rows`,
     },
   ].flatMap((warning) => (warning.number > 0 ? { ...warning, thing: name, is: 'remark' } : []));
 
-function describeRead(
-  { all, read, unrecognised }: Readonly<Record<'all' | 'read' | 'unrecognised', number>>,
-  share: string,
-): string {
+function whyNothingRead({
+  all,
+  read,
+  unrecognised,
+}: Readonly<Record<'all' | 'read' | 'unrecognised', number>>): Coded | undefined {
   if (all === 0) return NO_FILES;
-  if (read === 0) return 'no file could be read within the time budget';
-  if (read === unrecognised) return `no known format among the ${count(read, 'file')} read`;
-  const extent =
-    read === all
-      ? `read all ${all.toLocaleString('en')} files`
-      : `${share}: the newest, and the rest in rotation`;
-  return unrecognised === 0
-    ? extent
-    : `${extent}; ${unrecognised.toLocaleString('en')} of unknown format could not be checked`;
+  if (read === 0) return found('no-file-read-in-time');
+  return read === unrecognised ? found('no-known-file-format', { readFiles: read }) : undefined;
 }
 
 /** @returns also what is usual from now on: `<broken> <read>` */
@@ -130,16 +131,16 @@ function judgeKind(folder: string, kind: FileKind, counted: KindRead, past: Omit
   const before = past.usual[thing];
   const [had = 0, of = 0] = before?.split(' ').map(Number) ?? [];
   const most = WHOLE.includes(kind) ? 0 : mostUsual(read, of > 0 ? { had, of } : undefined);
-  const text = describeBroken(folder, kind, counted);
-  const found: Finding = {
+  const earlier = broken > most && of > 0 && most > 0 ? { damaged: had, read: of } : undefined;
+  const unsettled: Finding = {
+    ...findingOf(kind, { subject: folder, ...countDamaged(counted), ...(earlier && { earlier }) }),
     thing,
-    text: broken > most && of > 0 && most > 0 ? `${text}; ${had} of ${of} were in earlier drills` : text,
     is: broken > most ? 'fault' : 'remark',
     number: broken,
   };
-  const finding = broken === 0 ? undefined : past.settle(found);
+  const finding = broken === 0 ? undefined : past.settle(unsettled);
   // What was accepted is the new measure.
-  const weight = finding?.is !== found.is && finding ? 0 : Math.min(1, REMEMBERED / Math.max(1, of));
+  const weight = finding?.is !== unsettled.is && finding ? 0 : Math.min(1, REMEMBERED / Math.max(1, of));
   const usual =
     finding?.is === 'fault'
       ? before
@@ -160,39 +161,24 @@ function mostUsual(read: number, before: { readonly had: number; readonly of: nu
 
 const NAMED_FOLDERS = 3;
 
-function describeBroken(
-  folder: string,
-  kind: FileKind,
-  { all, read, broken, zeros, folders }: KindRead,
-): string {
+function countDamaged({ all, read, broken, zeros, folders }: KindRead): Omit<Damaged, 'subject'> {
   const tops = Object.entries(folders)
     .filter(([top]) => top !== '.')
     .sort(([, a], [, b]) => b - a)
     .map(([top]) => top);
-  const named = tops.slice(0, NAMED_FOLDERS).map((top) => `"${top}"`);
-  const where =
-    tops.length === 0
-      ? ''
-      : ` (in the ${tops.length === 1 ? 'subdirectory' : 'subdirectories'} ${named.join(', ')}${tops.length > NAMED_FOLDERS ? ' and more' : ''})`;
-  const isOne = broken === 1;
-  const wrong =
-    zeros === broken
-      ? `${isOne ? 'is' : 'are'} filled with null bytes`
-      : `${isOne ? 'is' : 'are'} ${HOW[kind]}${zeros > 0 ? `, ${zeros} of them filled with null bytes` : ''}`;
-  return `${describeShare(broken, read, NOUNS[kind] ?? kind)} in "${folder}"${read < all ? ` that ${read === 1 ? 'was' : 'were'} read` : ''} ${wrong}${where}`;
+  return {
+    damaged: broken,
+    read,
+    filledWithNulls: zeros,
+    isSample: read < all,
+    directories: tops.slice(0, NAMED_FOLDERS),
+    hasMoreDirectories: tops.length > NAMED_FOLDERS,
+  };
 }
 
-const NOUNS: Partial<Record<FileKind, string>> = {
-  // A picture of zeros that has no ending is one of them.
-  'other files': 'files',
-  repositories: 'git repositories',
-  databases: 'SQLite databases',
-};
-const HOW: Readonly<Record<FileKind, string>> = {
-  pictures: 'truncated or damaged',
-  documents: 'truncated or damaged',
-  archives: 'truncated or damaged',
-  'other files': 'damaged',
-  repositories: 'damaged, according to git fsck',
-  databases: 'damaged, according to SQLite’s integrity check',
-};
+function findingOf(kind: FileKind, damaged: Damaged): Coded {
+  if (kind === 'repositories') return found('git-repositories-damaged', damaged);
+  if (kind === 'databases') return found('sqlite-files-damaged', damaged);
+  // A picture of zeros that has no ending is one of the other files.
+  return found('files-damaged', { kind: kind === 'other files' ? 'file' : singularOf(kind), ...damaged });
+}

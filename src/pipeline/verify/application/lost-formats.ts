@@ -1,9 +1,8 @@
 // Finds files whose format an earlier drill recognised, and this one does not: ransomware leaves such files.
-import { advised } from '../../../model/advised-text.ts';
-import { count } from '../../../support/count.ts';
-import { describeShare } from './describe-share.ts';
+import { singularOf } from '../../../support/count.ts';
 import type { Finding, Past, Usual } from './findings.ts';
 import type { FormatSample, FormatsRead, TrackedFile } from './formats/read-formats.ts';
+import { found } from './wording/files.ts';
 
 export interface SampledFolder {
   readonly name: string;
@@ -62,22 +61,26 @@ export function judgeLostFormats(
     lost.some((id) => read.tracked[id]?.state === 'random' || before.lost.includes(id)) ||
     lost.length >
       Math.min(before.tracked.length - 1, Math.max(TOLERATED.files, seen.length * TOLERATED.share));
-  const found: Finding =
+  const unsettled: Finding =
     replaced > lost.length
       ? {
           thing,
           is: 'fault',
           number: replaced,
           coveredBy: Math.floor(replaced * 0.9),
-          text: `about ${replaced} of ${before.recognised} files of ${name} whose format an earlier drill recognised were replaced by random bytes, as after encryption`,
+          ...found('files-replaced-by-random-bytes', {
+            subject: name,
+            replacedFiles: replaced,
+            earlierFiles: before.recognised,
+          }),
         }
       : {
           thing,
           is: isLost || replaced > 0 ? 'fault' : 'remark',
           number: lost.length,
-          text: `${lost.length} of ${count(seen.length, 'sampled file')} of ${name} no longer ${lost.length === 1 ? 'has' : 'have'} the format that an earlier drill recognised: encrypted or overwritten`,
+          ...found('file-format-lost', { subject: name, lostFiles: lost.length, sampledFiles: seen.length }),
         };
-  const finding = found.number === 0 ? undefined : past.settle(found);
+  const finding = unsettled.number === 0 ? undefined : past.settle(unsettled);
   const next = finding?.is === 'fault' ? { ...before, lost, replaced } : nextBaseline(folder, before, lost);
   return { thing, finding, usual: { [thing]: writeBaseline(next) } };
 }
@@ -117,9 +120,6 @@ function nextBaseline({ isPart, read }: SampledFolder, before: Baseline, lost: r
   return { ...estimate(read.sample), tracked, lost: [], replaced: 0 };
 }
 
-const UNREADABLE_HINT =
-  'If the application encrypts these files, ignore this warning. Otherwise, try to open a few of them in production. If they are intact there, fix the backup job. If they are damaged there too, restore them from an older backup.';
-
 /** Names each kind of which most files lack the format of their extension. That alone is no fault: some applications encrypt uploads. */
 export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): Finding[] =>
   Object.entries(sample.named)
@@ -132,8 +132,11 @@ export const findUnreadableKinds = ({ name, read: { sample } }: SampledFolder): 
       thing: keyOf(name),
       is: 'remark',
       number: unrecognised,
-      text: advised(
-        `${describeShare(unrecognised, all, `${sample.weight > 1 ? 'sampled ' : ''}${kind}`)} in "${name}" ${unrecognised === 1 ? 'has' : 'have'} no recognisable format. The drill cannot tell whether that is damage, or encryption by the application`,
-        UNREADABLE_HINT,
-      ),
+      ...found('file-format-unrecognised', {
+        subject: name,
+        kind: singularOf(kind),
+        unrecognisedFiles: unrecognised,
+        files: all,
+        isSample: sample.weight > 1,
+      }),
     }));

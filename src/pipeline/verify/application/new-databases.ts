@@ -1,10 +1,10 @@
 // Finds databases that got their first tables after the restore. An application that does not find its database may create an empty one.
 import { listTablesByDatabase, type TablesByDatabase } from '../../../databases/list-tables.ts';
 import { runsSql } from '../../../databases/recognise.ts';
-import { count } from '../../../support/count.ts';
 import { nameOf } from '../../../project/compose/names.ts';
 import { servicesOf, type Session } from '../../deploy/session.ts';
-import type { Finding, Judged, Past } from './findings.ts';
+import { type Finding, type Judged, notCheckedFor, type Past } from './findings.ts';
+import { describeExisting, found } from './wording/databases.ts';
 
 interface Server {
   readonly name: string;
@@ -40,10 +40,9 @@ export function judgeDatabases(servers: readonly Server[], past: Pick<Past, 'set
     usual: {},
     sound: servers.flatMap(({ name, restored }) => [...restored.keys()].map((one) => `${name}/${one}`)),
     compared,
-    detail:
-      compared === 0
-        ? 'no database has tables'
-        : `${compared - findings.length} of ${count(compared, 'database')} existed before the application started`,
+    ...(compared === 0
+      ? notCheckedFor([found('no-database-has-tables')])
+      : { detail: describeExisting(compared - findings.length, compared) }),
   };
 }
 
@@ -56,11 +55,9 @@ const findCreated = ({ name, restored, now }: Server): Finding[] =>
         [...restored].find(
           ([, other]) => [...tables].filter((one) => other.has(one)).length * 2 > tables.size,
         ) ?? [];
-      const created = `${name}: the application set up the database ${database} after the restore`;
-      const text =
+      const created =
         twin === undefined
-          ? `${created}, so none of its data is from the backup`
-          : `${name}: the dump was loaded into the database ${twin}, but during the drill the application created similar tables in the database ${database}, so it seems to use ${database} instead`;
-      const advice = `If the dump was made from ${database}, add \`database: ${database}\` to the restore target ${name}, so that the dump is loaded into that database. Otherwise, make the backup job dump ${database}. If ${database} needs no backup, accept this as expected`;
-      return { thing: `${name}/${database}`, text, advice, is: 'doubt', number: 1 };
+          ? found('database-created-after-restore', { subject: name, database })
+          : found('dump-loaded-into-unused-database', { subject: name, database, loadedInto: twin });
+      return { ...created, thing: `${name}/${database}`, is: 'doubt', number: 1 };
     });

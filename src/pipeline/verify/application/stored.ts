@@ -7,6 +7,7 @@ import { describeMissing } from '../../locate/origins/missing-entries.ts';
 import type { StoredTarget } from '../../locate/find-stored.ts';
 import type { DatabaseFile, RestoredApplication } from './application.ts';
 import { findMountedFolders, findRestoredFolders } from './folders.ts';
+import { describePossibleCause } from './services/wording.ts';
 
 type OfStored = Pick<
   RestoredApplication,
@@ -53,7 +54,5 @@ function whatMayLack(
     part?.lacksFiles && target.services.includes(service) ? target.name : [],
   );
   if (inParts.length > 0) return describeAbsent(inParts);
-  return missingEntries.length > 0
-    ? `a possible cause is that ${describeMissing(missingEntries)}`
-    : undefined;
+  return missingEntries.length > 0 ? describePossibleCause(describeMissing(missingEntries)) : undefined;
 }

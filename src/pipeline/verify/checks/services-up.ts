@@ -1,10 +1,13 @@
 // The read-only check that the services run: it follows no link, and does not compare with empty volumes.
-import { type Check, notChecked } from '../../../model/check.ts';
-import { count } from '../../../support/count.ts';
+import type { Check } from '../../../model/check.ts';
+import { joinMessages } from '../../../model/finding.ts';
+import { notChecked, observed } from '../../../model/observation.ts';
 import { readPast } from '../application/findings.ts';
 import { listTrouble, lookAtService } from '../application/services/look-at-service.ts';
 import { type Before, canStartOf } from '../application/services/seen.ts';
 import { NO_DEADLINES, startDeadlines } from '../application/services/start-deadlines.ts';
+import { describeUp, found } from '../application/services/wording.ts';
+import { SERVICES_ARE_UP } from '../application/wording/checks.ts';
 import { servicesToStart } from '../../deploy/session.ts';
 import { answeringServices, type CheckContext, remembering, type RestoredStacks } from './restored.ts';
 
@@ -14,9 +17,8 @@ const ALL_START = (): Before => 'works';
 export const servicesAreUp = (restored: RestoredStacks): Check[] => [
   {
     kind: 'services-run',
-    name: 'services run',
+    ...SERVICES_ARE_UP,
     required: true,
-    doesNotProve: 'that the services work correctly: the expectations test that',
     covers: ['services', 'tasks'],
     async observe() {
       const { session, startedAt, drill, answers, canStart = ALL_START } = restored;
@@ -27,13 +29,10 @@ export const servicesAreUp = (restored: RestoredStacks): Check[] => [
       const all = await Promise.all(
         servicesToStart(session).map((service) => lookAtService(service, looking)),
       );
-      if (all.length === 0) return notChecked('the restore has started no service');
+      if (all.length === 0) return notChecked(found('no-service-started', { isRestore: true }));
       const differences = all.flatMap(listTrouble);
-      return {
-        compared: all.length,
-        differences,
-        detail: differences.join('; ') || count(all.length, 'service'),
-      };
+      const detail = differences.length > 0 ? joinMessages(differences) : describeUp(all.length);
+      return observed({ compared: all.length, differences, detail });
     },
   },
 ];
@@ -42,6 +41,6 @@ export const servicesAreUp = (restored: RestoredStacks): Check[] => [
 export async function areServicesUp(restored: RestoredStacks, context: CheckContext): Promise<boolean> {
   const { usual } = await readPast('/services', remembering(restored, context));
   const checks = servicesAreUp({ ...restored, canStart: (key) => canStartOf(usual, key) });
-  const observed = await Promise.all(checks.map((check) => check.observe()));
-  return observed.every((one) => 'differences' in one && one.differences.length === 0);
+  const all = await Promise.all(checks.map((check) => check.observe()));
+  return all.every((one) => 'differences' in one && one.differences.length === 0);
 }

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import type { Finding } from '../findings.ts';
 import type { SurveyedFolder } from '../survey.ts';
 import type { SampledColumn } from './find-columns.ts';
+import { found } from './wording.ts';
 
 /** What people upload. Migrations and templates have names of files, too. */
 const OF_UPLOADS = /\.(?:jpe?g|png|gif|webp|heic|tiff?|pdf|docx?|xlsx?|od[ts]|mp[34]|mov|flac)$/i;
@@ -32,8 +33,11 @@ export function findEmptyBesideRows(
           ? empty.find(({ path }) => !path.includes('/'))
           : undefined);
       if (!place) continue;
-      const text = `${label} names files that were not restored, and ${describePlace(place.folder.name, place.path)} is empty`;
-      findings.set(table, { thing: label, text, is: 'doubt', number: 1 });
+      const finding = found('referenced-directory-empty', {
+        column: label,
+        ...topOf(place.folder.name, place.path),
+      });
+      findings.set(table, { ...finding, thing: label, is: 'doubt', number: 1 });
     }
   }
   return [...findings.values()];
@@ -44,8 +48,11 @@ const isCalledAs = (path: string, words: readonly string[]): boolean =>
   words.some((word) => singular(word) === singular(posix.basename(path)));
 
 /** Reports name folders at the top only. */
-function describePlace(folder: string, path: string): string {
+function topOf(folder: string, path: string): { subject: string; directory: string; isBelow: boolean } {
   const [top, ...below] = path.split('/');
-  if (path === '.') return folder;
-  return below.length === 0 ? `${folder}/${top}` : `a folder for them in ${folder}/${top}`;
+  return {
+    subject: folder,
+    directory: path === '.' ? folder : `${folder}/${top}`,
+    isBelow: below.length > 0,
+  };
 }

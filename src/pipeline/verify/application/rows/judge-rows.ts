@@ -1,10 +1,10 @@
 // Decides whether the rows that lack their files are a finding: if they are the newest ones, or more than in earlier backups.
-import { count } from '../../../../support/count.ts';
 import type { Finding, Judged, Past, Usual } from '../findings.ts';
 import { formatDay } from '../folders-in-use.ts';
 import type { Shapes } from './find-columns.ts';
 import type { Matched } from './match-column.ts';
 import { type BackupTimes, type Missing, sortMissing } from './sort-missing.ts';
+import { type Dates, describeExisting, found, WRITTEN_AFTER_COPY } from './wording.ts';
 
 /** What the last backup without a finding had in one column. */
 interface Before {
@@ -34,8 +34,8 @@ export function judgeRows(all: readonly Matched[], times: BackupTimes, past: Omi
     const missing = sorted.newest + sorted.gaps;
     const now = { missing, all: matched.found.length + missing, shapes };
     const before = readBefore(past.usual, label);
-    const found = findingOf(matched, sorted, now, before);
-    const finding = found && past.settle(found);
+    const unsettled = findingOf(matched, sorted, now, before);
+    const finding = unsettled && past.settle(unsettled);
     // A loss is no measure for the next night.
     return { label, now, late: sorted.late, finding, usual: finding?.is === 'fault' ? before : now };
   });
@@ -49,10 +49,12 @@ export function judgeRows(all: readonly Matched[], times: BackupTimes, past: Omi
     ),
     sound: columns.flatMap(({ label, finding }) => (finding ? [] : label)),
     compared: values,
-    detail: `${values - missing} of ${count(values, 'file')} that rows refer to exist: ${columns.map(({ label }) => label).join(', ')}`,
-    excluded: [
-      { what: 'rows that were written after the files were copied', count: sum(({ late }) => late) },
-    ],
+    detail: describeExisting(
+      values - missing,
+      values,
+      columns.map(({ label }) => label),
+    ),
+    excluded: [{ what: WRITTEN_AFTER_COPY, count: sum(({ late }) => late) }],
   };
 }
 
@@ -83,32 +85,27 @@ function findingOf(
   if (missing === 0) return undefined;
   const { label } = matched.column;
   const finding = { thing: label, number: missing, coveredBy: Math.floor(missing * 0.9) };
-  if (newest > 0)
-    return {
-      ...finding,
-      is: 'fault',
-      text: `${newest === all ? 'all' : `the newest ${newest} of`} ${all} files referenced by column ${label} are missing${describeDates(matched)}`,
-    };
-  const text = `${missing} of ${all} files referenced by column ${label} ${missing === 1 ? 'is' : 'are'} missing`;
-  return before && missing > mostUsual(before, all)
-    ? {
-        ...finding,
-        is: 'fault',
-        text: `${text}, and ${before.missing} of ${before.all} were missing in an earlier backup`,
-      }
-    : { ...finding, is: 'remark', text: `${text} from the restored data: production may lack them, too` };
+  const counts = { column: label, missingFiles: missing, referencedFiles: all };
+  if (newest > 0) {
+    const params = { ...counts, missingFiles: newest, ...datesOf(matched) };
+    return { ...finding, ...found('newest-referenced-files-missing', params), is: 'fault' };
+  }
+  if (before && missing > mostUsual(before, all)) {
+    const earlier = { missingFiles: before.missing, referencedFiles: before.all };
+    return { ...finding, ...found('referenced-files-missing', { ...counts, earlier }), is: 'fault' };
+  }
+  return { ...finding, ...found('referenced-files-missing', counts), is: 'remark' };
 }
 
 /** Two files may be deleted between the dump and the copy, and new rows have gaps as the old ones do. */
 const mostUsual = ({ missing, all }: Before, allNow: number): number =>
   missing + 2 + Math.max(0, allNow - all) * Math.min(1, (2 * missing) / Math.max(1, all));
 
-function describeDates({ newestFile, missing, isDated }: Matched): string {
-  if (newestFile === undefined) return '';
-  const lastFile = formatDay(newestFile);
-  const files = `: the backup has the referenced files only up to ${lastFile}`;
-  if (!isDated) return files;
-  const lastRow = formatDay(missing.at(-1) ?? 0);
+function datesOf({ newestFile, missing, isDated }: Matched): Dates {
+  if (newestFile === undefined) return {};
+  const filesUntil = formatDay(newestFile);
+  if (!isDated) return { filesUntil };
+  const rowsUntil = formatDay(missing.at(-1) ?? 0);
   // The dates explain the loss only if the files end before the rows.
-  return lastFile < lastRow ? `${files}, although rows were added until ${lastRow}` : '';
+  return filesUntil < rowsUntil ? { filesUntil, rowsUntil } : {};
 }

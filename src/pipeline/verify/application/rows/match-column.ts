@@ -4,6 +4,7 @@ import type { SampledColumn } from './find-columns.ts';
 import { type FileNames, hashOfEnd } from './file-names.ts';
 import { readRows } from './tables.ts';
 import { isSet, readReference, readTime } from './values.ts';
+import { describeMissingFile } from './wording.ts';
 
 export interface Matched {
   readonly column: SampledColumn;
@@ -42,7 +43,7 @@ export async function matchColumn(column: SampledColumn, names: FileNames): Prom
     else if (missing.size < MOST_MISSING) {
       const key = hashOfEnd(reference.path, Infinity);
       if (missing.size < MOST_MISSING_FILES && !missing.has(key))
-        noteInFull(`${column.label}: no file for ${value}`);
+        noteInFull(describeMissingFile(column.label, value));
       missing.set(key, Math.min(missing.get(key) ?? row, row));
     }
   };

@@ -1,19 +1,21 @@
 // The check that files that rows refer to exist: a dump of last night beside the uploads of last month loads without an error.
 import type { RowSource } from '../../../../databases/common/row-source.ts';
 import { openRows } from '../../../../databases/query.ts';
-import { count } from '../../../../support/count.ts';
+import type { Finding as Coded } from '../../../../model/finding.ts';
 import { HOUR } from '../../../../support/dates-in-names.ts';
 import { runsSql } from '../../../../databases/recognise.ts';
 import { servicesOf } from '../../../deploy/session.ts';
 import type { RestoredApplication } from '../application.ts';
-import { type Judged, NO_FILES, type Past } from '../findings.ts';
+import { type Judged, notCheckedFor, type Past } from '../findings.ts';
 import type { Survey } from '../survey.ts';
 import { whenServerIsUp } from '../when-server-is-up.ts';
+import { NO_FILES } from '../wording/checks.ts';
 import { findEmptyBesideRows } from './empty-folders.ts';
 import { ENOUGH, sampleColumns } from './find-columns.ts';
 import { judgeRows, readBefore } from './judge-rows.ts';
 import { type Matched, matchColumn } from './match-column.ts';
 import type { BackupTimes } from './sort-missing.ts';
+import { found } from './wording.ts';
 
 /** Without an RPO: a nightly backup, and the time that it takes. */
 const ALLOWED = 26 * HOUR;
@@ -63,12 +65,12 @@ export async function compareRows(
   const judged = judgeRows(matched, times, past);
   const findings = [...judged.findings, ...findEmptyBesideRows(columns, folders).map(past.settle)];
   if (judged.compared > 0) return { ...judged, findings };
-  const explain = (): string => {
-    if (sources.length === 0) return 'the application has no SQL database';
+  const explain = (): Coded => {
+    if (sources.length === 0) return found('no-sql-database');
     if (folders.length === 0) return NO_FILES;
-    if (columns.length === 0) return 'the database has no text values that could be file names';
-    if (matched.length > 0) return 'no row names a file that this backup should contain';
-    return `the database does not seem to refer to files: no column contains the names of ${ENOUGH} or more restored files (${count(columns.length, 'text column')} searched)`;
+    if (columns.length === 0) return found('no-text-values');
+    if (matched.length > 0) return found('no-referenced-file-due');
+    return found('no-file-references', { minimumFiles: ENOUGH, searchedColumns: columns.length });
   };
-  return { ...judged, findings, detail: explain() };
+  return { ...judged, findings, ...notCheckedFor([explain()]) };
 }

@@ -1,5 +1,6 @@
 // Waits until a service has settled: its restarts have stopped, and something listens on the ports that it publishes.
 import { describeOverdue, isAhead } from '../../../../drill/rto.ts';
+import type { Finding } from '../../../../model/finding.ts';
 import { minutes, monotonic, type Seconds, seconds } from '../../../../support/clock.ts';
 import { isWaitTimeout, waitUntil } from '../../../../support/poll.ts';
 import { scaled } from '../../../../support/timeout-scale.ts';
@@ -10,7 +11,6 @@ import { type Listener, listListeners } from '../../../deploy/listening.ts';
 import {
   type Container,
   type Lives,
-  quoteLastError,
   readLastError,
   readLastWords,
   readLives,
@@ -24,8 +24,9 @@ import {
 } from '../../../deploy/running.ts';
 import { portsOf } from '../../expect/proposal.ts';
 import { asWallTime, type Started } from '../application.ts';
-import type { Before, Seen } from './seen.ts';
+import { type Before, type Seen, troubleOf } from './seen.ts';
 import type { StartDeadlines } from './start-deadlines.ts';
+import { describeEnded, found } from './wording.ts';
 
 export interface SeenService {
   /** The service, and then each of its ports, if it runs. */
@@ -68,11 +69,13 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const { deadlines } = looking;
   const { fullName: key } = service;
   const thing = nameOf(service, stacks);
-  const down = (reason: string): SeenService => ({
-    seen: [{ key, thing, service, trouble: { reason: inUsersWords(reason, [service]) } }],
-    container: undefined,
-    listeners: [],
-  });
+  const down = (reason: string): SeenService => {
+    const error = inUsersWords(reason, [service]);
+    const trouble = troubleOf((evidence) =>
+      found('service-not-running', { subject: thing, error, ...evidence }),
+    );
+    return { seen: [{ key, thing, service, trouble }], container: undefined, listeners: [] };
+  };
   const missing = await whyMissing(service, looking);
   if (missing !== undefined) {
     deadlines.noteCrash(key);
@@ -84,12 +87,16 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
   const ports = (container ? portsOf(service) : []).map(async (port): Promise<Seen> => {
     const isOpen = listens(listeners, port);
     const error = container && !isOpen ? await readLastError(container) : undefined;
-    const reason = `nothing listens on ${thing}:${port}${describeOverdue(deadlines.of(`${key}:${port}`))}${quoteLastError(error)}`;
+    const deadline = deadlines.of(`${key}:${port}`);
+    const passedDeadline = isAhead(deadline) ? undefined : deadline?.name;
+    const closed = troubleOf((evidence) =>
+      found('port-not-listening', { subject: thing, port, passedDeadline, error, ...evidence }),
+    );
     return {
       key: `${key}:${port}`,
       thing: `${thing}:${port}`,
       service,
-      trouble: isOpen ? undefined : { reason },
+      trouble: isOpen ? undefined : closed,
     };
   });
   return {
@@ -100,9 +107,9 @@ export async function lookAtService(service: ServiceFacts, looking: Looking): Pr
 }
 
 /** Returns why the service is not up. One open port is enough: many files publish a port that nothing uses. */
-export const listTrouble = ({ seen: [service, ...ports] }: SeenService): string[] =>
+export const listTrouble = ({ seen: [service, ...ports] }: SeenService): Finding[] =>
   [service, ...(ports.every(({ trouble }) => trouble) ? ports : [])].flatMap(
-    ({ trouble }) => trouble?.reason ?? [],
+    ({ trouble }) => trouble?.toFinding({}) ?? [],
   );
 
 const listens = (listeners: readonly Listener[], port: number): boolean =>
@@ -142,7 +149,7 @@ async function whyMissing(
 async function whyEnded(swarm: Swarm, service: ServiceFacts, { lastEnded }: Lives): Promise<string> {
   const crash = await findCrash(swarm, [service]);
   if (crash) return crash.message;
-  if (!lastEnded) return (await explainMissing(swarm, service)) ?? `${service.name} has ended`;
+  if (!lastEnded) return (await explainMissing(swarm, service)) ?? describeEnded(service.name);
   const { reason } = await readLastWords(lastEnded, service.name, ENDS_AGAIN);
   return reason;
 }

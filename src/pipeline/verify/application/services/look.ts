@@ -7,7 +7,7 @@ import { nameOf } from '../../../../project/compose/names.ts';
 import { listStarted } from '../../../deploy/containers.ts';
 import { runsSql } from '../../../../databases/recognise.ts';
 import { hasTalkedTo } from '../../../deploy/listening.ts';
-import { type Container, quoteLastError, readLastError, readLives } from '../../../deploy/lives.ts';
+import { type Container, readLastError, readLives } from '../../../deploy/lives.ts';
 import { withoutTimes } from '../../../deploy/running.ts';
 import { servicesOf, servicesToStart, type Session } from '../../../deploy/session.ts';
 import { isLacking } from '../../../locate/origins/find-origins.ts';
@@ -15,8 +15,9 @@ import type { RestoredApplication } from '../application.ts';
 import type { Usual } from '../findings.ts';
 import { type Asking, askPages } from './ask-pages.ts';
 import { awaitSettled, type Looking, lookAtService, type SeenService } from './look-at-service.ts';
-import { type Before, beforeOf, canStartOf, type Seen } from './seen.ts';
+import { type Before, beforeOf, canStartOf, type Seen, troubleOf } from './seen.ts';
 import { NO_DEADLINES, type StartDeadlines, startDeadlines } from './start-deadlines.ts';
+import { type Address, describeFailingPage, found } from './wording.ts';
 
 export interface Looked {
   /** Services and their ports. */
@@ -28,6 +29,7 @@ export interface Looked {
 
 /** The page `/` of a port. */
 export interface Front extends Seen {
+  readonly address: Address;
   /** Status by path, of those behind it. */
   readonly pages: Readonly<Record<string, number | null>>;
   /** The last error in the service's log, if one of them failed. */
@@ -65,12 +67,10 @@ export async function lookWithData(
   );
   const notStarted = absent.map((service): Seen => {
     const thing = nameOf(service, session.stacks);
-    return {
-      key: service.fullName,
-      thing,
-      service,
-      trouble: { reason: `the runbook has not started ${thing}`, isFinal: true },
-    };
+    const trouble = troubleOf((evidence) =>
+      found('service-not-started-by-runbook', { subject: thing, ...evidence }),
+    );
+    return { key: service.fullName, thing, service, trouble: { ...trouble, isFinal: true } };
   });
   return { ...looked, services: [...looked.services, ...notStarted] };
 }
@@ -163,15 +163,18 @@ async function askFronts(
     const [key, thing] = [`${name}:${port}`, `${called}:${port}`];
     if (status === null && before(key) !== 'works') return key;
     for (const [path, ofPage] of Object.entries(pages))
-      if (isFailure(ofPage)) noteInFull(`${thing}${path}: status ${ofPage}`);
-    const answer =
-      status === null ? `${thing} does not answer` : `${thing} returns status ${status} for the page /`;
-    const reason = answer + quoteLastError(error);
+      if (isFailure(ofPage)) noteInFull(describeFailingPage(thing + path, ofPage));
+    const address = { subject: called, port };
+    const failure = troubleOf((evidence) =>
+      status === null
+        ? found('front-page-not-answering', { ...address, error, ...evidence })
+        : found('front-page-failing', { ...address, status, error, ...evidence }),
+    );
     const trouble =
       status === null || isFailure(status)
-        ? { reason, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }
+        ? { ...failure, mark: `${mark} ${withoutTimes(error ?? '')}`, usesDatabase }
         : undefined;
-    return { key, thing, service, trouble, pages, error };
+    return { key, thing, service, trouble, address, pages, error };
   });
 }
 

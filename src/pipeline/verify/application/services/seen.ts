@@ -1,9 +1,11 @@
 // One rule for a service that does not run, a port that is closed, and a front page that fails. The lab has no internet, so none of them
 // alone blames the backup: an earlier drill or the same services on empty volumes have to do better.
+import type { Finding as Coded } from '../../../../model/finding.ts';
 import { sha256 } from '../../../../support/sha256.ts';
 import type { ServiceFacts } from '../../../../project/compose/facts.ts';
 import type { RestoredApplication } from '../application.ts';
 import type { Finding, Past, Usual } from '../findings.ts';
+import type { Evidence } from './wording.ts';
 
 /** A service, a port or a front page. */
 export interface Seen {
@@ -19,12 +21,24 @@ export interface Seen {
 export interface Trouble {
   /** With the service's own error, if it has one. */
   readonly reason: string;
+  /** Without evidence, its text is the reason. */
+  readonly toFinding: (evidence: Evidence) => Coded;
   /** The same for two failures that look alike. Undefined if two failures can't be told apart. */
   readonly mark?: string;
   /** Whether it asks a database before it fails: on empty volumes, that has no tables. */
   readonly usesDatabase?: boolean;
   /** Set if empty volumes can't show more: nothing has started the service. */
   readonly isFinal?: true;
+}
+
+export const troubleOf = (toFinding: Trouble['toFinding']): Trouble => ({
+  reason: toFinding({}).text,
+  toFinding,
+});
+
+/** The same on empty volumes. No message shows its reason. */
+export interface SeenOnEmpty extends Pick<Seen, 'key'> {
+  readonly trouble: Pick<Trouble, 'mark'> | undefined;
 }
 
 /** What earlier drills have seen of it. */
@@ -45,21 +59,11 @@ export const beforeOf = (usual: Usual, key: string): Before =>
 export const canStartOf = (usual: Usual, key: string): Before =>
   usual[key] === FAILS_WITH_DATA ? 'works' : beforeOf(usual, key);
 
-export interface Words {
-  /** `service web does not run: <reason>`. Default: the reason alone, which already names a port or a page. */
-  readonly fails?: (thing: string, reason: string) => string;
-  /** `web ran in an earlier drill, but does not run now`. */
-  readonly worseThanBefore: (thing: string) => string;
-  /** `web does not run with the restored data, although it runs with empty volumes`. */
-  readonly worseThanEmpty: (thing: string) => string;
-}
-
 interface Judging {
   readonly application: Pick<RestoredApplication, 'whatMayLack'>;
   readonly past: Omit<Past, 'conclude'>;
-  readonly wordsFor: (seen: Seen) => Words;
   /** Looks at the same on empty volumes; undefined if they can't be had. */
-  readonly lookAtEmpty: (doubtful: readonly Seen[]) => Promise<readonly Seen[] | undefined>;
+  readonly lookAtEmpty: (doubtful: readonly Seen[]) => Promise<readonly SeenOnEmpty[] | undefined>;
 }
 
 /** @returns a finding for each that does not work, and what the next drill has to know */
@@ -80,48 +84,41 @@ export async function judgeSeen(all: readonly Seen[], judging: Judging) {
 
 function needsEmpty({ key, thing, service, trouble }: Seen, { usual, settle }: Judging['past']): boolean {
   if (!trouble || trouble.isFinal || usual[key] === RUNS || usual[key] === failsAnyway(service)) return false;
-  return settle({ thing, text: '', is: 'doubt', number: 1 }).is !== 'remark';
+  return settle({ ...trouble.toFinding({}), thing, is: 'doubt', number: 1 }).is !== 'remark';
 }
 
 function judgeOne(
   seen: Seen,
-  onEmpty: Seen | undefined,
-  { application, past, wordsFor }: Judging,
+  onEmpty: SeenOnEmpty | undefined,
+  { application, past }: Judging,
 ): { readonly finding?: Finding; readonly usual: string } {
   const { key, thing, service, trouble } = seen;
   if (!trouble) return { usual: RUNS };
-  const lacking = application.whatMayLack(service.fullName);
-  const reason = lacking === undefined ? trouble.reason : `${trouble.reason}; ${lacking}`;
-  const words = wordsFor(seen);
-  const found = (is: Finding['is'], text: string): Finding => past.settle({ thing, text, is, number: 1 });
+  const mayLack = application.whatMayLack(service.fullName);
+  const settle = (is: Finding['is'], evidence: Evidence = {}): Finding =>
+    past.settle({
+      ...trouble.toFinding({ workedBefore: false, ...evidence, mayLack }),
+      thing,
+      is,
+      number: 1,
+    });
   if (past.usual[key] === RUNS) {
-    const finding = found(
-      lacking === undefined ? 'fault' : 'doubt',
-      `${words.worseThanBefore(thing)}: ${reason}`,
-    );
+    const finding = settle(mayLack === undefined ? 'fault' : 'doubt', { workedBefore: true });
     return { finding, usual: finding.is === 'remark' ? FAILS : RUNS };
   }
-  const describe = (why: string): string => words.fails?.(thing, why) ?? why;
-  const text = describe(reason);
   if (!onEmpty) {
-    const accepted = found('doubt', text);
-    const finding = accepted.is === 'remark' ? accepted : found('remark', text);
+    const accepted = settle('doubt');
+    const finding = accepted.is === 'remark' ? accepted : settle('remark');
     // Nobody wants to wait for what is accepted.
     const isExcused = accepted.is === 'remark' && past.usual[key] === FAILS_WITH_DATA;
     return { finding, usual: isExcused ? FAILS : (past.usual[key] ?? FAILS) };
   }
   if (!onEmpty.trouble)
-    return { finding: found('doubt', `${words.worseThanEmpty(thing)}: ${reason}`), usual: FAILS_WITH_DATA };
+    return { finding: settle('doubt', { worksOnEmptyVolumes: true }), usual: FAILS_WITH_DATA };
   // Only the same failure for the same reason shows that the lab is the cause.
   if (trouble.usesDatabase === true)
-    return { finding: found('doubt', `${text}, after it queried its database`), usual: FAILS };
+    return { finding: settle('doubt', { hasQueriedDatabase: true }), usual: FAILS };
   if (onEmpty.trouble.mark !== trouble.mark)
-    return { finding: found('doubt', `${text}; on empty volumes it fails in another way`), usual: FAILS };
-  return {
-    finding: found(
-      'remark',
-      `${describe(trouble.reason)}. The drill also tried it with empty volumes, and it failed in the same way. So the backup is not the cause, and the verdict is not affected${lacking === undefined ? '' : `; ${lacking}`}`,
-    ),
-    usual: failsAnyway(service),
-  };
+    return { finding: settle('doubt', { failsAlikeOnEmptyVolumes: false }), usual: FAILS };
+  return { finding: settle('remark', { failsAlikeOnEmptyVolumes: true }), usual: failsAnyway(service) };
 }

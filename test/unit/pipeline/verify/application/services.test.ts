@@ -7,7 +7,8 @@ import {
   judgeServices,
 } from '../../../../../src/pipeline/verify/application/services/judge-services.ts';
 import type { Looked } from '../../../../../src/pipeline/verify/application/services/look.ts';
-import { canStartOf } from '../../../../../src/pipeline/verify/application/services/seen.ts';
+import { canStartOf, troubleOf } from '../../../../../src/pipeline/verify/application/services/seen.ts';
+import { describeFront, found } from '../../../../../src/pipeline/verify/application/services/wording.ts';
 import type { ServiceFacts } from '../../../../../src/project/compose/facts.ts';
 import { openNights } from '../../../../support/past.ts';
 
@@ -18,13 +19,23 @@ interface Tonight {
   readonly image?: string;
 }
 
+const address = { subject: 'web', port: 80 };
+
+const failureOf = (reason: string, isPage: boolean) =>
+  troubleOf((evidence) =>
+    isPage
+      ? { code: 'front-page-failing', params: {}, text: describeFront({ ...address, ...evidence }, reason) }
+      : found('service-not-running', { subject: 'web', error: reason, ...evidence }),
+  );
+
 function lookedAt({ fails, pages = {}, image = 'web:1' }: Tonight, isPage: boolean): Looked {
   const service = { name: 'web', fullName: 'shop_web', image } as ServiceFacts;
-  const trouble = fails === undefined ? undefined : { reason: fails, ...(isPage && { mark: fails }) };
+  const trouble =
+    fails === undefined ? undefined : { ...failureOf(fails, isPage), ...(isPage && { mark: fails }) };
   return {
     services: [{ key: 'shop_web', thing: 'web', service, trouble: isPage ? undefined : trouble }],
     fronts: isPage
-      ? [{ key: 'shop_web:80', thing: 'web:80', service, trouble, pages, error: undefined }]
+      ? [{ key: 'shop_web:80', thing: 'web:80', service, trouble, address, pages, error: undefined }]
       : [],
     silent: [],
   };
