@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { describeChanges } from '../../src/pipeline/verify/trends/describe.ts';
 import { contentsFile, rememberContents } from '../../src/pipeline/verify/trends/remembered.ts';
+import { rememberCheckNight } from '../../src/pipeline/verify/trends/check-nights.ts';
 import type { Contents } from '../../src/model/contents.ts';
 import { MAIN } from '../support/program.ts';
 
@@ -105,4 +106,15 @@ test('says where it looked if no drill has found anything', async () => {
   expect(stderr).toContain(
     'there is nothing to accept, because no results of this drill were found in reports/contents/shop.json',
   );
+});
+
+test('accepts what a check of the application found in the last drill', async () => {
+  const file = contentsFile(join(project, 'reports'), 'shop');
+  const night = { checkedAt: NIGHT.takenAt, usual: {}, sound: [], open: [{ thing: 'web:80', number: 1 }] };
+  await rememberCheckNight(file, '/pages', night);
+  const { stdout } = await accept('web:80', '--because', 'needs single sign-on');
+  expect(stdout).toMatch(/^accepted: web:80\n/);
+  expect(JSON.parse(await readFile(join(project, 'drills/shop.accepted.json'), 'utf8'))).toMatchObject({
+    changes: [{ of: '/pages', kind: 'flaws', name: 'web:80', before: 0, now: 1, takenAt: NIGHT.takenAt }],
+  });
 });

@@ -5,9 +5,15 @@ import { Command } from 'commander';
 import { acceptedFile, readAccepted, writeAccepted } from '../../pipeline/verify/trends/accepted.ts';
 import { describeChange } from '../../pipeline/verify/trends/describe.ts';
 import { lossOf } from '../../pipeline/verify/trends/gone.ts';
-import { contentsFile, readContents } from '../../pipeline/verify/trends/remembered.ts';
+import {
+  asLoss,
+  type CheckNight,
+  type Memory,
+  readMemories,
+} from '../../pipeline/verify/trends/check-nights.ts';
+import { contentsFile } from '../../pipeline/verify/trends/remembered.ts';
 import { lossOfOlder } from '../../pipeline/verify/trends/retention.ts';
-import type { Accepted } from '../../model/contents.ts';
+import type { Accepted, Contents } from '../../model/contents.ts';
 import { fetchContents } from '../../records/nights/ci/ledger-branch.ts';
 import { utcNow } from '../../support/clock.ts';
 import { reasonOf, usage } from '../../support/errors.ts';
@@ -54,7 +60,7 @@ export const acceptSubcommand = new Command('accept')
       reports,
       repository: process.cwd(),
     }).then(() => undefined, reasonOf);
-    const known = await readContents(file);
+    const known = await readMemories(file);
     const found = findLosses(known);
     const hasResults = Object.keys(known).length > 0;
     if (found.length === 0)
@@ -78,15 +84,7 @@ export const acceptSubcommand = new Command('accept')
     });
     const added = accepted.map((one) => ({ ...one, because: options.because, by, at: utcNow() }));
     await writeAccepted(drill.file, [...(await readAccepted(drill.file)), ...added]);
-    for (const one of added) {
-      const since = one.ofProduction ? one.takenAt : (known[one.of]?.at(-2)?.takenAt ?? '');
-      const night = { ...known[one.of]?.at(-1), takenAt: one.takenAt };
-      // What the checks of the application find is kept without the name of a backup.
-      const isOfApplication = night.backup === '';
-      console.log(
-        `accepted: ${isOfApplication ? one.name : describeChange(one.of, { ...one, since }, night)}`,
-      );
-    }
+    for (const one of added) console.log(`accepted: ${describeLoss(one, known[one.of])}`);
     console.log(
       `Commit ${relative(process.cwd(), acceptedFile(drill.file))}: later runs of the drill ${name} read the accepted findings from this file.`,
     );
@@ -94,16 +92,33 @@ export const acceptSubcommand = new Command('accept')
 
 type Loss = Omit<Accepted, 'because' | 'by' | 'at'>;
 
-/** What the last drill of each database and volume found missing, in the backup or in its store. */
-const findLosses = (known: Awaited<ReturnType<typeof readContents>>): Loss[] =>
-  Object.entries(known).flatMap(([of, nights]) => {
-    const last = nights.findLast(({ isGone }) => !isGone);
-    const losses = (last?.losses ?? []).map((one) => ({ ...one, of, takenAt: last?.takenAt ?? '' }));
-    const gone = nights.slice(-1).filter(({ isGone }) => isGone);
-    const lost = last?.retained?.lost;
-    const older = lost ? [{ ...lossOfOlder(lost), of, takenAt: lost.until }] : [];
-    return [...older, ...gone.map((one) => ({ ...lossOf(one), of, takenAt: one.takenAt })), ...losses];
-  });
+const findLosses = (known: Readonly<Record<string, Memory>>): Loss[] =>
+  Object.entries(known).flatMap(([of, memory]) =>
+    memory.kind === 'check' ? lossesOfCheck(of, memory.nights) : lossesOfBackups(of, memory.nights),
+  );
+
+/** What a check of the application found in the last drill. */
+const lossesOfCheck = (of: string, nights: readonly CheckNight[]): Loss[] =>
+  nights
+    .slice(-1)
+    .flatMap(({ open, checkedAt }) => open.map((one) => ({ ...asLoss(one), of, takenAt: checkedAt })));
+
+/** What the last drill of a database or volume found missing, in the backup or in its store. */
+function lossesOfBackups(of: string, nights: readonly Contents[]): Loss[] {
+  const last = nights.findLast(({ isGone }) => !isGone);
+  const losses = (last?.losses ?? []).map((one) => ({ ...one, of, takenAt: last?.takenAt ?? '' }));
+  const gone = nights.slice(-1).filter(({ isGone }) => isGone);
+  const lost = last?.retained?.lost;
+  const older = lost ? [{ ...lossOfOlder(lost), of, takenAt: lost.until }] : [];
+  return [...older, ...gone.map((one) => ({ ...lossOf(one), of, takenAt: one.takenAt })), ...losses];
+}
+
+function describeLoss(one: Loss, memory: Memory | undefined): string {
+  if (memory?.kind !== 'backups') return one.name;
+  const since = one.ofProduction ? one.takenAt : (memory.nights.at(-2)?.takenAt ?? '');
+  const night = { ...memory.nights.at(-1), takenAt: one.takenAt };
+  return describeChange(one.of, { ...one, since }, night);
+}
 
 const ownName = async (): Promise<string> =>
   (await runProgram('git', ['config', 'user.name']).catch(() => '')).trim() || userInfo().username;

@@ -1,9 +1,10 @@
 // What the checks of an application have found: with what earlier drills knew, and what somebody has accepted, it becomes an observation.
 import { acceptCommand, readAccepted } from '../trends/accepted.ts';
-import { contentsFile, readContents, rememberContents } from '../trends/remembered.ts';
+import { type CheckNight, readCheckNights, rememberCheckNight } from '../trends/check-nights.ts';
+import { contentsFile } from '../trends/remembered.ts';
 import { toDrillFile } from '../../../drill/file-name.ts';
 import type { Exclusion, FindingFact, Observation } from '../../../model/check.ts';
-import type { Accepted, Contents } from '../../../model/contents.ts';
+import type { Accepted } from '../../../model/contents.ts';
 import {
   type Advice,
   type Finding as Coded,
@@ -89,20 +90,19 @@ export interface Past {
 export async function readPast(subject: string, { drillFile, reports, isAside }: Remembering): Promise<Past> {
   const drill = toDrillFile(drillFile).name;
   const file = reports && contentsFile(reports, drill);
-  const nights = file === undefined ? [] : ((await readContents(file))[subject] ?? []);
+  const nights = file === undefined ? [] : await readCheckNights(file, subject);
   const accepted = (await readAccepted(drillFile)).filter(
     (one) => one.of === subject && !isOver(one, nights),
   );
   return {
-    usual: nights.at(-1)?.definitions ?? {},
+    usual: nights.at(-1)?.usual ?? {},
     settle(finding) {
       const { thing, is, number, coveredBy = number } = finding;
       const consent = accepted.findLast(({ name, now }) => name === thing && coveredBy <= (now ?? 0));
       return consent && is !== 'remark' ? asAccepted(finding, consent) : finding;
     },
     async conclude(judged) {
-      if (file !== undefined && isAside !== true)
-        await rememberContents(file, { [subject]: [toNight(judged)] });
+      if (file !== undefined && isAside !== true) await rememberCheckNight(file, subject, toNight(judged));
       const seen = observe(judged, (thing) => acceptCommand(drill, thing, reports));
       return { ...seen, reasons: (seen.reasons ?? []).filter(({ code }) => code !== NO_CODE) };
     },
@@ -118,19 +118,14 @@ const asAccepted = (finding: Finding, { because }: Accepted): Finding => ({
   advice: undefined,
 });
 
-const isOver = ({ name, takenAt }: Accepted, nights: readonly Contents[]): boolean =>
-  nights.some((night) => night.takenAt > takenAt && night.flaws[name] === 0);
+const isOver = ({ name, takenAt }: Accepted, nights: readonly CheckNight[]): boolean =>
+  nights.some(({ checkedAt, sound }) => checkedAt > takenAt && sound.includes(name));
 
-const toNight = ({ findings, usual, sound = [] }: Judged): Contents => ({
-  takenAt: utcNow(),
-  backup: '',
-  release: '',
-  amounts: {},
-  flaws: Object.fromEntries(sound.map((thing) => [thing, 0])),
-  definitions: usual,
-  losses: findings
-    .filter(({ is }) => is !== 'remark')
-    .map(({ thing, number }) => ({ kind: 'flaws', name: thing, before: 0, now: number })),
+const toNight = ({ findings, usual, sound = [] }: Judged): CheckNight => ({
+  checkedAt: utcNow(),
+  usual,
+  sound,
+  open: findings.filter(({ is }) => is !== 'remark').map(({ thing, number }) => ({ thing, number })),
 });
 
 /** More of them would only repeat each other. */
